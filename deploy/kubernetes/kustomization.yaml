@@ -3,6 +3,7 @@ kind: Kustomization
 namespace: sandrift
 resources:
   - namespace.yaml
+  - priority.yaml
   - zookeeper.yaml
   - sandrift.yaml
 configMapGenerator:

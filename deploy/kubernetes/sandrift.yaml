@@ -118,6 +118,7 @@ spec:
         app.kubernetes.io/name: sandrift
         app.kubernetes.io/part-of: sandrift
     spec:
+      priorityClassName: sandrift
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -261,6 +262,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           resources:
+            # The request is the server's share of a busy node. Set no CPU limit: it stops the whole server many times a second.
             requests:
               cpu: "1"
               memory: 2560Mi

@@ -69,6 +69,7 @@ spec:
         app.kubernetes.io/name: zookeeper
         app.kubernetes.io/part-of: sandrift
     spec:
+      priorityClassName: sandrift
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
       securityContext:

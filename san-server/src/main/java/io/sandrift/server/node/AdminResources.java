@@ -374,7 +374,8 @@ final class AdminResources {
             link,
             volume ->
                 disks.troubles(
-                    mirror.map(volume.lineage()).map(PackedMap::servers).orElse(List.of()))));
+                    mirror.map(volume.lineage()).map(PackedMap::servers).orElse(List.of())),
+ jobs.history().alerts()::open));
   }
 
   private List<AdminResource> servers() {

@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import com.codahale.metrics.Counter;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.distribution.Distribution;
@@ -13,6 +14,7 @@ import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.monitoring.audit.RefusedLogin;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.monitoring.starvation.StarvationWatch;
 import io.sandrift.server.monitoring.trend.Capacity;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.ProvisionedSpace;
@@ -36,6 +38,7 @@ record History(
     DiskSpaces disks,
     WritableSpace writable,
     Alerts alerts,
+    StarvationWatch starvation,
     Membership membership) {
 
   static History open(
@@ -109,7 +112,9 @@ record History(
             volumes.mirror()::replicaHolders,
             promises,
             () -> storedByCopies(queries.usage(), volumes.mirror()));
-    return new History(trends, promises, capacity, disks, writable, alerts, cluster.membership());
+    StarvationWatch starvation = parts.add(new StarvationWatch(self, new Worker("starvation"), metrics));
+    queries.status().followAlerts(alerts::open);
+    return new History(trends, promises, capacity, disks, writable, alerts, starvation, cluster.membership());
   }
 
   private static Map<Integer, Long> storedByCopies(UsageQuery usage, CatalogMirror mirror) {

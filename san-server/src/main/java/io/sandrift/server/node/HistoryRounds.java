@@ -86,6 +86,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
               findings.volumesChanged();
               saving.copyEvents();
             });
+    history.starvation().start(() -> thread.execute(guarded(this::round)));
     history.membership().addListener(this);
     membersChanged();
     thread.every(

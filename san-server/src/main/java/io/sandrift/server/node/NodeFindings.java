@@ -116,7 +116,8 @@ final class NodeFindings {
     }
     List<Finding> findings = new ArrayList<>(lastOfServer);
     faults.next(FaultHandler.kept(), System.nanoTime()).ifPresent(findings::add);
-    return findings;
+    history.starvation().finding().ifPresent(findings::add);
+    return status.starved().withoutSymptoms(storage.self(), findings);
   }
 
   private List<Finding> checkServer() {
@@ -136,6 +137,7 @@ final class NodeFindings {
     findings.addAll(
         Finding.joined(
             paths.view().faultsAt(self).stream()
+                .filter(words -> !status.starved().explainsLink(self, words))
                 .map(words -> new Finding(AlertType.LINK_FAULTY, words))
                 .toList()));
     List<Finding> ofDrives = new ArrayList<>(volumes.data().balance().findings(self));

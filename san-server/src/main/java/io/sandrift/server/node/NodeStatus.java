@@ -3,6 +3,8 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreUsage;
@@ -29,6 +31,7 @@ final class NodeStatus implements ServerStatus {
   private final Supplier<Optional<String>> damage;
   private final Supplier<List<String>> deadDisks;
   private volatile @Nullable Registered registered;
+  private volatile Supplier<List<Alert>> alerts = List::of;
 
   /**
    * @param sessions counts those that are logged in here
@@ -56,6 +59,16 @@ final class NodeStatus implements ServerStatus {
    */
   void registered(Member self, Membership membership) {
     registered = new Registered(self, membership);
+  }
+
+  /** Gives the cluster's open alerts, which are set up later than this object. */
+  void followAlerts(Supplier<List<Alert>> open) {
+    alerts = open;
+  }
+
+  @Override
+  public StarvedServers starved() {
+    return StarvedServers.in(alerts.get());
   }
 
   @Override

@@ -63,12 +63,14 @@ public final class RedundancyWords {
    * What decides about a rebuild, besides the volume.
    *
    * @param after how long a replica may be away before it is replaced
+   * @param isRunning whether a server is registered, even if it doesn't answer
    * @param outage the absent servers, if they are so many that nothing is rebuilt
    * @param unreachable the volumes whose data keep a server from being removed
    */
   public record Rebuilds(
       Duration after,
       Predicate<ServerId> isRemoved,
+      Predicate<ServerId> isRunning,
       List<ServerId> outage,
       List<Redundancy> unreachable) {}
 
@@ -86,6 +88,10 @@ public final class RedundancyWords {
       String recover =
           "'sandrift volume recover " + name + " --from SERVER' shows what would be lost";
       Set<ServerId> awaited = MissingDisk.without(volume.awaited());
+      Optional<String> waiting = forSilentServers(awaited, rebuilds.isRunning);
+      if (waiting.isPresent()) {
+        return waiting;
+      }
       if (!awaited.isEmpty()
           && volume.partitions().stream()
               .allMatch(each -> each.canBeLed() || each.count(CopyState.UNSURE) > 0)) {
@@ -108,6 +114,45 @@ public final class RedundancyWords {
               .formatted(name, volume.copies());
     }
     return Optional.of(advice);
+  }
+
+  /**
+   * The advice for a volume that lacks copies while some of its servers are short of processor time
+   * or are swapping. Empty if there is another cause, such as a server that is down.
+   */
+  public static Optional<String> forStarvedServers(
+      Redundancy volume, Set<ServerId> starved, Predicate<ServerId> isRunning) {
+    List<ServerId> its = starved.stream().filter(volume::isAt).sorted().toList();
+    boolean isExplained =
+        !its.isEmpty()
+            && !volume.isComplete()
+            && !volume.lacksADisk()
+            && volume.withoutRoom().isEmpty()
+            && volume.away().stream().allMatch(isRunning)
+            && starved.containsAll(volume.failed());
+    return isExplained
+        ? Optional.of(
+            "give %s more processor time or memory, as the alert ServerStarved says; the copies then catch up by themselves"
+                .formatted(Words.listed(its)))
+        : Optional.empty();
+  }
+
+  /**
+   * The advice for data that wait for servers of which some still run. Recovering would discard the
+   * writes that those servers have. Empty if none runs.
+   */
+  static Optional<String> forSilentServers(Set<ServerId> awaited, Predicate<ServerId> isRunning) {
+    List<ServerId> silent = awaited.stream().filter(isRunning).toList();
+    List<ServerId> down = awaited.stream().filter(isRunning.negate()).toList();
+    return silent.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            (down.isEmpty() ? "" : "start " + Words.listed(down) + "; ")
+                + "wait for %s, which %s still registered; the data return with %s answer"
+                    .formatted(
+                        Words.listed(silent),
+                        silent.size() == 1 ? "is" : "are",
+                        silent.size() == 1 ? "its" : "their"));
   }
 
   private static String forMoreCopies(Redundancy volume, Rebuilds rebuilds) {

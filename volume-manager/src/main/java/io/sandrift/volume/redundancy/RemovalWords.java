@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Explains what prevents one server's replicas from being rebuilt elsewhere, and what to do about
@@ -37,7 +38,7 @@ public final class RemovalWords {
   }
 
   /** Explains those volumes; empty if there is no such volume. */
-  public Optional<String> unreachableData() {
+  public Optional<String> unreachableData(Predicate<ServerId> isRunning) {
     List<VolumeName> names = unreachableVolumes();
     if (names.isEmpty()) {
       return Optional.empty();
@@ -46,11 +47,14 @@ public final class RemovalWords {
     for (Redundancy volume : volumes) {
       unreachable(volume).forEach(each -> awaited.addAll(each.absentMembers()));
     }
+    String otherwise =
+        (awaited.isEmpty() ? "" : "bring " + Words.listed(awaited) + " back, or ")
+            + "give them up by 'sandrift volume recover' or 'sandrift volume delete'";
     return Optional.of(
-        "no working server has all the data of %s; %sgive them up by 'sandrift volume recover' or 'sandrift volume delete'"
+        "no working server has all the data of %s; %s"
             .formatted(
                 Words.listed(names),
-                awaited.isEmpty() ? "" : "bring " + Words.listed(awaited) + " back, or "));
+                RedundancyWords.forSilentServers(awaited, isRunning).orElse(otherwise)));
   }
 
   /**

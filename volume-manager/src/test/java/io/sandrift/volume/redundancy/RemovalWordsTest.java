@@ -22,7 +22,7 @@ class RemovalWordsTest {
   void theServerWithTheLastCopyIsTheOneToBringBack() {
     Scene scene = new Scene(2, 1).partition("ac", "a").away("ac");
 
-    assertThat(removal(scene).unreachableData().orElseThrow())
+    assertThat(removal(scene).unreachableData(server -> false).orElseThrow())
         .contains("db; bring a back, or give");
   }
 
@@ -30,14 +30,14 @@ class RemovalWordsTest {
   void noServerIsAwaitedForAnEmptyDisk() {
     Scene scene = new Scene(2, 1).partition("ac", "c").waiting("ac", 0, false);
 
-    assertThat(removal(scene).unreachableData().orElseThrow()).contains("db; give them up");
+    assertThat(removal(scene).unreachableData(server -> false).orElseThrow()).contains("db; give them up");
   }
 
   @Test
   void unreachablePartitionsOfOtherServersDontMatter() {
     Scene scene = new Scene(1, 1).partition("a", "a").partition("c", "c").away("a");
 
-    assertThat(removal(scene).unreachableData()).isEmpty();
+    assertThat(removal(scene).unreachableData(server -> false)).isEmpty();
   }
 
   @ParameterizedTest
@@ -65,7 +65,7 @@ class RemovalWordsTest {
             RedundancyWords.advice(
                 volume,
                 new RedundancyWords.Rebuilds(
-                    Duration.ofMinutes(15), id("c")::equals, List.of(), List.of())))
+                    Duration.ofMinutes(15), id("c")::equals, server -> false, List.of(), List.of())))
         .contains("copies are made in turn, at servers that have room and aren't drained");
   }
 
@@ -87,7 +87,7 @@ class RemovalWordsTest {
     return RedundancyWords.advice(
             new Scene(2, 1).partition("ac", "a").away("c").judged(),
             new RedundancyWords.Rebuilds(
-                Duration.ofMinutes(15), server -> false, outage, unreachable))
+                Duration.ofMinutes(15), server -> false, server -> false, outage, unreachable))
         .orElseThrow();
   }
 

@@ -20,7 +20,7 @@ import java.util.Set;
 /** A volume at servers named by one letter each; a, b and c answer unless told otherwise. */
 final class Scene {
   static final RedundancyWords.Rebuilds NO_OTHER_TROUBLE =
-      new RedundancyWords.Rebuilds(Duration.ofMinutes(15), server -> false, List.of(), List.of());
+      new RedundancyWords.Rebuilds(Duration.ofMinutes(15), server -> false, server -> false, List.of(), List.of());
 
   private final List<PartitionEntry> entries = new ArrayList<>();
   private final Map<ServerId, Report> reports = new HashMap<>();

@@ -18,6 +18,7 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.MissingDisk;
@@ -98,10 +99,11 @@ public final class ClusterResource implements AdminResource {
         .put("connected", coordination.awaySince().isEmpty());
     coordination.awaySince().ifPresent(since -> zookeeper.put("awaySince", since.toString()));
     ArrayNode servers = answer.putArray("servers");
+    StarvedServers starved = status.starved();
     for (Member member : members) {
       PeerQuestions.Reply reply = stores.getOrDefault(member.id(), NOT_ASKED);
       ObjectNode view = server(member, reply, problems);
-      fault(member.id(), survey)
+      fault(member.id(), survey, starved)
           .ifPresent(
               fault -> {
                 view.put("health", "failed");
@@ -214,8 +216,9 @@ public final class ClusterResource implements AdminResource {
     return view;
   }
 
-  private static Optional<String> fault(ServerId server, RedundancyQuery.Survey survey) {
-    if (survey.faults(server, Report.Fault.DISK_FAILED) > 0) {
+  private static Optional<String> fault(ServerId server, RedundancyQuery.Survey survey, StarvedServers starved) {
+    // A starved server's disk may seem to hang. One that has failed has an alert of its own.
+    if (survey.faults(server, Report.Fault.DISK_FAILED) > 0 && !starved.contains(server)) {
       return Optional.of(
           "the disk of server " + server + " has failed or hangs; its log says which");
     }

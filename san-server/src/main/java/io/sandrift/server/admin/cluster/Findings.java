@@ -48,9 +48,9 @@ final class Findings {
       List<String> warnings,
       List<Alert> alerts) {
     this.causes = causes;
-    // A dead disk explains the volumes' troubles, so it comes before them.
+    // A dead disk or a starved server explains the volumes' troubles, so it comes before them.
     alerts.stream()
-        .filter(alert -> DeadDisks.isAboutOne(alert) && !disks.isOver(alert))
+        .filter(alert -> alert.is(AlertType.SERVER_STARVED) || (DeadDisks.isAboutOne(alert) && !disks.isOver(alert)))
         .forEach(alert -> add(new Entry(isCritical(alert), alert.summary(), alert)));
     causes.forEach(cause -> add(new Entry(true, cause, null)));
     for (Alert alert : alerts) {

@@ -104,8 +104,8 @@ public final class ServerRemoval implements OperationSource {
     return gone.replicasAt(server) > 0 ? KIND + "-" + server : DrainOperations.id(server);
   }
 
-  private static Optional<String> obstacle(RemovalWords removal) {
-    return removal.unreachableData().or(removal::tooFewServers);
+  private Optional<String> obstacle(RemovalWords removal) {
+    return removal.unreachableData(gone.running()::contains).or(removal::tooFewServers);
   }
 
   /** Starts moving the server's partitions. Returns false if there is nothing to move. */
@@ -214,7 +214,7 @@ public final class ServerRemoval implements OperationSource {
     long left = gone.replicasAt(server);
     Optional<RemovalWords> removal =
         left == 0 ? Optional.empty() : Optional.of(gone.removalOf(server));
-    Optional<String> obstacle = removal.flatMap(ServerRemoval::obstacle);
+    Optional<String> obstacle = removal.flatMap(this::obstacle);
     String progress =
         server
             + " is down; copies still to be made elsewhere: "

@@ -147,8 +147,13 @@ public final class RedundancyQuery {
         .apply(volume.volume().lineage())
         .filter(words -> !volume.isComplete())
         .or(() -> maintenance().advice(volume))
+        .or(() -> RedundancyWords.forStarvedServers(volume, status.starved().ids(), this::isRunning))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
         .or(() -> RedundancyWords.advice(volume, rebuilds()));
+  }
+
+  private boolean isRunning(ServerId server) {
+    return status.running().contains(server);
   }
 
   private RedundancyWords.Rebuilds rebuilds() {
@@ -156,6 +161,7 @@ public final class RedundancyQuery {
     return new RedundancyWords.Rebuilds(
         rebuildAfter,
         causes.isRemoved,
+        this::isRunning,
         servers.isOutage() ? servers.missing() : List.of(),
         assessments.unreachable());
   }

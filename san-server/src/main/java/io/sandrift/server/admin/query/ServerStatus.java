@@ -2,6 +2,7 @@ package io.sandrift.server.admin.query;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.volume.space.Fullness;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,11 @@ public interface ServerStatus {
   /** The names of the disks here that are missing, hung or failed. */
   default List<String> deadDisks() {
     return List.of();
+  }
+
+  /** The running servers, this one included, that have the alert {@code ServerStarved}. */
+  default StarvedServers starved() {
+    return StarvedServers.NONE;
   }
 
   /** The reasons why this server doesn't serve now, a sentence each; empty when it serves. */

@@ -13,6 +13,8 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.iscsi.qos.ClassLimits;
 import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.diagnosis.CauseShare;
 import io.sandrift.server.monitoring.diagnosis.Diagnosis;
 import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
@@ -20,8 +22,11 @@ import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.text.Words;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,6 +45,7 @@ public final class WhyResource implements AdminResource {
   private final Supplier<Set<ServerId>> servers;
   private final ZooKeeperStatus coordination;
   private final Function<Volume, List<String>> diskTroubles;
+  private final Supplier<List<Alert>> alerts;
   private final Semaphore places = new Semaphore(MOST_AT_ONCE);
 
   public WhyResource(
@@ -48,7 +54,9 @@ public final class WhyResource implements AdminResource {
       VolumeWatches watches,
       Supplier<Set<ServerId>> servers,
       ZooKeeperStatus coordination,
-      Function<Volume, List<String>> diskTroubles) {
+      Function<Volume, List<String>> diskTroubles,
+      Supplier<List<Alert>> alerts) {
+    this.alerts = alerts;
     this.diskTroubles = diskTroubles;
     this.catalog = catalog;
     this.classes = classes;
@@ -77,10 +85,30 @@ public final class WhyResource implements AdminResource {
     }
   }
 
+  /** The alerts' texts of the starved servers that have the volume's copies or sessions. */
+  private Map<String, String> starvedServers(Volume volume, VolumeWatches.Result seen) {
+    Set<String> involved = new HashSet<>();
+    seen.observations().stream()
+        .filter(server -> server.sessions() > 0)
+        .forEach(server -> involved.add(server.server()));
+    seen.missing().keySet().forEach(server -> involved.add(server.value()));
+    // A volume without hosts waits for nobody.
+    if (!involved.isEmpty()) {
+      watches.holders(volume).forEach(server -> involved.add(server.value()));
+    }
+    Map<String, String> starved = new TreeMap<>();
+    alerts.get().stream()
+        .filter(alert -> alert.is(AlertType.SERVER_STARVED) && involved.contains(alert.server()))
+        .forEach(alert -> starved.put(alert.server(), alert.summary()));
+    return starved;
+  }
+
   private ObjectNode view(Volume volume, int seconds, VolumeWatches.Result seen) {
     String name = volume.name().value();
     Traffic traffic = Diagnosis.traffic(seen.observations());
+    Map<String, String> starved = starvedServers(volume, seen);
     if (traffic.equals(Traffic.NONE)
+        && starved.isEmpty()
         && !seen.missing().isEmpty()
         && seen.observations().stream().allMatch(server -> server.underWay() == 0)) {
       throw new Problem(
@@ -94,7 +122,7 @@ public final class WhyResource implements AdminResource {
     }
     PlannerFacts planner = watches.plannerFacts(volume);
     List<CauseShare> findings =
-        Diagnosis.of(name, classes.inForce(volume), planner, seen.observations());
+        Diagnosis.blaming(starved, Diagnosis.of(name, classes.inForce(volume), planner, seen.observations()));
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
@@ -118,7 +146,9 @@ public final class WhyResource implements AdminResource {
         .ifPresent(zones -> view.set("zones", Json.MAPPER.valueToTree(zones)));
     ArrayNode warnings = view.putArray("warnings");
     diskTroubles.apply(volume).forEach(warnings::add);
-    planner.slow().forEach(slow -> warnings.add(slow.inWords()));
+    planner.slow().stream()
+        .filter(slow -> !starved.containsKey(slow.part().server().value()))
+        .forEach(slow -> warnings.add(slow.inWords()));
     ArrayNode missing = view.putArray("missing");
     seen.missing()
         .forEach(

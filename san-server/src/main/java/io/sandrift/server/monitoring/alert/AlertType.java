@@ -40,6 +40,7 @@ public enum AlertType {
   LATENCY_HIGH("LatencyHigh", "warning", Duration.ofMinutes(10)),
   SERVER_IMPAIRED("ServerImpaired", "warning", Duration.ofSeconds(20)),
   FLUSH_SLOW("FlushSlow", "warning", Duration.ofMinutes(10)),
+  SERVER_STARVED("ServerStarved", "warning", Duration.ZERO),
   MEMORY_SHORT("MemoryShort", "warning", Duration.ofMinutes(10)),
   HOST_NEVER_FLUSHES("HostNeverFlushes", "warning", Duration.ZERO),
   DISK_RESTORED("DiskRestored", "warning", Duration.ZERO),

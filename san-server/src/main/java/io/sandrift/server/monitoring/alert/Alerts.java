@@ -111,7 +111,7 @@ public final class Alerts implements AutoCloseable {
     List<Alert> own = unrecorded;
     AlertState known = znode.known();
     AlertState state = own == null ? known : known.withAlerts(self.value(), own, clock.millis());
-    return Stream.of(
+    List<Alert> all = Stream.of(
             zookeeperAwaySince
                 .get()
                 .filter(this::isOutage)
@@ -125,6 +125,7 @@ public final class Alerts implements AutoCloseable {
                 .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
         .flatMap(alerts -> alerts)
         .toList();
+    return StarvedServers.withoutSymptoms(all);
   }
 
   /** Whether the server is down, or in maintenance. On any thread; doesn't block. */

@@ -187,6 +187,15 @@ record CauseTexts(String volume, Limits limits, PlannerFacts planner, Traffic tr
             + " 'sandrift session move'.");
   }
 
+  static CauseShare starved(String server, String alert) {
+    return new CauseShare(
+        Cause.PROCESSOR,
+        1,
+        server,
+        "Commands wait for server %s, which has the alert ServerStarved.".formatted(server),
+        "The " + alert + ".");
+  }
+
   CauseShare none() {
     return new CauseShare(
         Cause.NONE,

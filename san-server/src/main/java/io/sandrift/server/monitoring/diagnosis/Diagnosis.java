@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Divides a volume's time among the causes. The shares are estimates.
@@ -62,6 +63,41 @@ public final class Diagnosis {
   public static List<CauseShare> of(
       String volume, Limits limits, PlannerFacts planner, List<Observation> servers) {
     return new Diagnosis(volume, limits, planner, servers).find();
+  }
+
+  /**
+   * Corrects the causes for servers that are short of processor time or are swapping. Commands wait
+   * unseen in such a server's sockets, and all that it measures seems slow. So these servers get
+   * all the time that neither a limit nor a part of another server explains.
+   *
+   * @param starved the text of each such server's alert, by server; only servers of the volume
+   */
+  public static List<CauseShare> blaming(Map<String, String> starved, List<CauseShare> causes) {
+    if (starved.isEmpty()) {
+      return causes;
+    }
+    List<CauseShare> kept =
+        causes.stream().filter(each -> isIndependentOf(starved.keySet(), each)).toList();
+    double rest = Math.max(0, 1 - kept.stream().mapToDouble(CauseShare::share).sum());
+    List<CauseShare> all = new ArrayList<>(kept);
+    starved.forEach(
+        (server, alert) ->
+            all.add(CauseTexts.starved(server, alert).withShare(rest / starved.size())));
+    all.sort(
+        Comparator.<CauseShare>comparingDouble(
+                each -> starved.containsKey(each.subject()) ? rest : each.share())
+            .reversed());
+    return all;
+  }
+
+  private static boolean isIndependentOf(Set<String> servers, CauseShare finding) {
+    return switch (finding.cause()) {
+      case LIMIT -> true;
+      case DISK, NETWORK, PROCESSOR ->
+          !finding.subject().isEmpty()
+              && Collections.disjoint(servers, List.of(finding.subject().split(" and ")));
+      case HOST, NEIGHBOUR, REBUILD, NONE -> false;
+    };
   }
 
   /** Sums the traffic of the volume's sessions at all servers. */

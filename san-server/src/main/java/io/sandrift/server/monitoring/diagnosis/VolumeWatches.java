@@ -72,6 +72,14 @@ public final class VolumeWatches implements AutoCloseable {
     return server.plannerFacts(volume);
   }
 
+  /** The servers that have copies of the volume. */
+  public List<ServerId> holders(Volume volume) {
+    return server.partitionsOf(volume.lineage()).stream()
+        .flatMap(entry -> entry.replicas().stream())
+        .distinct()
+        .toList();
+  }
+
   public Forwarding forwarding(Volume volume, List<Observation> seen) {
     return Forwarding.of(
         volume.name(),

@@ -223,6 +223,21 @@ public final class ServerMetrics {
           null,
           "Share of the network's speed that it uses; 0 if the speed is unknown.");
 
+  public static final Metric PAUSED =
+      counter("sandrift_paused_seconds", "seconds", null, "Time in which the whole server stood still, apart from garbage collection.");
+
+  public static final Metric CPU_THROTTLED =
+      counter("sandrift_cpu_throttled_seconds", "seconds", null, "Time for which its cgroup's CPU limit stopped it, summed over the processors.");
+
+  public static final Metric CPU_STALLED =
+      counter("sandrift_cpu_stalled_seconds", "seconds", null, "Time in which its whole cgroup waited for a processor; 0 without cgroup v2.");
+
+  public static final Metric MAJOR_FAULTS =
+      counter("sandrift_major_page_faults", "", null, "Pages of its memory that it had to read from a disk.");
+
+  public static final Metric SWAPPED =
+      gauge("sandrift_swapped_bytes", "bytes", null, "Its memory that is in swap.");
+
   public static final Metric INTERNAL_ERRORS =
       counter(
           "sandrift_internal_errors",

@@ -47,6 +47,19 @@ class DiagnosisTest {
   private PlannerFacts planner = new PlannerFacts(List.of(), Optional.empty());
 
   @Test
+  void aStarvedServerIsBlamedInsteadOfItsDiskAndLinks() {
+    List<CauseShare> measured =
+        List.of(
+            new CauseShare(Cause.DISK, 0.5, "a", "", ""),
+            new CauseShare(Cause.NETWORK, 0.25, "a and b", "", ""),
+            new CauseShare(Cause.DISK, 0.25, "b", "", ""));
+
+    assertThat(Diagnosis.blaming(Map.of("a", "server a is swapping"), measured))
+        .extracting(each -> each.cause() + " " + each.subject() + " " + each.share())
+        .containsExactly("processor a 0.75", "disk b 0.25");
+  }
+
+  @Test
   void writesThatQueueBehindOneSyncAreTheDisksFault() {
     commands = 40;
     busy = 16;

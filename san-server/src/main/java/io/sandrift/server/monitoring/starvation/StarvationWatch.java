@@ -1,0 +1,104 @@
+package io.sandrift.server.monitoring.starvation;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.CalmReadings;
+import io.sandrift.load.task.RunningClock;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.monitoring.metrics.Measurements;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes readings, and keeps the finding for the alert {@code ServerStarved} up to date. */
+public final class StarvationWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StarvationWatch.class);
+
+  private static final Duration PERIOD = Duration.ofSeconds(2);
+
+  private final ServerId self;
+  private final Worker thread;
+  private final KernelCounters kernel = new KernelCounters(Path.of("/"));
+  private final List<GarbageCollectorMXBean> collectors =
+      ManagementFactory.getGarbageCollectorMXBeans();
+
+  private long stoppedNanos = stoppedNanos();
+  private long collectingMillis = collectingMillis();
+  private volatile Reading last = kernel.read(System.nanoTime() / 1e9, 0);
+  private volatile Optional<Finding> finding = Optional.empty();
+
+  /**
+   * @param thread is closed with the watch
+   */
+  public StarvationWatch(ServerId self, Worker thread, Measurements metrics) {
+    this.self = self;
+    this.thread = thread;
+    metrics.tell(ServerMetrics.PAUSED, () -> last.paused());
+    metrics.tell(ServerMetrics.CPU_THROTTLED, () -> last.throttling().waited());
+    metrics.tell(ServerMetrics.CPU_STALLED, () -> last.stalls().cgroup());
+    metrics.tell(ServerMetrics.MAJOR_FAULTS, () -> last.paging().majorFaults());
+    metrics.tell(ServerMetrics.SWAPPED, () -> last.paging().swappedBytes());
+  }
+
+  /**
+   * Called once the server serves.
+   *
+   * @param onStarved called when a shortage begins; must not block
+   */
+  public void start(Runnable onStarved) {
+    StarvationRule rule = new StarvationRule(read());
+    thread.every(
+        PERIOD,
+        () -> {
+          boolean wasStarved = finding.isPresent();
+          finding =
+              rule.next(read())
+                  .filter(words -> !CalmReadings.ARE_ON)
+                  .map(
+                      words ->
+                          new Finding(AlertType.SERVER_STARVED, "server " + self + " " + words));
+          if (finding.isPresent() && !wasStarved) {
+            onStarved.run();
+            LOG.warn("The {}", finding.get().summary());
+          }
+        });
+  }
+
+  /** Empty unless this server is starved now. On any thread. */
+  public Optional<Finding> finding() {
+    return finding;
+  }
+
+  /** Pauses for garbage collection are left out, since they call for more heap. */
+  private Reading read() {
+    long stopped = stoppedNanos();
+    long collecting = collectingMillis();
+    double paused = (stopped - stoppedNanos) / 1e9 - (collecting - collectingMillis) / 1e3;
+    stoppedNanos = stopped;
+    collectingMillis = collecting;
+    Reading now = kernel.read(System.nanoTime() / 1e9, last.paused() + Math.max(0, paused));
+    last = now;
+    return now;
+  }
+
+  private static long stoppedNanos() {
+    long running = RunningClock.SYSTEM.getAsLong();
+    return System.nanoTime() - running;
+  }
+
+  private long collectingMillis() {
+    return collectors.stream().mapToLong(each -> Math.max(0, each.getCollectionTime())).sum();
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

@@ -1,0 +1,63 @@
+package io.sandrift.volume.redundancy;
+
+import static io.sandrift.volume.redundancy.Scene.id;
+import static io.sandrift.volume.redundancy.Scene.ids;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The advice for volumes whose servers run, but answer too late. */
+@Tag("S11")
+class SilentServersTest {
+
+  private final Redundancy unreachable = new Scene(2, 1).partition("ab", "ab").away("ab").judged();
+
+  @Test
+  void recoveryIsNotAdvisedWhileTheServersRun() {
+    assertThat(advice("abc")).startsWith("wait for a, b").doesNotContain("recover");
+  }
+
+  @Test
+  void recoveryIsNotAdvisedWhileOneOfThemRuns() {
+    assertThat(advice("bc")).startsWith("start a; wait for b").doesNotContain("recover");
+  }
+
+  @Test
+  void recoveryIsAdvisedOnceTheyAreDown() {
+    assertThat(advice("c")).contains("sandrift volume recover");
+  }
+
+  @Test
+  void aRemovalDoesNotAdviseRecoveryWhileTheServersRun() {
+    RemovalWords removal = new RemovalWords(id("a"), List.of(unreachable));
+    assertThat(removal.unreachableData(id("b")::equals).orElseThrow()).doesNotContain("recover");
+  }
+
+  @Test
+  void aStarvedServerIsNamedAsTheCause() {
+    assertThat(RedundancyWords.forStarvedServers(unreachable, Set.of(id("a")), server -> true))
+        .hasValueSatisfying(words -> assertThat(words).startsWith("give a more processor time"));
+  }
+
+  @Test
+  void aStarvedServerDoesNotHideOneThatIsDown() {
+    assertThat(RedundancyWords.forStarvedServers(unreachable, Set.of(id("a")), id("a")::equals))
+        .isEmpty();
+  }
+
+  private String advice(String running) {
+    return RedundancyWords.advice(
+            unreachable,
+            new RedundancyWords.Rebuilds(
+                Duration.ofMinutes(15),
+                server -> false,
+                ids(running)::contains,
+                List.of(),
+                List.of()))
+        .orElseThrow();
+  }
+}
