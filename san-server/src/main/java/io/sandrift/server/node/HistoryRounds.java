@@ -9,6 +9,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
+import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.net.path.PathWatch;
 import java.time.Clock;
@@ -86,7 +87,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
               findings.volumesChanged();
               saving.copyEvents();
             });
-    history.starvation().start(() -> thread.execute(guarded(this::round)));
+    history.starvation().start(this::starvationChanged);
     history.membership().addListener(this);
     membersChanged();
     thread.every(
@@ -114,6 +115,11 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       thread.execute(guarded(this::round));
     }
     lastPromisedBytes = promised;
+  }
+
+  private void starvationChanged(Optional<Finding> finding) {
+    history.alerts().noteStarvation(finding);
+    thread.execute(guarded(this::round));
   }
 
   @Override

@@ -127,7 +127,7 @@ public final class RedundancyQuery {
   }
 
   public Optional<String> split() {
-    return causes.split.get();
+    return causes.split.get().map(status.starved()::asCauseOfSplit);
   }
 
   /** What to do about these servers, if the network is why they are missed. */

@@ -60,6 +60,8 @@ public final class Alerts implements AutoCloseable {
   /** This server's alerts while ZooKeeper can't record them; otherwise null. */
   private volatile @Nullable List<Alert> unrecorded;
 
+  private volatile Optional<Alert> starvation = Optional.empty();
+
   public Alerts(
       ServerId self,
       CuratorFramework zookeeper,
@@ -122,7 +124,9 @@ public final class Alerts implements AutoCloseable {
                 .serversDown(clock.millis(), this::missedFor)
                 .filter(alert -> isMissed(alert.server())),
             state.alerts().stream()
-                .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
+                .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())),
+            starvation.stream()
+                .filter(alert -> state.alerts().stream().map(Alert::key).noneMatch(alert.key()::equals)))
         .flatMap(alerts -> alerts)
         .toList();
     return StarvedServers.withoutSymptoms(all);
@@ -165,6 +169,15 @@ public final class Alerts implements AutoCloseable {
 
   private boolean isRunning(String server) {
     return membership.find(new ServerId(server)).isPresent();
+  }
+
+  /**
+   * Shows here at once whether this server is starved, since it then needs long to report that. On
+   * any thread; doesn't block.
+   */
+  public void noteStarvation(Optional<Finding> finding) {
+    long now = clock.millis();
+    starvation = finding.map(its -> Alert.of(its, self.value(), now, now));
   }
 
   /** Reports all current problems of this server. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.monitoring.alert;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.text.Words;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -54,6 +55,16 @@ public record StarvedServers(Set<ServerId> ids) {
             || findings.stream().anyMatch(each -> each.type() == AlertType.SERVER_STARVED)
         ? findings.stream().filter(each -> !SYMPTOMS.contains(each.type())).toList()
         : findings;
+  }
+
+  /** Replaces the advice to check a link, since servers that answer late look like a split. */
+  public String asCauseOfSplit(String split) {
+    return ids.isEmpty()
+        ? split
+        : split.replaceFirst("; check .*", "")
+            + "; first give "
+            + Words.listed(ids)
+            + " more processor time or memory";
   }
 
   public boolean contains(ServerId server) {

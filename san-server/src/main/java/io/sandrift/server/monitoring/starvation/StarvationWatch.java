@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,9 +51,9 @@ public final class StarvationWatch implements AutoCloseable {
   /**
    * Called once the server serves.
    *
-   * @param onStarved called when a shortage begins; must not block
+   * @param onChange told when a shortage begins or ends; must not block
    */
-  public void start(Runnable onStarved) {
+  public void start(Consumer<Optional<Finding>> onChange) {
     StarvationRule rule = new StarvationRule(read());
     thread.every(
         PERIOD,
@@ -64,9 +65,9 @@ public final class StarvationWatch implements AutoCloseable {
                   .map(
                       words ->
                           new Finding(AlertType.SERVER_STARVED, "server " + self + " " + words));
-          if (finding.isPresent() && !wasStarved) {
-            onStarved.run();
-            LOG.warn("The {}", finding.get().summary());
+          if (finding.isPresent() != wasStarved) {
+            onChange.accept(finding);
+            finding.ifPresent(now -> LOG.warn("The {}", now.summary()));
           }
         });
   }

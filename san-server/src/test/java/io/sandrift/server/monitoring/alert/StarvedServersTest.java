@@ -52,6 +52,15 @@ class StarvedServersTest {
     assertThat(starved.explainsLink(A, "the link between servers a and b2 is down")).isFalse();
   }
 
+  @Test
+  void aSplitIsBlamedOnALinkOnlyIfNoServerIsStarved() {
+    String split = "the cluster is split; check the link between them";
+
+    assertThat(StarvedServers.NONE.asCauseOfSplit(split)).isEqualTo(split);
+    assertThat(new StarvedServers(Set.of(A)).asCauseOfSplit(split))
+        .isEqualTo("the cluster is split; first give a more processor time or memory");
+  }
+
   private static Alert alert(AlertType type, String server) {
     return Alert.since(Instant.EPOCH, type, server, "trouble");
   }
