@@ -115,6 +115,7 @@ class SupportBundleIT {
       for (String server : List.of("server-1", "server-2")) {
         assertThat(files.get("servers/" + server + "/log.txt"))
             .contains("Registered as /sandrift/servers/" + server);
+        assertThat(files.get("servers/" + server + "/workers.json")).contains("\"history\"");
         assertThat(files.get("servers/" + server + "/threads.txt")).contains("\"notify\"");
         assertThat(files.get("servers/" + server + "/settings.json"))
             .contains("\"server.id\" : \"" + server);

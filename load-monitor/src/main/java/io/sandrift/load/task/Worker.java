@@ -4,12 +4,15 @@ import io.sandrift.load.fault.FaultHandler;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,13 +25,23 @@ import org.slf4j.LoggerFactory;
  *   <li>A task that throws is reported to the {@link FaultHandler}. It affects no other task, and
  *       not its own repetition.
  *   <li>After {@link #close}, tasks are dropped, so callers need not care whether the server stops.
+ *   <li>At most {@link #MAX_QUEUED} tasks may wait. Beyond that, a fault is reported, and {@link
+ *       #submit} fails. Tasks without a future are still run, since nobody would notice their loss.
+ *   <li>Its queue, delays and failures are counted in {@link WorkerStats}.
  *   <li>The thread is never interrupted, because Java would close any file that it is using.
  * </ul>
  */
 public final class Worker implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
+  /** Far more than any load causes; a producer that reaches it lacks a limit of its own. */
+  static final int MAX_QUEUED = 100_000;
+
+  private final String name;
+  private final WorkerStats stats;
   private final ScheduledExecutorService executor;
+  private final AtomicInteger queued = new AtomicInteger();
+  private final AtomicBoolean isOverflowReported = new AtomicBoolean();
   private volatile boolean isClosed;
 
   /** One thread, which starts with the first task and runs tasks in order. */
@@ -38,17 +51,28 @@ public final class Worker implements Executor, AutoCloseable {
 
   /** Several threads, whose tasks may overlap. */
   public Worker(String name, int threads) {
-    this(daemons(name, threads));
+    this.name = name;
+    this.stats = WorkerStats.of(name);
+    this.executor = daemons(name, threads, stats);
   }
 
-  /** Runs on the given executor, such as one in virtual time, and shuts it down when closed. */
+  /** Runs on the given executor, such as one in virtual time, and shuts it down when closed. Its figures are not shown. */
   public Worker(ScheduledExecutorService executor) {
+    this.name = "without a name";
+    this.stats = new WorkerStats();
     this.executor = executor;
   }
 
-  private static ScheduledExecutorService daemons(String name, int count) {
+  private static ScheduledExecutorService daemons(String name, int count, WorkerStats stats) {
     ScheduledThreadPoolExecutor executor =
-        new ScheduledThreadPoolExecutor(count, Daemons.named(name, count));
+        new ScheduledThreadPoolExecutor(count, Daemons.named(name, count)) {
+          @Override
+          protected void beforeExecute(Thread thread, Runnable task) {
+            if (task instanceof Delayed due) {
+              stats.began(Math.max(0, -due.getDelay(TimeUnit.MICROSECONDS)));
+            }
+          }
+        };
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     executor.setRemoveOnCancelPolicy(true);
     return executor;
@@ -62,7 +86,8 @@ public final class Worker implements Executor, AutoCloseable {
   /** Queues a task, and returns false if the worker takes no more. */
   public boolean offer(Runnable task) {
     try {
-      executor.execute(guarded(task));
+      checkQueue();
+      enqueue(guarded(task));
       return true;
     } catch (RejectedExecutionException closed) {
       return false;
@@ -71,14 +96,17 @@ public final class Worker implements Executor, AutoCloseable {
 
   /**
    * Queues a task for its result. The future fails with what the task throws, or with {@link
-   * RejectedExecutionException} if the worker closes first.
+   * RejectedExecutionException} if the queue is full, or the worker closes first.
    */
   public <T> CompletableFuture<T> submit(Callable<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     try {
-      executor.execute(() -> complete(result, task));
-    } catch (RejectedExecutionException closed) {
-      result.completeExceptionally(closed);
+      if (!checkQueue()) {
+        throw overflow();
+      }
+      enqueue(() -> complete(result, task));
+    } catch (RejectedExecutionException refused) {
+      result.completeExceptionally(refused);
     }
     return result;
   }
@@ -92,17 +120,56 @@ public final class Worker implements Executor, AutoCloseable {
         });
   }
 
+  /** Returns whether the queue is below its limit. Reports each overflow once. */
+  private boolean checkQueue() {
+    if (queued.get() < MAX_QUEUED) {
+      return true;
+    }
+    if (!isOverflowReported.getAndSet(true)) {
+      FaultHandler.report("Queueing a task for worker " + name, overflow());
+    }
+    return false;
+  }
+
+  private RejectedExecutionException overflow() {
+    return new RejectedExecutionException(MAX_QUEUED + " tasks already wait for worker " + name);
+  }
+
+  private void enqueue(Runnable task) {
+    addQueued(1);
+    try {
+      executor.execute(
+          () -> {
+            addQueued(-1);
+            task.run();
+          });
+    } catch (RejectedExecutionException closed) {
+      addQueued(-1);
+      throw closed;
+    }
+  }
+
+  private void addQueued(int change) {
+    stats.addQueued(change);
+    if (queued.addAndGet(change) == 0) {
+      isOverflowReported.set(false);
+    }
+  }
+
   private <T> void complete(CompletableFuture<T> result, Callable<T> task) {
     try {
       if (isClosed) {
         throw new RejectedExecutionException("the server is stopping");
       }
       if (!result.isCancelled()) {
-        result.complete(task.call());
+        T value = task.call();
+        stats.succeeded();
+        result.complete(value);
       }
     } catch (Throwable e) {
       // The caller may have stopped waiting, or may take any failure for one of a disk or a peer.
       if (!isClosed) {
+        stats.failed();
         FaultHandler.reportIfBug("A task on thread " + Thread.currentThread().getName(), e);
       }
       result.completeExceptionally(e);
@@ -192,11 +259,13 @@ public final class Worker implements Executor, AutoCloseable {
       try {
         if (!isClosed) {
           task.run();
+          stats.succeeded();
         }
       } catch (Throwable e) {
         if (isClosed) {
           LOG.debug("A task failed while its thread was closing", e);
         } else {
+          stats.failed();
           FaultHandler.report("A task on thread " + Thread.currentThread().getName(), e);
         }
       }

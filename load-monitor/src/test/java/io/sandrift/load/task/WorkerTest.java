@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.fault.ExpectedFault;
+import io.sandrift.load.fault.FaultHandler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,84 @@ class WorkerTest {
   void stop() {
     worker.close();
     release.countDown();
+  }
+
+  @Test
+  @ExpectedFault("tasks already wait for worker tested")
+  void aFullQueueFailsTheFutureOfAFurtherTask() {
+    fillQueue();
+
+    assertThat(worker.submit(() -> ran.set(true))).isCompletedExceptionally();
+  }
+
+  @Test
+  @ExpectedFault("tasks already wait for worker tested")
+  void aFullQueueIsReportedOnceAndLosesNoTaskWithoutAFuture() throws Exception {
+    fillQueue();
+    long faults = FaultHandler.count();
+    CountDownLatch runs = new CountDownLatch(2);
+
+    worker.execute(runs::countDown);
+    worker.execute(runs::countDown);
+    release.countDown();
+
+    runs.await();
+    assertThat(FaultHandler.count()).isEqualTo(faults + 1);
+  }
+
+  @Test
+  void waitingTasksAndTheirDelayAreCounted() {
+    try (Worker late = new Worker("late")) {
+      block(late);
+      CompletableFuture<?> waiting = late.submit(() -> {});
+      long queuedAt = System.nanoTime();
+      assertThat(stats("late").queued()).isOne();
+
+      double waited = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - queuedAt) / 1e6;
+      release.countDown();
+      waiting.join();
+
+      assertThat(stats("late").queued()).isZero();
+      assertThat(stats("late").lastDelaySeconds()).isPositive().isGreaterThanOrEqualTo(waited);
+    }
+  }
+
+  @Test
+  void theLastSuccessAndTheLastFailureAreNoted() {
+    try (Worker noted = new Worker("noted")) {
+      noted.submit(() -> {}).join();
+      assertThat(stats("noted").lastSuccessMillis()).isPositive();
+      assertThat(stats("noted").lastFailureMillis()).isZero();
+
+      CompletableFuture<?> failing =
+          noted.submit(
+              () -> {
+                throw new IOException("the disk is gone");
+              });
+
+      assertThat(failing).failsWithin(LIMIT);
+      assertThat(stats("noted").lastFailureMillis()).isPositive();
+    }
+  }
+
+  private static WorkerStats.Snapshot stats(String name) {
+    return WorkerStats.all().stream().filter(each -> each.name().equals(name)).findAny().get();
+  }
+
+  private void fillQueue() {
+    block(worker);
+    for (int i = 0; i < Worker.MAX_QUEUED; i++) {
+      worker.execute(() -> {});
+    }
+  }
+
+  /** Returns once the worker's thread waits for {@link #release}. */
+  private void block(Worker blocked) {
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    var unused =
+        blocked.submit(
+            () -> begun.complete(true) && release.await(LIMIT.toSeconds(), TimeUnit.SECONDS));
+    begun.join();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.sandrift.server.backup;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.CheckedClock;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.AccessLists;
@@ -42,7 +43,7 @@ public record BackupHost(
     Consumer<Volume> roomCheck,
     UnaryOperator<VolumeSpec> admission,
     DoubleSupplier slowdown,
-    CheckedClock clock) {
+    CheckedClock clock, ServerRuntime runtime) {
 
   /** A volume as it is now; empty if it is deleted. Blocks. */
   Optional<Volume> findVolume(String id) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Contents;
@@ -46,6 +47,7 @@ public final class BackupIndex {
 
   private static final int MOST_NAMESAKES = 100;
 
+  private final ServerRuntime runtime;
   private final Repository repository;
   private final Set<BackupName> deleted;
 
@@ -55,7 +57,8 @@ public final class BackupIndex {
   private @Nullable Contents listed;
   private Map<String, List<BackupName>> listedByVolume = Map.of();
 
-  BackupIndex(Repository repository, TargetLedger ledger) {
+  BackupIndex(Repository repository, TargetLedger ledger, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.repository = repository;
     this.deleted = ledger.deleted();
   }
@@ -159,7 +162,7 @@ public final class BackupIndex {
       return names.stream().flatMap(name -> entry(name).stream()).toList();
     }
     List<Entry> entries = new ArrayList<>();
-    try (Worker threads = new Worker("backup-roots", Window.TASKS);
+    try (Worker threads = runtime.worker("backup-roots", Window.TASKS);
         Window window = new Window(threads, repository.roundTrip())) {
       names.forEach(
           name -> window.submit(() -> entry(name), entry -> entry.ifPresent(entries::add)));

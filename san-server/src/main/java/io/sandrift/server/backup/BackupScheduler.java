@@ -3,6 +3,7 @@ package io.sandrift.server.backup;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.CatalogException;
@@ -48,17 +49,21 @@ final class BackupScheduler implements AutoCloseable {
   /** Longer than a restore takes to create its volume, and than its ZooKeeper session. */
   private static final Duration CREATION_LIMIT = Duration.ofSeconds(40);
 
+  private final ServerRuntime runtime;
   private final Map<VolumeId, Long> orphanedSince = new HashMap<>();
   private final BackupHost host;
   private final BackupTables tables;
   private final BackupHealth health;
   private final StandbyWatch standbys;
-  private final Worker thread = new Worker("backup-schedules");
+  private final Worker thread;
 
-  private long lookedAtNanos = System.nanoTime() - LOOK_EVERY.toNanos();
+  private long lookedAtNanos;
 
   BackupScheduler(
       BackupHost host, BackupTables tables, BackupHealth health, StandbyWatch standbys) {
+    this.runtime = host.runtime();
+    this.thread = runtime.worker("backup-schedules");
+    this.lookedAtNanos = runtime.nanoTime() - LOOK_EVERY.toNanos();
     this.host = host;
     this.tables = tables;
     this.health = health;
@@ -78,8 +83,8 @@ final class BackupScheduler implements AutoCloseable {
       try {
         adoptEarlierBackups();
         queueDueJobs(host.clock().instant(), MOST_QUEUED * servers.size());
-        if (!hasTargets || System.nanoTime() - lookedAtNanos >= LOOK_EVERY.toNanos()) {
-          lookedAtNanos = System.nanoTime();
+        if (!hasTargets || runtime.nanoTime() - lookedAtNanos >= LOOK_EVERY.toNanos()) {
+          lookedAtNanos = runtime.nanoTime();
           standbys.look();
           tidy();
         }
@@ -203,7 +208,7 @@ final class BackupScheduler implements AutoCloseable {
             .filter(id -> isGone(id.toString()))
             .collect(Collectors.toSet());
     orphanedSince.keySet().retainAll(orphans);
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     for (VolumeId id : orphans) {
       if (now - orphanedSince.computeIfAbsent(id, first -> now) >= CREATION_LIMIT.toNanos()) {
         host.access().remove(id);

@@ -34,9 +34,10 @@ public final class Backups implements AutoCloseable {
   private final Restores restores;
   private final JobRunner runner;
   private final BackupScheduler scheduler;
-  private final Worker requests = new Worker("backup-requests", 4);
+  private final Worker requests;
 
   public Backups(BackupHost host) {
+    this.requests = host.runtime().worker("backup-requests", 4);
     this.host = host;
     this.tables = BackupTables.of(host.zookeeper());
     this.targets = new Targets(host, tables);
@@ -232,7 +233,7 @@ public final class Backups implements AutoCloseable {
   }
 
   private BackupIndex index(BackupTarget target) {
-    return new BackupIndex(targets.open(target), tables.ledger(target).read());
+    return new BackupIndex(targets.open(target), tables.ledger(target).read(), host.runtime());
   }
 
   /**

@@ -120,7 +120,7 @@ final class CreateTask implements JobTask {
                         "the backup's snapshot of '" + volume.name() + "' was deleted"));
     BackupName name = new BackupName(part.volume(), job.id());
     TargetLedger.Store ledger = tables.ledger(target);
-    BackupIndex index = new BackupIndex(repository, ledger.read());
+    BackupIndex index = new BackupIndex(repository, ledger.read(), host.runtime());
     Root previous =
         index
             .newest(
@@ -366,7 +366,7 @@ final class CreateTask implements JobTask {
   /** Notes the new backup, and deletes those that have expired. */
   private void record(BackupJob job, BackupTarget target, Repository repository, String volume) {
     TargetLedger.Store ledger = tables.ledger(target);
-    BackupIndex index = new BackupIndex(repository, ledger.read());
+    BackupIndex index = new BackupIndex(repository, ledger.read(), host.runtime());
     boolean isScheduled = job.order().by().isEmpty();
     List<BackupName> names = new ArrayList<>(index.namesOf(volume));
     List<Root> roots =

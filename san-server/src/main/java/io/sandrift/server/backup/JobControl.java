@@ -1,5 +1,6 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.replication.repartition.CopyRateControl;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.TargetException;
@@ -34,6 +35,7 @@ final class JobControl implements Supervisor {
   /** This server must stop working on the job, and leave it as it is. */
   static final class LeadLostException extends RuntimeException {}
 
+  private final ServerRuntime runtime;
   private final BackupTables tables;
   private final int epoch;
   private final BooleanSupplier isStopping;
@@ -45,7 +47,7 @@ final class JobControl implements Supervisor {
   private volatile BackupJob job;
   private volatile double share;
   private volatile double sharePerPiece;
-  private volatile long savedAtNanos = System.nanoTime();
+  private volatile long savedAtNanos;
 
   private volatile boolean isWaiting;
   private volatile boolean hasWorked;
@@ -57,6 +59,8 @@ final class JobControl implements Supervisor {
       BooleanSupplier isStopping,
       LongConsumer readMeter,
       LongConsumer writeMeter) {
+    this.runtime = host.runtime();
+    this.savedAtNanos = runtime.nanoTime();
     this.job = job;
     this.tables = tables;
     this.epoch = job.epoch();
@@ -66,7 +70,7 @@ final class JobControl implements Supervisor {
     this.share = job.progress().share();
     this.readBytes = new AtomicLong(job.progress().readBytes());
     this.writtenBytes = new AtomicLong(job.progress().writtenBytes());
-    this.pace = new CopyRateControl(host.slowdown()::getAsDouble, System::nanoTime, host.clock());
+    this.pace = new CopyRateControl(host.slowdown()::getAsDouble, runtime::nanoTime, host.clock());
     pace.limit((double) job.order().bytesPerSecond());
   }
 
@@ -103,7 +107,7 @@ final class JobControl implements Supervisor {
                                   own.progress().reports() + 1)));
                 })
             .orElseThrow();
-    savedAtNanos = System.nanoTime();
+    savedAtNanos = runtime.nanoTime();
     return job;
   }
 
@@ -146,7 +150,7 @@ final class JobControl implements Supervisor {
   public void awaitTurn() {
     check();
     reached(share + sharePerPiece);
-    if (System.nanoTime() - savedAtNanos >= 2 * CHECKPOINT_NANOS) {
+    if (runtime.nanoTime() - savedAtNanos >= 2 * CHECKPOINT_NANOS) {
       // Work without checkpoints still shows its progress.
       save("", own -> own);
     }
@@ -159,7 +163,7 @@ final class JobControl implements Supervisor {
 
   @Override
   public boolean isCheckpointDue() {
-    return System.nanoTime() - savedAtNanos >= CHECKPOINT_NANOS;
+    return runtime.nanoTime() - savedAtNanos >= CHECKPOINT_NANOS;
   }
 
   @Override
@@ -208,7 +212,7 @@ final class JobControl implements Supervisor {
   }
 
   private <T> T repeat(Supplier<T> request) {
-    long began = System.nanoTime();
+    long began = runtime.nanoTime();
     for (long wait = STEP_NANOS / 4; ; wait = Math.min(2 * wait, LONGEST_PAUSE_NANOS)) {
       check();
       try {
@@ -216,10 +220,10 @@ final class JobControl implements Supervisor {
         isWaiting = false;
         return answer;
       } catch (TargetException e) {
-        if (!e.isTransient() || System.nanoTime() - began > PATIENCE.toNanos()) {
+        if (!e.isTransient() || runtime.nanoTime() - began > PATIENCE.toNanos()) {
           throw e;
         }
-        if (System.nanoTime() - began > CHECKPOINT_NANOS) {
+        if (runtime.nanoTime() - began > CHECKPOINT_NANOS) {
           beginWaiting(e);
         }
         pause(wait + ThreadLocalRandom.current().nextLong(wait / 2));
@@ -243,8 +247,8 @@ final class JobControl implements Supervisor {
   }
 
   void pause(long nanos) {
-    for (long end = System.nanoTime() + nanos; end - System.nanoTime() > 0; check()) {
-      LockSupport.parkNanos(Math.min(STEP_NANOS, end - System.nanoTime()));
+    for (long end = runtime.nanoTime() + nanos; end - runtime.nanoTime() > 0; check()) {
+      LockSupport.parkNanos(Math.min(STEP_NANOS, end - runtime.nanoTime()));
     }
   }
 }

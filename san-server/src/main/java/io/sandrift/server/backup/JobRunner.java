@@ -3,6 +3,7 @@ package io.sandrift.server.backup;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.WrongKeyException;
 import io.sandrift.volume.backup.retention.BackupEndedException;
@@ -53,12 +54,13 @@ final class JobRunner implements AutoCloseable {
   /** Since when a job has moved no data, and when it is tried again. */
   private record Rest(long sinceNanos, long untilNanos) {}
 
+  private final ServerRuntime runtime;
   private final BackupHost host;
   private final BackupTables tables;
   private final Targets targets;
   private final Map<BackupJob.Kind, JobTask> tasks;
-  private final Worker claiming = new Worker("backup-claims");
-  private final Worker leading = new Worker("backup-jobs", MOST_THREADS);
+  private final Worker claiming;
+  private final Worker leading;
   private final Map<String, JobControl> running = new ConcurrentHashMap<>();
   private final Map<String, Rest> resting = new ConcurrentHashMap<>();
   private final LongAdder readBytes = new LongAdder();
@@ -66,6 +68,9 @@ final class JobRunner implements AutoCloseable {
 
   JobRunner(
       BackupHost host, BackupTables tables, Targets targets, Map<BackupJob.Kind, JobTask> tasks) {
+    this.runtime = host.runtime();
+    this.claiming = runtime.worker("backup-claims");
+    this.leading = runtime.worker("backup-jobs", MOST_THREADS);
     this.host = host;
     this.tables = tables;
     this.targets = targets;
@@ -108,7 +113,7 @@ final class JobRunner implements AutoCloseable {
 
   /** The jobs that don't rest, and then those whose rest has been over for longest. */
   private List<BackupJob> inTurn(List<BackupJob> jobs) {
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     Map<String, Long> left = new HashMap<>();
     resting.forEach((id, rest) -> left.put(id, rest.untilNanos() - now));
     return jobs.stream()
@@ -211,7 +216,7 @@ final class JobRunner implements AutoCloseable {
 
   /** Returns why the job has failed; empty if it is done, and null if it rests. */
   private @Nullable String work(JobControl control, JobTask task) {
-    try (Worker threads = new Worker("backup-pieces", Window.TASKS)) {
+    try (Worker threads = runtime.worker("backup-pieces", Window.TASKS)) {
       BackupTarget target = targets.get(control.job().order().target());
       task.run(
           control,
@@ -238,7 +243,7 @@ final class JobRunner implements AutoCloseable {
 
   /** Returns false if nothing was moved for so long that further attempts are pointless. */
   private boolean rest(JobControl control, RuntimeException cause) {
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     Rest last = resting.get(control.job().id());
     long since = last == null || control.hasWorked() ? now : last.sinceNanos();
     long pause = Math.min(LONGEST_REST.toNanos(), RETRY_PAUSE.toNanos() + (now - since) / 8);

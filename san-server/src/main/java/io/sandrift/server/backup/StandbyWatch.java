@@ -1,5 +1,6 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.format.WrongKeyException;
@@ -30,15 +31,18 @@ final class StandbyWatch implements AutoCloseable {
   /** S3 charges for each look. */
   private static final Duration BUCKET_PAUSE = Duration.ofMinutes(1);
 
+  private final ServerRuntime runtime;
   private final BackupHost host;
   private final BackupTables tables;
   private final Targets targets;
   private final Restores restores;
-  private final Worker threads = new Worker("backup-standbys", 8);
+  private final Worker threads;
   private final Set<String> beingLookedAt = ConcurrentHashMap.newKeySet();
   private final Map<String, Long> lookedAtNanos = new ConcurrentHashMap<>();
 
   StandbyWatch(BackupHost host, BackupTables tables, Targets targets, Restores restores) {
+    this.runtime = host.runtime();
+    this.threads = runtime.worker("backup-standbys", 8);
     this.host = host;
     this.tables = tables;
     this.targets = targets;
@@ -77,7 +81,7 @@ final class StandbyWatch implements AutoCloseable {
       if (target.location().needsCredentials() && !isBucketDue(name)) {
         return;
       }
-      BackupIndex index = new BackupIndex(targets.open(target), tables.ledger(target).read());
+      BackupIndex index = new BackupIndex(targets.open(target), tables.ledger(target).read(), host.runtime());
       standbys.forEach(standby -> restores.update(standby.volume().toString(), index));
     } catch (TargetException | BackupException | WrongKeyException e) {
       BackupStatus.Failure failure =
@@ -92,7 +96,7 @@ final class StandbyWatch implements AutoCloseable {
   }
 
   private boolean isBucketDue(String target) {
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     return now
         == lookedAtNanos.merge(
             target, now, (last, any) -> now - last < BUCKET_PAUSE.toNanos() ? last : now);

@@ -1,6 +1,7 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.TargetException;
@@ -35,12 +36,15 @@ final class TargetCalls {
     void waited(Duration time);
   }
 
+  private final ServerRuntime runtime;
   private final String target;
   private final AtomicInteger abandoned = new AtomicInteger();
   private final AtomicInteger waiting = new AtomicInteger();
-  private volatile long answeredAtNanos = System.nanoTime();
+  private volatile long answeredAtNanos;
 
-  TargetCalls(String target) {
+  TargetCalls(String target, ServerRuntime runtime) {
+    this.runtime = runtime;
+    this.answeredAtNanos = runtime.nanoTime();
     this.target = target;
   }
 
@@ -48,8 +52,8 @@ final class TargetCalls {
     if (abandoned.get() >= MOST_ABANDONED) {
       throw silent();
     }
-    long began = System.nanoTime();
-    Worker thread = new Worker("backup-target");
+    long began = runtime.nanoTime();
+    Worker thread = runtime.worker("backup-target");
     CompletableFuture<T> answer = thread.submit(request::get);
     thread.finish();
     try {
@@ -57,9 +61,9 @@ final class TargetCalls {
           .handle((result, failure) -> true)
           .completeOnTimeout(false, STEP_MILLIS, TimeUnit.MILLISECONDS)
           .join()) {
-        watcher.waited(Duration.ofNanos(System.nanoTime() - began));
+        watcher.waited(Duration.ofNanos(runtime.nanoTime() - began));
       }
-      answeredAtNanos = System.nanoTime();
+      answeredAtNanos = runtime.nanoTime();
       return answer.join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
@@ -78,12 +82,12 @@ final class TargetCalls {
     return new Repository.Retry() {
       @Override
       public <T> T call(Supplier<T> request) {
-        long end = System.nanoTime() + SLOW.toNanos();
+        long end = runtime.nanoTime() + SLOW.toNanos();
         for (int attempt = 1; ; attempt++) {
           try {
             return callBriefly(request);
           } catch (TargetException e) {
-            if (!e.isTransient() || attempt == ATTEMPTS || System.nanoTime() - end > 0) {
+            if (!e.isTransient() || attempt == ATTEMPTS || runtime.nanoTime() - end > 0) {
               throw e;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50L * attempt));
@@ -101,7 +105,7 @@ final class TargetCalls {
           time -> {
             // Once a request was abandoned, the target is known to hang.
             boolean isSilent =
-                System.nanoTime() - answeredAtNanos > SLOW.toNanos()
+                runtime.nanoTime() - answeredAtNanos > SLOW.toNanos()
                     && (time.compareTo(SLOW) > 0 || abandoned.get() > 0);
             if (time.compareTo(BRIEF_LIMIT) > 0 || (isOneTooMany && isSilent)) {
               throw TargetException.refused(silence());

@@ -250,7 +250,7 @@ public final class Targets {
   }
 
   TargetCalls calls(TargetLocation location) {
-    return calls.computeIfAbsent(location, its -> new TargetCalls(its.url()));
+    return calls.computeIfAbsent(location, its -> new TargetCalls(its.url(), host.runtime()));
   }
 
   /** Opens a target for a caller who doesn't wait long. */

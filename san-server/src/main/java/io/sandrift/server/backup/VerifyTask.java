@@ -34,8 +34,8 @@ final class VerifyTask implements JobTask {
       JobControl control, BackupTarget target, Repository repository, Executor threads) {
     List<BackupJob.Part> parts = control.job().parts();
     Supplier<List<BackupName>> all =
-        () -> new BackupIndex(repository, tables.ledger(target).read()).names();
-    Contents contents = new BackupIndex(repository, tables.ledger(target).read()).contents();
+        () -> new BackupIndex(repository, tables.ledger(target).read(), host.runtime()).names();
+    Contents contents = new BackupIndex(repository, tables.ledger(target).read(), host.runtime()).contents();
     List<BackupName> chosen =
         contents.backups().stream()
             .filter(name -> parts.isEmpty() || parts.stream().anyMatch(part -> selects(part, name)))

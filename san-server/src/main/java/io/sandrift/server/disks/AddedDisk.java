@@ -1,5 +1,6 @@
 package io.sandrift.server.disks;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.store.DiskWatch;
@@ -31,16 +32,16 @@ final class AddedDisk {
   private volatile boolean isUnmounted;
   private int probes;
 
-  private AddedDisk(Path mount, Disk disk, Object labelKey, Optional<BlockDevice> device) {
+  private AddedDisk(Path mount, Disk disk, Object labelKey, Optional<BlockDevice> device, ServerRuntime runtime) {
     this.mount = mount;
     this.disk = disk;
     this.labelKey = labelKey;
     this.device = device;
-    this.prober = new Worker("disk-" + disk.number() + "-probe");
+    this.prober = runtime.worker("disk-" + disk.number() + "-probe");
   }
 
   /** Opens the store that is there. It never makes a new one, which would read as zeros. */
-  static AddedDisk open(int number, Path mount, StoreOptions options)
+  static AddedDisk open(int number, Path mount, StoreOptions options, ServerRuntime runtime)
       throws IOException, StoreException {
     Path directory = storeOf(mount);
     Path superblock = directory.resolve("store.json");
@@ -51,7 +52,7 @@ final class AddedDisk {
     Optional<BlockDevice> device = BlockDevice.mountedAt(mount);
     String foundClass = Mount.classAt(mount);
     AddedDisk opened =
-        new AddedDisk(mount, Disk.open(number, directory, options.isolated()), labelKey, device);
+        new AddedDisk(mount, Disk.open(number, directory, options.isolated()), labelKey, device, runtime);
     opened.disk.measure();
     opened.disk.setFoundClass(foundClass);
     opened.prober.every(PROBE_PAUSE, opened::probe);

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,9 @@ record BlockDevice(List<Path> statistics) {
   private static final int TO_SECTORS = 2;
 
   private static final int SECTORS_OF_ACCESS = DiskMeter.ACCESS_BYTES / 512;
+
+  /** Stands in for the count of a device that has none. */
+  private static final AtomicLong ALWAYS_GROWING = new AtomicLong();
 
   /**
    * Returns empty for a plain directory, whose device also works for others. Blocks on the disk.
@@ -45,11 +49,11 @@ record BlockDevice(List<Path> statistics) {
    */
   OptionalLong completedWrites() {
     if (statistics.isEmpty()) {
-      return OptionalLong.of(System.nanoTime());
+      return OptionalLong.of(ALWAYS_GROWING.incrementAndGet());
     }
     // A mount has read something, but older kernels count nothing for NVMe with native multipath.
     return counters().stream()
-        .mapToLong(all -> Arrays.stream(all).sum() == 0 ? System.nanoTime() : all[COMPLETED_WRITES])
+        .mapToLong(all -> Arrays.stream(all).sum() == 0 ? ALWAYS_GROWING.incrementAndGet() : all[COMPLETED_WRITES])
         .findAny();
   }
 

@@ -63,7 +63,7 @@ public final class DiskService implements AutoCloseable {
   private final MovableCopies copies;
   private final DriveWatcher drives;
   private final DiskReports reports;
-  private final Worker driveLooks = new Worker("disk-drives");
+  private final Worker driveLooks;
 
   /** Null until this server is a member. */
   private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
@@ -89,6 +89,7 @@ public final class DiskService implements AutoCloseable {
       Hosting hosting,
       OnlineVolumes volumes,
       Runnable beforeFirstDisk) {
+    this.driveLooks = setup.runtime().worker("disk-drives");
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;

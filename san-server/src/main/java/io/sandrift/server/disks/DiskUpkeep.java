@@ -1,5 +1,6 @@
 package io.sandrift.server.disks;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.Hosting;
@@ -52,8 +53,8 @@ final class DiskUpkeep {
   private final DiskWatcher watcher;
   private final Object commands;
   private final SpareCatalogs spares;
-  private final Worker moves = new Worker("disk-moves");
-  private final Worker placing = new Worker("disk-homes");
+  private final Worker moves;
+  private final Worker placing;
   private final Set<VolumeId> unplaced = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
@@ -77,13 +78,16 @@ final class DiskUpkeep {
       OnlineVolumes volumes,
       DiskWatcher watcher,
       Object commands) {
+    ServerRuntime runtime = setup.runtime();
+    this.moves = runtime.worker("disk-moves");
+    this.placing = runtime.worker("disk-homes");
     this.disks = disks;
     this.registry = registry;
     this.arrivals = arrivals;
     this.volumes = volumes;
     this.watcher = watcher;
     this.commands = commands;
-    this.spares = new SpareCatalogs(setup.server(), setup.catalogFile(), disks, watcher::mountOf);
+    this.spares = new SpareCatalogs(setup.server(), setup.catalogFile(), disks, watcher::mountOf, setup.runtime());
     this.copies = new MovableCopies(setup.server(), disks, hosting, volumes, moves::isClosed);
     this.mover =
         new DiskMover(
@@ -92,7 +96,7 @@ final class DiskUpkeep {
             registry,
             setup.rebuildAfter(),
             spares::save,
-            System::nanoTime,
+            runtime::nanoTime,
             LockSupport::parkNanos);
   }
 
@@ -224,7 +228,7 @@ final class DiskUpkeep {
   /** The disk stays listed until this ends, so that it can't be added again meanwhile. */
   private CompletableFuture<?> erase(DiskList.Entry entry) {
     CompletableFuture<?> closed = watcher.close(entry.number());
-    return DiskWatcher.onOwnThread(
+    return watcher.onOwnThread(
         () -> {
           closed.join();
           try {

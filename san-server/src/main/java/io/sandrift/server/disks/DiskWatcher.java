@@ -1,6 +1,7 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
@@ -45,13 +46,14 @@ final class DiskWatcher implements AutoCloseable {
 
   private record Refusal(String reason, long atNanos) {}
 
+  private final ServerRuntime runtime;
   private final DiskSetup setup;
   private final Disks disks;
   private final DiskRegistry registry;
   private final DiskCounters counters;
   private final Arrival arrival;
-  private final Worker judge = new Worker("disk-health");
-  private final Worker search = new Worker("disk-search");
+  private final Worker judge;
+  private final Worker search;
   private final Map<Integer, AddedDisk> open = new ConcurrentHashMap<>();
   private final Map<Integer, Refusal> refusals = new ConcurrentHashMap<>();
   private final Map<Integer, CompletableFuture<?>> openings = new ConcurrentHashMap<>();
@@ -68,6 +70,9 @@ final class DiskWatcher implements AutoCloseable {
 
   DiskWatcher(
       DiskSetup setup, Disks disks, DiskRegistry registry, DiskCounters counters, Arrival arrival) {
+    this.runtime = setup.runtime();
+    this.judge = runtime.worker("disk-health");
+    this.search = runtime.worker("disk-search");
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;
@@ -178,7 +183,7 @@ final class DiskWatcher implements AutoCloseable {
         && !openings.containsKey(entry.number())
         && disks.find(entry.number()).isEmpty()
         && !isClosing(entry.number())
-        && (refusal == null || System.nanoTime() - refusal.atNanos() > RETRY.toNanos());
+        && (refusal == null || runtime.nanoTime() - refusal.atNanos() > RETRY.toNanos());
   }
 
   /** A mount that hangs keeps one thread, and is left out until it answers. */
@@ -212,7 +217,7 @@ final class DiskWatcher implements AutoCloseable {
         withFailedSync.remove(entry.number());
       }
       updateLabel(entry, mount);
-      added = AddedDisk.open(entry.number(), mount, setup.options());
+      added = AddedDisk.open(entry.number(), mount, setup.options(), runtime);
       arrival.prepare(entry, added);
       if (admit(entry, added)) {
         disks.reopenLocations();
@@ -264,7 +269,7 @@ final class DiskWatcher implements AutoCloseable {
     if (!refusal(entry.number()).equals(Optional.of(reason))) {
       LOG.error("Disk {} is not used: {}", entry.name(), reason);
     }
-    refusals.put(entry.number(), new Refusal(reason, System.nanoTime()));
+    refusals.put(entry.number(), new Refusal(reason, runtime.nanoTime()));
   }
 
   /** Stops using a disk at once. The future completes when its files are closed. */
@@ -298,8 +303,8 @@ final class DiskWatcher implements AutoCloseable {
     awaitAll(awaited, CLOSE_LIMIT);
   }
 
-  static <T> CompletableFuture<T> onOwnThread(Callable<T> work) {
-    Worker thread = new Worker("disk-open");
+  <T> CompletableFuture<T> onOwnThread(Callable<T> work) {
+    Worker thread = runtime.worker("disk-open");
     CompletableFuture<T> result = thread.submit(work);
     thread.finish();
     return result;

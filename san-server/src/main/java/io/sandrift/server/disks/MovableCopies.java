@@ -99,7 +99,7 @@ record MovableCopies(
         disks,
         volume,
         disks.opened(id).orElseThrow(() -> new StoreException("it was deleted")),
-        isStopping);
+        isStopping, volumes.runtime());
   }
 
   /** The step that keeps a lineage open during long work, or throws to end that. */

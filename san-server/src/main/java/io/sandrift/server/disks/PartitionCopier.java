@@ -1,5 +1,6 @@
 package io.sandrift.server.disks;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionLedger;
@@ -155,14 +156,14 @@ final class PartitionCopier implements AutoCloseable {
   }
 
   /** Makes one pass over the grains that were written; false if the time was over first. */
-  boolean copyWritten(Duration limit) throws StoreException {
-    long end = System.nanoTime() + limit.toNanos();
+  boolean copyWritten(Duration limit, ServerRuntime runtime) throws StoreException {
+    long end = runtime.nanoTime() + limit.toNanos();
     GrainSet pass;
     synchronized (written) {
       pass = written.copy();
     }
     for (int grain = pass.next(0); grain >= 0; grain = pass.next(grain + 1)) {
-      if (System.nanoTime() - end > 0) {
+      if (runtime.nanoTime() - end > 0) {
         return false;
       }
       copy(grain, 1);

@@ -2,6 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
@@ -92,6 +93,7 @@ final class Relocation {
     }
   }
 
+  private final ServerRuntime runtime;
   private final ServerId self;
   private final Disks disks;
   private final ClosableLineage volume;
@@ -103,7 +105,8 @@ final class Relocation {
       Disks disks,
       ClosableLineage volume,
       SpreadLineage extents,
-      BooleanSupplier isStopping) {
+      BooleanSupplier isStopping, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.self = self;
     this.disks = disks;
     this.volume = volume;
@@ -167,7 +170,7 @@ final class Relocation {
     copier.flush();
     for (int pass = 0; pass < MOST_PASSES && copier.backlog() > SMALL_BACKLOG; pass++) {
       goOn.run();
-      copier.copyWritten(PASS);
+      copier.copyWritten(PASS, runtime);
     }
     goOn.run();
     copier.flush();
@@ -185,7 +188,7 @@ final class Relocation {
       suspend(partitions);
       awaitQuiet(partitions);
       FaultPoint.reach(self, "home-suspended");
-      if (!copier.copyWritten(limit) || copier.backlog() > 0) {
+      if (!copier.copyWritten(limit, runtime) || copier.backlog() > 0) {
         return false;
       }
       copier.flush();
@@ -287,14 +290,14 @@ final class Relocation {
   }
 
   private void awaitQuiet(Collection<Integer> partitions) throws StoreException {
-    long end = System.nanoTime() + QUIET_LIMIT.toNanos();
+    long end = runtime.nanoTime() + QUIET_LIMIT.toNanos();
     while (!partitions.stream().allMatch(volume.owned()::isQuiet)
         || !volume
             .replicas()
             .areStopped(partitions)
             .completeOnTimeout(false, 1, TimeUnit.SECONDS)
             .join()) {
-      if (System.nanoTime() - end > 0) {
+      if (runtime.nanoTime() - end > 0) {
         throw new StoreException("its requests don't end");
       }
       LockSupport.parkNanos(LOOK.toNanos());

@@ -2,6 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.recovery.CatalogFile;
 import io.sandrift.server.recovery.SavedCatalog;
@@ -48,11 +49,12 @@ public final class SpareCatalogs implements AutoCloseable {
   /** A large catalog is saved more seldom: the pause is at least so many times a save's work. */
   private static final int REST_FACTOR = 20;
 
+  private final ServerRuntime runtime;
   private final ServerId self;
   private final Path original;
   private final Disks disks;
   private final IntFunction<Optional<Path>> mounts;
-  private final Worker thread = new Worker("disk-catalogs");
+  private final Worker thread;
   private volatile Duration pause = PAUSE;
 
   // Guarded by this.
@@ -65,7 +67,9 @@ public final class SpareCatalogs implements AutoCloseable {
    * @param original the catalog's file in the data directory
    * @param mounts where each open added disk is, by its number
    */
-  SpareCatalogs(ServerId self, Path original, Disks disks, IntFunction<Optional<Path>> mounts) {
+  SpareCatalogs(ServerId self, Path original, Disks disks, IntFunction<Optional<Path>> mounts, ServerRuntime runtime) {
+    this.runtime = runtime;
+    this.thread = runtime.worker("disk-catalogs");
     this.self = self;
     this.original = original;
     this.disks = disks;
@@ -115,7 +119,7 @@ public final class SpareCatalogs implements AutoCloseable {
     if (found.equals(fileVersion)) {
       return;
     }
-    long began = System.nanoTime();
+    long began = runtime.nanoTime();
     SavedCatalog catalog = new CatalogFile(original).read();
     fileVersion = found;
     // Maps are saved late, so the newest transaction alone doesn't show every change.
@@ -127,7 +131,7 @@ public final class SpareCatalogs implements AutoCloseable {
       catalogVersion = version;
       current.clear();
     }
-    pause = Duration.ofNanos(Math.max(PAUSE.toNanos(), REST_FACTOR * (System.nanoTime() - began)));
+    pause = Duration.ofNanos(Math.max(PAUSE.toNanos(), REST_FACTOR * (runtime.nanoTime() - began)));
   }
 
   /**

@@ -52,7 +52,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   private final OnlineVolumes online;
   private final DeletedVolumes deleted;
   private final Duration lookEvery;
-  private final Worker thread = new Worker("volumes");
+  private final Worker thread;
 
   private volatile Consumer<VolumeId> beforeEmpty = volume -> {};
   private volatile Runnable beforeClone = () -> {};
@@ -79,6 +79,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
       OnlineVolumes online,
       DeletedVolumes deleted,
       Duration lookEvery) {
+    this.thread = online.runtime().worker("volumes");
     this.catalog = catalog;
     this.mirror = mirror;
     this.lifecycle = lifecycle;

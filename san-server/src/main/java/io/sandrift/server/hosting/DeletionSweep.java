@@ -3,6 +3,7 @@ package io.sandrift.server.hosting;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -31,7 +32,7 @@ public final class DeletionSweep implements AutoCloseable {
   private final DeletionMarks marks;
   private final Supplier<Set<ServerId>> members;
   private final Predicate<ServerId> hasLeft;
-  private final Worker thread = new Worker("deletions");
+  private final Worker thread;
 
   /** The last confirmed value; 0 if none yet. */
   private long confirmed;
@@ -45,7 +46,8 @@ public final class DeletionSweep implements AutoCloseable {
       Hosting volumes,
       DeletionMarks marks,
       Supplier<Set<ServerId>> members,
-      Predicate<ServerId> hasLeft) {
+      Predicate<ServerId> hasLeft, ServerRuntime runtime) {
+    this.thread = runtime.worker("deletions");
     this.self = self;
     this.volumes = volumes;
     this.marks = marks;

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.fencing.NexusScope;
@@ -71,7 +72,7 @@ public final class Disconnects {
       CuratorFramework zookeeper,
       PeerCalls peers,
       Supplier<Set<ServerId>> servers,
-      LostLogins lost) {
+      LostLogins lost, ServerRuntime runtime) {
     this.targets = targets;
     this.peers = new PeerRpc(peers);
     this.servers = servers;
@@ -82,7 +83,7 @@ public final class Disconnects {
             lost,
             new CopyLogins(zookeeper, peers),
             lineage -> primaries(mirror, lineage),
-            PRIMARY_PATIENCE);
+            PRIMARY_PATIENCE, runtime);
   }
 
   /**

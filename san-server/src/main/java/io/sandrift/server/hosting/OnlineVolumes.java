@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OnlineVolumes implements HostedLineages {
 
+  private final ServerRuntime runtime;
   /** Guarded by this, like the others. */
   private final Map<VolumeId, OpenLineage> lineages = new HashMap<>();
 
@@ -62,10 +64,16 @@ public final class OnlineVolumes implements HostedLineages {
   /**
    * @param space asked by the writes that find none
    */
-  public OnlineVolumes(CatalogMirror mirror, Disks disks, SpaceSource space) {
+  public OnlineVolumes(CatalogMirror mirror, Disks disks, SpaceSource space, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.space = space;
     this.known = new MirroredLineages(mirror, disks);
-    this.trash = new TrashSpace(mirror, disks::allocatedBytes, System::nanoTime);
+    this.trash = new TrashSpace(mirror, disks::allocatedBytes, runtime::nanoTime);
+  }
+
+  /** The workers and the clock for everything that works on these volumes. */
+  public ServerRuntime runtime() {
+    return runtime;
   }
 
   SpaceSource space() {
@@ -306,10 +314,10 @@ public final class OnlineVolumes implements HostedLineages {
   }
 
   private synchronized boolean await(BooleanSupplier condition, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long deadline = runtime.nanoTime() + timeout.toNanos();
     try {
       while (!condition.getAsBoolean()) {
-        long left = deadline - System.nanoTime();
+        long left = deadline - runtime.nanoTime();
         if (left <= 0) {
           return false;
         }

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting;
 import io.netty.channel.EventLoop;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
@@ -63,8 +64,9 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   }
 
   /** What the routes of all lineages at this server have in common. */
-  record Routing(ServerId self, PeerLinks links, Duration patience) {}
+  record Routing(ServerId self, PeerLinks links, Duration patience, ServerRuntime runtime) {}
 
+  private final ServerRuntime runtime;
   private final ServerId self;
   private final StripeLayout layout;
   private final LineageGates owned;
@@ -81,7 +83,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   /** The logins at this server, until nothing that they wrote can reach a primary any more. */
   private final Map<NexusLogin, Route> logins = new ConcurrentHashMap<>();
 
-  private final AtomicLong keptUntilNanos = new AtomicLong(System.nanoTime());
+  private final AtomicLong keptUntilNanos;
 
   OpenLineage(
       LineageSpec volume,
@@ -92,6 +94,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
       PartitionMapFollower follower,
       NexusEpochs epochs,
       Routing routing) {
+    this.runtime = routing.runtime();
+    this.keptUntilNanos = new AtomicLong(runtime.nanoTime());
     this.volume = volume;
     this.self = routing.self();
     this.layout = layout;
@@ -103,6 +107,11 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     this.links = routing.links();
     this.epochs = epochs;
     this.patience = routing.patience();
+  }
+
+  /** The workers and the clock of this server. */
+  ServerRuntime runtime() {
+    return runtime;
   }
 
   /** Follows the map and the logins from now on. */
@@ -189,12 +198,12 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   /** Keeps it open for at least so long. */
   void keepFor(Duration time) {
     keptUntilNanos.accumulateAndGet(
-        System.nanoTime() + time.toNanos(), (one, other) -> one - other > 0 ? one : other);
+        runtime.nanoTime() + time.toNanos(), (one, other) -> one - other > 0 ? one : other);
   }
 
   @Override
   public boolean isInUse() {
-    return owned.hasNexuses() || keptUntilNanos.get() - System.nanoTime() > 0;
+    return owned.hasNexuses() || keptUntilNanos.get() - runtime.nanoTime() > 0;
   }
 
   @Override

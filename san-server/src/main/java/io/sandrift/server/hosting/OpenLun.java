@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.LossNotice;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.block.SpaceWait;
@@ -36,6 +37,7 @@ final class OpenLun implements AutoCloseable {
 
   private record Login(OpenLineage.Way way, Runnable onFenced) {}
 
+  private final ServerRuntime runtime;
   private final OpenLineage lineage;
   private final EventLoop loop;
   private final StripedDevice unrouted;
@@ -48,11 +50,13 @@ final class OpenLun implements AutoCloseable {
   /** The logins that have begun and aren't released. Guarded by this, like the fields below. */
   private int users;
 
-  private long usedAtNanos = System.nanoTime();
+  private long usedAtNanos;
   private long ownOperations;
   private boolean isRetired;
 
   private OpenLun(OpenLineage lineage, PublishedLun online, OpenLineage.Way own, EventLoop loop) {
+    this.runtime = lineage.runtime();
+    this.usedAtNanos = runtime.nanoTime();
     LunSpec disk = online.disk();
     StripedDevice bytes = StripedDevice.unrouted(lineage.layout(), disk.sizeBytes());
     this.lineage = lineage;
@@ -110,13 +114,13 @@ final class OpenLun implements AutoCloseable {
 
   /** Keeps it open for a while; false if it is closed already. */
   synchronized boolean use() {
-    usedAtNanos = System.nanoTime();
+    usedAtNanos = runtime.nanoTime();
     return !isRetired;
   }
 
   private synchronized void countUsers(int more) {
     users += more;
-    usedAtNanos = System.nanoTime();
+    usedAtNanos = runtime.nanoTime();
   }
 
   /** Refuses all {@link #use} from now on, if there was none for so long. */
@@ -125,9 +129,9 @@ final class OpenLun implements AutoCloseable {
     long operations = route.localOperations() + remoteOperations(route);
     if (operations != ownOperations) {
       ownOperations = operations;
-      usedAtNanos = System.nanoTime();
+      usedAtNanos = runtime.nanoTime();
     }
-    isRetired = users == 0 && System.nanoTime() - usedAtNanos >= time.toNanos();
+    isRetired = users == 0 && runtime.nanoTime() - usedAtNanos >= time.toNanos();
     return isRetired;
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.SpaceSource;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
@@ -21,6 +22,7 @@ final class PublishedLun {
 
   private static final long NO_VIEW = -1;
 
+  private final ServerRuntime runtime;
   private final SpaceSource space;
   private volatile LunSpec disk;
   private volatile @Nullable OpenLun open;
@@ -28,9 +30,11 @@ final class PublishedLun {
   /** Guarded by this, like the next. */
   private long viewNumber = NO_VIEW;
 
-  private long rollbackToldUntilNanos = System.nanoTime();
+  private long rollbackToldUntilNanos;
 
-  PublishedLun(LunSpec disk, SpaceSource space) {
+  PublishedLun(LunSpec disk, SpaceSource space, ServerRuntime runtime) {
+    this.runtime = runtime;
+    this.rollbackToldUntilNanos = runtime.nanoTime();
     this.disk = disk;
     this.space = space;
   }
@@ -69,7 +73,7 @@ final class PublishedLun {
     long now = disk.viewNumber(lineage).orElse(viewNumber);
     if (now > viewNumber) {
       if (viewNumber != NO_VIEW) {
-        rollbackToldUntilNanos = System.nanoTime() + ROLLBACK_TOLD.toNanos();
+        rollbackToldUntilNanos = runtime.nanoTime() + ROLLBACK_TOLD.toNanos();
       }
       viewNumber = now;
     }
@@ -77,6 +81,6 @@ final class PublishedLun {
   }
 
   synchronized boolean wasRolledBackLately() {
-    return rollbackToldUntilNanos - System.nanoTime() > 0;
+    return rollbackToldUntilNanos - runtime.nanoTime() > 0;
   }
 }

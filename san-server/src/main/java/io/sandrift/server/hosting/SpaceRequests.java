@@ -2,6 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.SpaceSource;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -34,19 +35,21 @@ public final class SpaceRequests implements SpaceSource {
   /** A server that is still at work after this time says so, and is asked again. */
   private static final long ANSWER_MILLIS = 1000;
 
+  private final ServerRuntime runtime;
   private final Function<ServerId, CompletableFuture<Boolean>> ask;
   private final Map<ServerId, AtomicBoolean> isAsking = new ConcurrentHashMap<>();
 
   /** For each server, when the last question was sent that it declined or didn't answer. */
   private final Map<ServerId, Long> declinedNanos = new ConcurrentHashMap<>();
 
-  public SpaceRequests(PeerRpc peers) {
+  public SpaceRequests(PeerRpc peers, ServerRuntime runtime) {
     this(
         server ->
-            peers.ask(server, TOPIC, new Question(), DEADLINE).thenApply(Answer::isMakingRoom));
+            peers.ask(server, TOPIC, new Question(), DEADLINE).thenApply(Answer::isMakingRoom), runtime);
   }
 
-  SpaceRequests(Function<ServerId, CompletableFuture<Boolean>> ask) {
+  SpaceRequests(Function<ServerId, CompletableFuture<Boolean>> ask, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.ask = ask;
   }
 
@@ -87,7 +90,7 @@ public final class SpaceRequests implements SpaceSource {
     if (isUnderWay.getAndSet(true)) {
       return;
     }
-    long sentNanos = System.nanoTime();
+    long sentNanos = runtime.nanoTime();
     ask.apply(server)
         .exceptionally(failure -> false)
         .thenAccept(

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.volume.catalog.CatalogException;
@@ -35,6 +36,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration PAUSE_WITHOUT_PROGRESS = Duration.ofSeconds(2);
 
+  private final ServerRuntime runtime;
   private final Hosting hosting;
   private final CatalogMirror mirror;
   private final Snapshots snapshots;
@@ -42,9 +44,9 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
   private final EventLoop loop;
   private final BooleanSupplier isFirst;
   private final Set<VolumeId> pending = ConcurrentHashMap.newKeySet();
-  private final Worker thread = new Worker("copies");
+  private final Worker thread;
   private volatile Duration pause = PAUSE;
-  private final Rounds rounds = thread.whileNeeded(() -> pause, this::round);
+  private final Rounds rounds;
 
   public VolumeCopies(
       Hosting hosting,
@@ -52,7 +54,10 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
       Snapshots snapshots,
       VolumeTransitions transitions,
       EventLoop loop,
-      BooleanSupplier isFirst) {
+      BooleanSupplier isFirst, ServerRuntime runtime) {
+    this.runtime = runtime;
+    this.thread = runtime.worker("copies");
+    this.rounds = thread.whileNeeded(() -> pause, this::round);
     this.hosting = hosting;
     this.mirror = mirror;
     this.snapshots = snapshots;
@@ -118,7 +123,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
           return false;
         }
         copy =
-            new CopyAttempt(hosting, transitions, loop, clone)
+            new CopyAttempt(hosting, transitions, loop, clone, runtime)
                 .run(
                     offset -> snapshots.changes(known.lineage(), known.point(), offset),
                     thread::isClosed);

@@ -100,7 +100,7 @@ final class VolumeLifecycle {
       return lineages.enter(volume);
     } catch (UnconfirmedCatalogException e) {
       if (online.find(volume.id()).isEmpty()) {
-        publish(new PublishedLun(new LunSpec(volume, null), online.space()));
+        publish(new PublishedLun(new LunSpec(volume, null), online.space(), online.runtime()));
         tellOnline(volume);
       }
       throw e;
@@ -139,7 +139,7 @@ final class VolumeLifecycle {
   }
 
   private PublishedLun present(LunSpec disk) throws StoreException {
-    PublishedLun presented = new PublishedLun(disk, online.space());
+    PublishedLun presented = new PublishedLun(disk, online.space(), online.runtime());
     if (lineages.keepsAllOpen() && disk.hasTarget()) {
       open(presented);
     }

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.fencing.NexusScope;
@@ -47,6 +48,7 @@ public final class VolumeOpener {
    */
   public record Network(PeerServer peers, PeerLinks links, EventLoop loop, Duration patience) {}
 
+  private final ServerRuntime runtime;
   private final ServerId self;
   private final Disks disks;
   private final CuratorFramework zookeeper;
@@ -78,7 +80,8 @@ public final class VolumeOpener {
       Network network,
       Replication replication,
       VolumePlacer placer,
-      Consumer<Lineage> guard) {
+      Consumer<Lineage> guard, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.guard = guard;
     this.self = self;
     this.disks = disks;
@@ -130,7 +133,7 @@ public final class VolumeOpener {
             replica,
             follower,
             epochs,
-            new OpenLineage.Routing(self, links, patience));
+            new OpenLineage.Routing(self, links, patience, runtime));
     forgetEarlierLogins(volume.id());
     // Reload the valid logins: only the gates of an earlier opening knew which ones were fenced.
     share.admitOnly(opened.await(epochs.logins(volume)));

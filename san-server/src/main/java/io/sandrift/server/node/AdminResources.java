@@ -83,6 +83,7 @@ import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
 import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
+import io.sandrift.server.monitoring.metrics.WorkerGauges;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.rebuild.CheckWaiver;
@@ -450,8 +451,7 @@ final class AdminResources {
                             .data()
                             .disks()
                             .addTo(
-                                RedundancyGauges.of(
-                                    redundancies.all(), redundancies.maintenance())),
+                                WorkerGauges.addTo(RedundancyGauges.of(redundancies.all(), redundancies.maintenance()))),
                         qos,
                         volumes.data().online()))),
         new HealthResource(new Readiness(status, redundancies)));

@@ -57,7 +57,7 @@ record ClusterStage(
             peers.calls(),
             storage.zookeeper(),
             storage.sessionTimeout(),
-            storage.store().health()::hasHungForLong);
+            storage.store().health()::hasHungForLong, storage.runtime());
 
     ColdResets resets =
         new ColdResets(

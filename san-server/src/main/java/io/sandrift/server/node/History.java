@@ -112,7 +112,7 @@ record History(
             volumes.mirror()::replicaHolders,
             promises,
             () -> storedByCopies(queries.usage(), volumes.mirror()));
-    StarvationWatch starvation = parts.add(new StarvationWatch(self, new Worker("starvation"), metrics));
+    StarvationWatch starvation = parts.add(new StarvationWatch(self, storage.runtime().worker("starvation"), metrics));
     queries.status().followAlerts(alerts::open);
     return new History(trends, promises, capacity, disks, writable, alerts, starvation, cluster.membership());
   }

@@ -42,7 +42,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private final PathWatch paths;
   private final ZooKeeperStatus zookeeper;
   private final NodeFindings findings;
-  private final Worker thread = new Worker("history");
+  private final Worker thread;
 
   private volatile boolean isStarted;
 
@@ -63,9 +63,10 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       NodeQueries queries,
       NodeFindings findings,
       Clock clock) {
+    this.thread = storage.runtime().worker("history");
 
     this.history = history;
-    this.saving = new HistorySaving(history, trail, clock);
+    this.saving = new HistorySaving(history, trail, clock, storage.runtime());
     this.storage = storage;
     this.volumes = volumes;
     this.status = queries.status();

@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import java.time.Clock;
@@ -22,9 +23,10 @@ final class HistorySaving implements AutoCloseable {
   private final History history;
   private final AuditTrail trail;
   private final Clock clock;
-  private final Worker thread = new Worker("history-saving");
+  private final Worker thread;
 
-  HistorySaving(History history, AuditTrail trail, Clock clock) {
+  HistorySaving(History history, AuditTrail trail, Clock clock, ServerRuntime runtime) {
+    this.thread = runtime.worker("history-saving");
     this.history = history;
     this.trail = trail;
     this.clock = clock;

@@ -96,7 +96,7 @@ record JobsStage(
                 volumes.upkeep().snapshots(),
                 new VolumeTransitions(storage.zookeeper(), clock),
                 cluster.portals().server().eventLoops().next(),
-                () -> cluster.membership().isFirst(storage.self())))
+                () -> cluster.membership().isFirst(storage.self()), storage.runtime()))
         .start();
 
     parts
@@ -105,7 +105,7 @@ record JobsStage(
                 volumes.upkeep().snapshots().holds(),
                 volumes.mirror(),
                 storage.self(),
-                cluster.membership()::members))
+                cluster.membership()::members, storage.runtime()))
         .start();
 
     return new JobsStage(queries, scrub, audit, history, backups, reporting, rounds);

@@ -7,6 +7,7 @@ import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.distribution.Distribution;
@@ -52,6 +53,7 @@ final class MachineRounds implements AutoCloseable {
    */
   private static final Duration LEAVE_AFTER = Duration.ofSeconds(15);
 
+  private final ServerRuntime runtime;
   private final StorageStage storage;
   private final ClusterStage cluster;
   private final Distribution distribution;
@@ -62,7 +64,7 @@ final class MachineRounds implements AutoCloseable {
   private final RestartWatch restarts = RestartWatch.PROCESS;
   private final RosterZnodes znodes;
   private final Clock clock;
-  private final Worker thread = new Worker("machine");
+  private final Worker thread;
   private final Map<Integer, Long> leavingSinceNanos = new HashMap<>();
 
   private long memberSeenMillis;
@@ -75,6 +77,8 @@ final class MachineRounds implements AutoCloseable {
       RedundancyQuery redundancies,
       Clock clock)
       throws SetupException {
+    this.runtime = storage.runtime();
+    this.thread = runtime.worker("machine");
     this.storage = storage;
     this.cluster = cluster;
     this.distribution = distribution;
@@ -193,7 +197,7 @@ final class MachineRounds implements AutoCloseable {
   }
 
   private void followRemovals(EnsembleState state) {
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     for (Machine each : state.roster().machines()) {
       ServerId server = new ServerId(each.name());
       boolean hasServer =

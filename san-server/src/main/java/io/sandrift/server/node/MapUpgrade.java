@@ -27,10 +27,11 @@ final class MapUpgrade implements AutoCloseable {
   private final MapMigration migration;
   private final CatalogMirror mirror;
   private final AtomicBoolean isRoundAsked = new AtomicBoolean();
-  private final Worker thread = new Worker("maps");
+  private final Worker thread;
   private final Rounds retries;
 
   MapUpgrade(StorageStage storage, ClusterStage cluster, VolumeStage volumes) {
+    this.thread = storage.runtime().worker("maps");
     this.self = storage.self();
     this.membership = cluster.membership();
     this.migration = new MapMigration(storage.zookeeper());

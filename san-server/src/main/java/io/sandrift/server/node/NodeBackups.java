@@ -68,7 +68,7 @@ final class NodeBackups {
                             .mapToDouble(volumes.data().load()::slowdown)
                             .max()
                             .orElse(1),
-                    volumes.upkeep().clock())));
+                    volumes.upkeep().clock(), storage.runtime())));
     try {
       backups.start();
     } catch (CatalogException e) {

@@ -55,7 +55,7 @@ record NodeData(
     NodeDisks disks = new NodeDisks(settings, storage, cluster, guard::saveChanges, parts);
     OnlineVolumes online =
         new OnlineVolumes(
-            mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
+            mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls()), storage.runtime()), storage.runtime());
     SplitWatch splits =
         parts.add(
             new SplitWatch(
@@ -67,7 +67,7 @@ record NodeData(
                     online,
                     cluster.zones(),
                     () -> cluster.paths().narrowed() > 0,
-                    () -> cluster.paths().view().flapsAt(storage.self()))));
+                    () -> cluster.paths().view().flapsAt(storage.self())), storage.runtime()));
     Replication replication =
         new Replication(
             storage.self(),
@@ -87,10 +87,7 @@ record NodeData(
         parts.add(
             new NodeLoad(
                 settings,
-                storage.self(),
-                storage.zookeeper(),
-                disks.open(),
-                cluster,
+storage, disks.open(), cluster,
                 access,
                 online,
                 clock));

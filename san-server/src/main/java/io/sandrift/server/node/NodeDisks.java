@@ -68,7 +68,7 @@ final class NodeDisks {
             Path.of(settings.get(ServerSettings.STORE_DISKS)).toAbsolutePath().normalize(),
             StorageStage.storeOptions(settings),
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER),
-            () -> DiskKeys.exist(machine));
+            () -> DiskKeys.exist(machine), storage.runtime());
     try {
       this.registry = parts.add(new DiskRegistry(storage.zookeeper(), storage.self(), saveCatalog));
     } catch (CatalogException e) {

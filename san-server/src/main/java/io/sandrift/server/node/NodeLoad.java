@@ -69,15 +69,15 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
 
   NodeLoad(
       NodeSettings settings,
-      ServerId self,
-      CuratorFramework zookeeper,
+      StorageStage storage,
       Disks disks,
       ClusterStage cluster,
       NodeAccess access,
       HostedLineages volumes,
       Clock clock)
       throws SetupException {
-    this.self = self;
+    CuratorFramework zookeeper = storage.zookeeper();
+    this.self = storage.self();
     this.clock = clock;
     this.store = disks.first().store();
     this.qos = access.qos();
@@ -88,7 +88,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
         new SimulatedLink(
             portals.server()::listSessions,
             settings.get(ServerSettings.LOAD_SIMULATED_LINK),
-            DemoFiles.ofThisServer().map(DemoFiles::link).orElse(null));
+            DemoFiles.ofThisServer().map(DemoFiles::link).orElse(null), storage.runtime());
 
     LoadGauges.tell(measurements, portals.server().dataInFlight());
     this.sampler =

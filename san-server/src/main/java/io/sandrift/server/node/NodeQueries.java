@@ -48,7 +48,7 @@ record NodeQueries(
             scrub::problem,
             volumes.data().disks().service()::deadDisks);
     ZooKeeperLink link =
-        parts.add(new ZooKeeperLink(storage.zookeeper(), storage.ensemble(), clock));
+        parts.add(new ZooKeeperLink(storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
     PeerQuestions questions = parts.add(new PeerQuestions(cluster.peers().calls()));
     CatalogMirror mirror = volumes.mirror();
     UsageQuery usageQuery = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);

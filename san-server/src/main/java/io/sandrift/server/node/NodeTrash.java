@@ -47,7 +47,7 @@ final class NodeTrash {
                 storage.mirror(),
                 () -> data.disks().open().working().stream().map(NodeTrash::fill).toList(),
                 () -> cluster.membership().isFirst(storage.self()),
-                clock::earliest));
+                clock::earliest, storage.runtime()));
     purger.start();
     SpaceRequests.serve(
         new PeerRpc(cluster.peers().calls()),

@@ -32,10 +32,11 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final ImportMarks imports;
   private final ScheduleRunner runner;
   private final Schedules schedules;
-  private final Worker threads = new Worker("schedules", THREADS);
+  private final Worker threads;
 
   ScheduleRounds(
       StorageStage storage, ClusterStage cluster, VolumeStage volumes, SnapshotRoom room) {
+    this.threads = storage.runtime().worker("schedules", THREADS);
     this.room = room;
     this.imports = volumes.access().imports();
     this.self = storage.self();

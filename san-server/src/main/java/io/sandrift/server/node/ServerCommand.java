@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.task.Daemons;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineSettings;
@@ -142,7 +143,7 @@ public final class ServerCommand implements Runnable {
   }
 
   private static void stopWhenRemoved(ClusterDirectory directory) {
-    new Worker("removal")
+    new ServerRuntime().worker("removal")
         .every(
             Duration.ofSeconds(2),
             () -> {

@@ -110,7 +110,7 @@ public final class ServerProcess {
    * @throws CommandFailure if it can't start
    */
   public void run(Preparation preparation) {
-    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
+    Runtime.getRuntime().addShutdownHook(Daemons.named("stop", 1).newThread(this::stop));
     Running started;
     try {
       started = node.start();

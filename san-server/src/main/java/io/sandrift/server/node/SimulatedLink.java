@@ -4,6 +4,7 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.session.Session;
 import java.io.IOException;
@@ -34,8 +35,8 @@ final class SimulatedLink implements AutoCloseable {
   private final Supplier<List<Session>> sessions;
   private final int usualMbits;
   private final @Nullable Path file;
-  private final Worker thread = new Worker("simulated-link");
-  private final Rounds sharing = thread.whileNeeded(PAUSE, this::share);
+  private final Worker thread;
+  private final Rounds sharing;
 
   // Confined to simulated-link, once that has started.
   private int mbits;
@@ -45,7 +46,9 @@ final class SimulatedLink implements AutoCloseable {
    * @param usualMbits 0 for no limit
    * @param file while it exists, it has the speed instead
    */
-  SimulatedLink(Supplier<List<Session>> sessions, int usualMbits, @Nullable Path file) {
+  SimulatedLink(Supplier<List<Session>> sessions, int usualMbits, @Nullable Path file, ServerRuntime runtime) {
+    this.thread = runtime.worker("simulated-link");
+    this.sharing = thread.whileNeeded(PAUSE, this::share);
     this.sessions = sessions;
     this.usualMbits = usualMbits;
     this.file = file;

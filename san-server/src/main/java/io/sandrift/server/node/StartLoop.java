@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.setup.SetupException;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class StartLoop<T> implements AutoCloseable {
   private final Consumer<T> onRestarted;
   private final CountDownLatch stopping;
   private final Duration pause;
-  private final Worker restarts = new Worker("restart");
+  private final Worker restarts;
 
   /** Guarded by this. */
   private final OpenParts parts = new OpenParts();
@@ -48,7 +49,8 @@ final class StartLoop<T> implements AutoCloseable {
    * @param stopping counted down by {@link #close}, so that an attempt can end its waits
    * @param pause after a failed attempt
    */
-  StartLoop(Attempt<T> attempt, Consumer<T> onRestarted, CountDownLatch stopping, Duration pause) {
+  StartLoop(Attempt<T> attempt, Consumer<T> onRestarted, CountDownLatch stopping, Duration pause, ServerRuntime runtime) {
+    this.restarts = runtime.worker("restart");
     this.onRestarted = onRestarted;
     this.attempt = attempt;
     this.stopping = stopping;

@@ -4,6 +4,7 @@ import io.sandrift.load.ensemble.ConnectionGate;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.disks.DiskLosses;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
@@ -44,9 +45,9 @@ record StorageStage(
     Ensemble ensemble,
     CuratorFramework zookeeper,
     CatalogMirror mirror,
-    CatalogStart catalog) {
+    CatalogStart catalog, ServerRuntime runtime) {
 
-  static StorageStage open(NodeSettings settings, ZooKeeperWait wait, OpenParts parts)
+  static StorageStage open(NodeSettings settings, ZooKeeperWait wait, ServerRuntime runtime, OpenParts parts)
       throws SetupException {
     Optional<DiskOwner> owner = DiskOwner.ofNewDataDirectory(settings);
     if (owner.isPresent()) {
@@ -67,7 +68,7 @@ record StorageStage(
     CatalogMirror mirror;
     ConnectionGate gate = new ConnectionGate();
     try {
-      ensemble = ensemble(settings, directory, parts);
+      ensemble = ensemble(settings, directory, runtime, parts);
       zookeeper = connect(settings, wait, ensemble, gate, directory, parts);
       mirror = parts.add(new CatalogMirror(zookeeper));
       mirror.preload();
@@ -78,7 +79,7 @@ record StorageStage(
     Disk disk = result(opening);
     CatalogStart catalog = CatalogStart.run(settings, directory, disk, zookeeper, mirror, parts);
     gate.guardBy(catalog.check()::admits);
-    return new StorageStage(directory, disk, ensemble, zookeeper, mirror, catalog);
+    return new StorageStage(directory, disk, ensemble, zookeeper, mirror, catalog, runtime);
   }
 
   /**
@@ -136,13 +137,13 @@ record StorageStage(
     }
   }
 
-  private static Ensemble ensemble(NodeSettings settings, DataDirectory directory, OpenParts parts)
+  private static Ensemble ensemble(NodeSettings settings, DataDirectory directory, ServerRuntime runtime, OpenParts parts)
       throws SetupException {
     if (!settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
       return ZooKeeperAccess.ofSettings(settings);
     }
     int port = settings.get(ServerSettings.ZOOKEEPER_EMBEDDED_PORT);
-    EmbeddedZooKeeper inside = parts.add(EmbeddedZooKeeper.start(directory.zookeeper(), port));
+    EmbeddedZooKeeper inside = parts.add(EmbeddedZooKeeper.start(directory.zookeeper(), port, runtime));
     return ZooKeeperAccess.inside(inside.connectString(), directory.zookeeperPassword());
   }
 

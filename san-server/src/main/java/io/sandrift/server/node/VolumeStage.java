@@ -111,7 +111,7 @@ record VolumeStage(
             storage.zookeeper(),
             cluster.peers().calls(),
             cluster::servers,
-            access.lost());
+            access.lost(), storage.runtime());
     disconnects.start(access.lists(), cluster.longWork());
     return new VolumeStage(
         catalog, mirror, access, data, hosting, placer, idle, upkeep, disconnects);
@@ -121,7 +121,7 @@ record VolumeStage(
       NodeSettings settings, StorageStage storage, ClusterStage cluster, NodeData data) {
     NodeLoad load = data.load();
     UnresponsiveServers unresponsive =
-        new UnresponsiveServers(storage.self(), cluster.peers().calls(), System::nanoTime);
+        new UnresponsiveServers(storage.self(), cluster.peers().calls(), storage.runtime()::nanoTime);
     return new VolumePlacer(
         storage.zookeeper(),
         cluster.membership()::members,
@@ -154,7 +154,7 @@ record VolumeStage(
             network,
             data.replication(),
             placer,
-            data.guard()::beforeOpening);
+            data.guard()::beforeOpening, storage.runtime());
     opener.findVolumesBy(storage.mirror()::volumesOf);
     return opener;
   }
@@ -224,7 +224,7 @@ record VolumeStage(
     parts
         .add(
             new DeletionSweep(
-                storage.self(), hosting, marks, cluster::servers, data.departures()::isRemoved))
+                storage.self(), hosting, marks, cluster::servers, data.departures()::isRemoved, storage.runtime()))
         .start();
     upkeep
         .snapshots()

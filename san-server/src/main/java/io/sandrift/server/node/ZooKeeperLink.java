@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import java.time.Instant;
@@ -26,19 +27,22 @@ final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
 
   private record Reading(long nanos, Optional<EnsembleState> state) {}
 
+  private final ServerRuntime runtime;
   private final CuratorFramework zookeeper;
   private final String connectString;
   private final boolean isManaged;
   private final InstantSource clock;
   private final ConnectionStateListener listener = this::changed;
-  private final Worker reading = new Worker("ensemble-status");
+  private final Worker reading;
   private volatile @Nullable Instant awaySince;
   private volatile @Nullable Reading last;
 
   /**
    * @param zookeeper connected
    */
-  ZooKeeperLink(CuratorFramework zookeeper, Ensemble ensemble, InstantSource clock) {
+  ZooKeeperLink(CuratorFramework zookeeper, Ensemble ensemble, InstantSource clock, ServerRuntime runtime) {
+    this.runtime = runtime;
+    this.reading = runtime.worker("ensemble-status");
     this.zookeeper = zookeeper;
     this.connectString = ensemble.connectString();
     this.isManaged = ensemble.fallback() != null;
@@ -66,7 +70,7 @@ final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
     if (awaySince != null) {
       return Optional.empty();
     }
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     Reading shared = last;
     if (shared != null && now - shared.nanos() < SHARED_NANOS) {
       return shared.state();

@@ -3,6 +3,7 @@ package io.sandrift.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.json.Json;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.Root;
@@ -47,7 +48,7 @@ class BackupIndexTest {
             });
     repository.write(withoutDescent(FUTURE, "db", 1, 2000), Instant.EPOCH, Runnable::run);
     repository.write(withoutDescent(LAST, "orders", 2, 1000), Instant.EPOCH, Runnable::run);
-    index = new BackupIndex(repository, TargetLedger.EMPTY);
+    index = new BackupIndex(repository, TargetLedger.EMPTY, new ServerRuntime());
   }
 
   private static Root withoutDescent(
@@ -115,7 +116,7 @@ class BackupIndexTest {
                 getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, distance);
     index =
         new BackupIndex(
-            Repository.find(far, "", Repository.Retry.NEVER).orElseThrow(), TargetLedger.EMPTY);
+            Repository.find(far, "", Repository.Retry.NEVER).orElseThrow(), TargetLedger.EMPTY, new ServerRuntime());
 
     assertThat(index.read(index.names())).hasSize(32);
     assertThat(most).hasValueGreaterThan(6);

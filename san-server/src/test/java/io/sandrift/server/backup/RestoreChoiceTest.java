@@ -6,6 +6,7 @@ import static io.sandrift.server.backup.RestorePlan.State.UNCLEAR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.json.Json;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.Root;
@@ -41,7 +42,7 @@ class RestoreChoiceTest {
   }
 
   private BackupIndex index() {
-    return new BackupIndex(repository, TargetLedger.EMPTY);
+    return new BackupIndex(repository, TargetLedger.EMPTY, new ServerRuntime());
   }
 
   private BackupJob job(String... volumes) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ class NewDisksTest {
             root,
             StoreOptions.DEFAULT,
             Duration.ZERO,
-            () -> false));
+            () -> false, new ServerRuntime()));
   }
 
   private boolean check(Path path) throws IOException {

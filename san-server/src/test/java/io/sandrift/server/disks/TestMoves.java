@@ -1,6 +1,7 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
@@ -27,7 +28,7 @@ public final class TestMoves {
       throws StoreException {
     Relocation move =
         new Relocation(
-            self, disks, volume, disks.opened(volume.spec().id()).orElseThrow(), isStopping);
+            self, disks, volume, disks.opened(volume.spec().id()).orElseThrow(), isStopping, new ServerRuntime());
     try (Relocation.Arrival arrival = new Relocation.Arrival()) {
       move.move(Map.of(partition, to), arrival, beforeEachStep::run);
       PartitionEntry entry = volume.refresh().join().entry(partition);

@@ -7,7 +7,9 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.snapshot.CutLineages;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.net.DiskLoop;
@@ -127,11 +129,11 @@ public final class HostingServer implements AutoCloseable {
             new VolumeOpener.Network(peers, links, io.next(), PATIENCE),
             replication,
             new VolumePlacer(zookeeper, List::of, cluster::places, new TrustedCatalog()),
-            lineage -> {});
+            lineage -> {}, new ServerRuntime());
     opener.findVolumesBy(mirror::volumesOf);
     VolumeCatalog catalog =
         new MirroredCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), mirror);
-    online = new OnlineVolumes(mirror, disks, (servers, since) -> false);
+    online = new OnlineVolumes(mirror, disks, (servers, since) -> false, new ServerRuntime());
     hosting =
         new Hosting(
             opener,
@@ -147,11 +149,9 @@ public final class HostingServer implements AutoCloseable {
             zookeeper,
             catalog,
             new Holds(mirror, new Lineages(zookeeper, Clock.systemUTC())),
-            online,
-            disks,
-            hosting::flush,
+new CutLineages(online, disks, hosting::flush),
             calls,
-            lineage -> false);
+            lineage -> false, new ServerRuntime());
     scrubs = new DiskScrubs(disks, store -> new BlockRepairer(store, online, replication, catalog));
   }
 

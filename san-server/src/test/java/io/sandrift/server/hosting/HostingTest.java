@@ -14,6 +14,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
@@ -671,7 +672,7 @@ class HostingTest {
 
   private DeletionSweep sweep(Hosting volumes) {
     return new DeletionSweep(
-        SELF, volumes, new DeletionMarks(zookeeper, Clock.systemUTC()), Set::of, id -> false);
+        SELF, volumes, new DeletionMarks(zookeeper, Clock.systemUTC()), Set::of, id -> false, new ServerRuntime());
   }
 
   private int ofZooKeeper(String attribute) throws Exception {
@@ -691,7 +692,7 @@ class HostingTest {
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
     Disks disks = OneDisk.of(SELF, dataDirectory);
-    online = new OnlineVolumes(mirror, disks, (servers, since) -> false);
+    online = new OnlineVolumes(mirror, disks, (servers, since) -> false, new ServerRuntime());
     return new Hosting(
         new VolumeOpener(
             SELF,
@@ -723,7 +724,7 @@ class HostingTest {
                         ClassSpace.UNKNOWN,
                         ClusterSpace.UNKNOWN),
                 new TrustedCatalog()),
-            lineage -> {}),
+            lineage -> {}, new ServerRuntime()),
         followed,
         mirror,
         presentation,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.SetupException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -83,6 +84,6 @@ class StartLoopTest {
         },
         again -> {},
         new CountDownLatch(1),
-        Duration.ZERO);
+        Duration.ZERO, new ServerRuntime());
   }
 }

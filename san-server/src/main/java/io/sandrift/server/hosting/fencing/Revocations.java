@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.volume.catalog.CatalogException;
@@ -39,6 +40,7 @@ public final class Revocations {
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
+  private final ServerRuntime runtime;
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
   private final LostLogins lost;
@@ -56,7 +58,8 @@ public final class Revocations {
       LostLogins lost,
       CopyLogins copies,
       Function<VolumeId, Set<ServerId>> primaries,
-      Duration patience) {
+      Duration patience, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.zookeeper = zookeeper;
     this.peers = new PeerRpc(peers);
     this.lost = lost;
@@ -143,9 +146,9 @@ public final class Revocations {
   public SortedSet<ServerId> shutOut(VolumeId lineage) {
     Set<VolumeId> lineages = new HashSet<>(await(copies.revokeOrphans(lineage)));
     lineages.add(lineage);
-    long end = System.nanoTime() + patience.toNanos();
+    long end = runtime.nanoTime() + patience.toNanos();
     SortedSet<ServerId> missing = askPrimaries(lineages);
-    while (!missing.isEmpty() && end - System.nanoTime() > 0) {
+    while (!missing.isEmpty() && end - runtime.nanoTime() > 0) {
       LockSupport.parkNanos(PAUSE.toNanos());
       missing = askPrimaries(lineages);
     }

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.idle;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.ClosableLineage;
@@ -81,6 +82,7 @@ public final class IdleVolumes implements AutoCloseable {
    */
   record Open(UUID lineage, long millis) {}
 
+  private final ServerRuntime runtime;
   private final ServerId self;
   private final Hosting hosting;
   private final VolumePlacer placer;
@@ -88,7 +90,7 @@ public final class IdleVolumes implements AutoCloseable {
   private final Supplier<Set<ServerId>> members;
   private final BooleanSupplier hasDiskFailed;
   private final Duration closeAfter;
-  private final Worker thread = new Worker("idle-volumes");
+  private final Worker thread;
   private final PeerRpc opening;
   private final LineageClosing closing;
   private final WorkBacklog backlog;
@@ -116,6 +118,8 @@ public final class IdleVolumes implements AutoCloseable {
       PeerCalls calls,
       Supplier<Set<ServerId>> members,
       Duration closeAfter) {
+    this.runtime = volumes.runtime();
+    this.thread = runtime.worker("idle-volumes");
     this.self = self;
     this.hosting = hosting;
     this.placer = placer;
@@ -318,7 +322,7 @@ public final class IdleVolumes implements AutoCloseable {
 
   private void closeIfUnused(ClosableLineage volume) {
     Watch watch = watch(volume);
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     VolumeId id = volume.spec().id();
     // The longer others refuse, the less often they are asked.
     boolean isTooSoon = now - watch.triedAt < Math.min((now - watch.busyAt) / 4, STUCK.toNanos());
@@ -350,7 +354,7 @@ public final class IdleVolumes implements AutoCloseable {
     Watch watch = watches.computeIfAbsent(volume, first -> new Watch());
     if (watch.mapVersion != volume.map().version()) {
       watch.mapVersion = volume.map().version();
-      watch.changedAt = System.nanoTime();
+      watch.changedAt = runtime.nanoTime();
       watch.busyAt = watch.changedAt;
       watch.triedAt = watch.changedAt;
     }
@@ -361,7 +365,7 @@ public final class IdleVolumes implements AutoCloseable {
     return map.servers().stream().filter(members.get()::contains).collect(Collectors.toSet());
   }
 
-  private static boolean hasPassed(long sinceNanos, Duration time) {
-    return System.nanoTime() - sinceNanos >= time.toNanos();
+  private boolean hasPassed(long sinceNanos, Duration time) {
+    return runtime.nanoTime() - sinceNanos >= time.toNanos();
   }
 }

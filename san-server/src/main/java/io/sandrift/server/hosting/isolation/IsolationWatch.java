@@ -40,8 +40,8 @@ public final class IsolationWatch implements AutoCloseable {
   private final Supplier<Set<ServerId>> servers;
   private final OnlineVolumes volumes;
   private final TargetServer targets;
-  private final Worker thread = new Worker("isolation");
-  private final Rounds rounds = thread.whileNeeded(Isolation.ROUND, this::round);
+  private final Worker thread;
+  private final Rounds rounds;
   private final FlapRule flapRule = new FlapRule();
   private final BooleanSupplier isAlone;
   private final DiskHealth disk;
@@ -67,6 +67,8 @@ public final class IsolationWatch implements AutoCloseable {
       SplitWatch splits,
       DiskHealth disk,
       BooleanSupplier isAlone) {
+    this.thread = volumes.runtime().worker("isolation");
+    this.rounds = thread.whileNeeded(Isolation.ROUND, this::round);
     this.disk = disk;
     this.isAlone = isAlone;
     this.rule = new Isolation(self);

@@ -9,6 +9,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
@@ -82,16 +83,17 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   private record Removal(VolumeId volume, ServerId server) {}
 
+  private final ServerRuntime runtime;
   private final ServerId self;
   private final Surroundings around;
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
   private final PeerRpc largeFrames;
   private final ZnodeTable<Sides> table;
-  private final Worker thread = new Worker("splits");
-  private final Worker waiting = new Worker("splits-zk");
+  private final Worker thread;
+  private final Worker waiting;
   private final Facts facts = new Facts();
-  private final Rounds ticks = thread.whileNeeded(() -> Duration.ofMillis(this.pause), this::tick);
+  private final Rounds ticks;
   private final SplitRule rule;
 
   private final Map<Removal, CompletableFuture<Void>> removals = new HashMap<>();
@@ -101,7 +103,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   private volatile long pause = ROUND;
   private volatile boolean isZooKeeperLate;
-  private volatile long provedAtNanos = System.nanoTime() - PING_LIMIT.toNanos();
+  private volatile long provedAtNanos;
   private volatile boolean isSettled;
   private volatile boolean staysOut;
   private volatile boolean givesWayToAny;
@@ -111,7 +113,12 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private volatile Map<ServerId, PathFault> faults = Map.of();
 
   public SplitWatch(
-      ServerId self, PeerCalls calls, CuratorFramework zookeeper, Surroundings around) {
+      ServerId self, PeerCalls calls, CuratorFramework zookeeper, Surroundings around, ServerRuntime runtime) {
+    this.runtime = runtime;
+    this.thread = runtime.worker("splits");
+    this.waiting = runtime.worker("splits-zk");
+    this.ticks = thread.whileNeeded(() -> Duration.ofMillis(this.pause), this::tick);
+    this.provedAtNanos = runtime.nanoTime() - PING_LIMIT.toNanos();
     this.self = self;
     this.around = around;
     this.zookeeper = zookeeper;
@@ -328,7 +335,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
             waiting
                 .submit(() -> QuorumSync.sendOnce(zookeeper))
                 .thenCompose(synced -> synced)
-                .thenRun(() -> provedAtNanos = System.nanoTime()));
+                .thenRun(() -> provedAtNanos = runtime.nanoTime()));
   }
 
   /** One at a time. A request that fails is made again by a later tick. */
@@ -394,10 +401,10 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   private byte[] replyTo(ServerId caller, byte[] ping) {
     boolean isReady =
-        isSettled && System.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
+        isSettled && runtime.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
     if (ping.length > 0
         && ping[0] != 0
-        && System.nanoTime() - provedAtNanos > Isolation.ROUND.toNanos() / 2) {
+        && runtime.nanoTime() - provedAtNanos > Isolation.ROUND.toNanos() / 2) {
       thread.execute(this::askZooKeeper);
     }
     return new byte[] {

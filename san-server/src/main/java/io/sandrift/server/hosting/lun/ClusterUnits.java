@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.lun;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.lun.UnitMessage.Answer;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -99,7 +100,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       PeerCalls peers,
       CuratorFramework zookeeper,
       Duration sessionTimeout,
-      BooleanSupplier isDiskHung) {
+      BooleanSupplier isDiskHung, ServerRuntime runtime) {
     this(
         self,
         peers,
@@ -107,7 +108,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
         new UnitZnodes(zookeeper),
         sessionTimeout,
         isDiskHung,
-        new Worker("units"),
+        runtime.worker("units"),
         BootClock.SYSTEM);
   }
 

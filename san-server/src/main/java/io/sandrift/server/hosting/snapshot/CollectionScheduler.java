@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
@@ -58,13 +59,15 @@ final class CollectionScheduler {
    */
   private record Due(Pass pass, CollectionTimes times, boolean isLast) {}
 
+  private final ServerRuntime runtime;
   private final CutLineages lineages;
   private final Consumer<Lineage> guard;
   private final BooleanSupplier goOn;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
   private Map<VolumeId, CollectionTimes> times = Map.of();
 
-  CollectionScheduler(CutLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn) {
+  CollectionScheduler(CutLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.guard = guard;
     this.lineages = lineages;
     this.goOn = goOn;
@@ -93,7 +96,7 @@ final class CollectionScheduler {
     for (Due each : due) {
       VolumeId id = each.pass().lineage.id();
       boolean isComplete = each.pass().isComplete && !lineages.disks().lacksStoreOf(id);
-      each.times().passed(isComplete, System.nanoTime());
+      each.times().passed(isComplete, runtime.nanoTime());
       if (isComplete && each.isLast()) {
         kept.remove(id);
       }
@@ -110,7 +113,7 @@ final class CollectionScheduler {
       if (lineage.number() > 0 && lineage.beingTaken().isEmpty()) {
         lineages.disks().storesOf(id).forEach(store -> store.seal(lineage.number()));
       }
-      if (lineage.number() > 0 && its.isDue(lineage, open.map().version(), System.nanoTime())) {
+      if (lineage.number() > 0 && its.isDue(lineage, open.map().version(), runtime.nanoTime())) {
         due.add(new Due(guarded(open.spec(), lineage), its, false));
       }
       return lineage.number() > 0;
@@ -122,7 +125,7 @@ final class CollectionScheduler {
         || CollectionTimes.ended(closed.lineage()) == 0) {
       return false;
     }
-    if (its.isDue(closed.lineage(), closed.map().version(), System.nanoTime())) {
+    if (its.isDue(closed.lineage(), closed.map().version(), runtime.nanoTime())) {
       due.add(new Due(guarded(closed.spec(), closed.lineage()), its, !its.needsFollowUp()));
     }
     return true;
@@ -161,7 +164,7 @@ final class CollectionScheduler {
     if (passes.isEmpty() || disks.isEmpty()) {
       return;
     }
-    try (Worker threads = new Worker("snapshots-free", disks.size())) {
+    try (Worker threads = runtime.worker("snapshots-free", disks.size())) {
       List<CompletableFuture<?>> ends = new ArrayList<>();
       for (Disk disk : disks) {
         ends.add(threads.submit(() -> passes.forEach(pass -> collect(pass, disk))));

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The hosted lineages, as cuts need them. */
-record CutLineages(
+public record CutLineages(
     HostedLineages volumes, Disks disks, Function<VolumeId, CompletableFuture<IoStatus>> flushes)
     implements OpenLineages {
 

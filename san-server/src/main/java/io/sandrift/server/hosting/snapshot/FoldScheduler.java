@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.volume.catalog.CatalogException;
@@ -31,13 +32,15 @@ final class FoldScheduler {
 
   private record Retry(long atNanos, long pauseNanos) {}
 
+  private final ServerRuntime runtime;
   private final ServerId self;
   private final KnownLineages known;
   private final Consumer<VolumeId> fold;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
   private final Map<VolumeId, Retry> waiting = new HashMap<>();
 
-  FoldScheduler(ServerId self, KnownLineages known, Consumer<VolumeId> fold) {
+  FoldScheduler(ServerId self, KnownLineages known, Consumer<VolumeId> fold, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.self = self;
     this.known = known;
     this.fold = fold;
@@ -52,14 +55,14 @@ final class FoldScheduler {
   boolean round() {
     for (VolumeId id : Set.copyOf(changed)) {
       changed.remove(id);
-      waiting.putIfAbsent(id, new Retry(System.nanoTime(), FIRST_PAUSE.toNanos()));
+      waiting.putIfAbsent(id, new Retry(runtime.nanoTime(), FIRST_PAUSE.toNanos()));
     }
     Map.copyOf(waiting).forEach(this::look);
     return !waiting.isEmpty();
   }
 
   private void look(VolumeId id, Retry retry) {
-    if (System.nanoTime() - retry.atNanos() < 0) {
+    if (runtime.nanoTime() - retry.atNanos() < 0) {
       return;
     }
     try {
@@ -72,7 +75,7 @@ final class FoldScheduler {
       waiting.put(
           id,
           new Retry(
-              System.nanoTime() + retry.pauseNanos(),
+              runtime.nanoTime() + retry.pauseNanos(),
               Math.min(2 * retry.pauseNanos(), LONGEST_PAUSE.toNanos())));
     }
   }

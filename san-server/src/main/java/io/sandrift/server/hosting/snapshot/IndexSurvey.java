@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.SnapshotGate;
@@ -54,9 +55,11 @@ final class IndexSurvey {
 
   record Usage(Map<Long, ViewUsage> byView) {}
 
+  private final ServerRuntime runtime;
   private final CutLineages lineages;
 
-  IndexSurvey(CutLineages lineages) {
+  IndexSurvey(CutLineages lineages, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.lineages = lineages;
   }
 
@@ -65,7 +68,7 @@ final class IndexSurvey {
    * @param counting counts sizes, so that a backup's questions never wait for that
    */
   void serve(PeerRpc rpc, Worker counting) {
-    SizeCounts sizes = new SizeCounts(counting, this::usage, System::nanoTime);
+    SizeCounts sizes = new SizeCounts(counting, this::usage, runtime::nanoTime);
     rpc.serve(CHANGES, (from, ask) -> CompletableFuture.completedFuture(changes(ask)));
     rpc.serve(USAGE, (from, share) -> sizes.of(share));
   }
@@ -104,7 +107,7 @@ final class IndexSurvey {
     VolumeId id = new VolumeId(ask.share().lineage());
     int unitBytes = lineages.get(id).layout().unitBytes();
 
-    long deadline = System.nanoTime() + PAGE_TIME.toNanos();
+    long deadline = runtime.nanoTime() + PAGE_TIME.toNanos();
     List<ChangedRanges.Range> ranges = new ArrayList<>();
     for (long unit = nextAllocated(ask.share(), ask.offset() / unitBytes); unit >= 0; ) {
       long end = unit + STEP_BYTES / unitBytes;
@@ -123,7 +126,7 @@ final class IndexSurvey {
             return true;
           });
       if (ranges.size() >= Math.min(ask.enough(), PAGE_RANGES)
-          || System.nanoTime() - deadline > 0) {
+          || runtime.nanoTime() - deadline > 0) {
         ranges.sort(Comparator.comparingLong(ChangedRanges.Range::offset));
         return new ChangedRanges(ranges, end * unitBytes);
       }

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
@@ -42,15 +43,15 @@ final class RetryableSnapshotException extends RuntimeException {
    *
    * @param failure the start of the error message on timeout
    */
-  static <T> T overcome(Duration limit, String failure, Supplier<T> attempt) {
-    long deadline = System.nanoTime() + limit.toNanos();
+  static <T> T overcome(ServerRuntime runtime, Duration limit, String failure, Supplier<T> attempt) {
+    long deadline = runtime.nanoTime() + limit.toNanos();
     for (long pause = FIRST_PAUSE.toMillis();
         ;
         pause = Math.min(2 * pause, LONGEST_PAUSE.toMillis())) {
       try {
         return attempt.get();
       } catch (RetryableSnapshotException retryable) {
-        if (System.nanoTime() - deadline > 0) {
+        if (runtime.nanoTime() - deadline > 0) {
           throw new UnavailableException(
               failure + ": " + retryable.getMessage() + "; see 'sandrift cluster status'",
               retryable);

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.Lineage;
@@ -27,10 +28,11 @@ public final class SnapshotSweeper implements AutoCloseable {
   private final CatalogMirror mirror;
   private final ServerId self;
   private final Supplier<List<Member>> members;
-  private final Worker thread = new Worker("sweeper");
+  private final Worker thread;
 
   public SnapshotSweeper(
-      Holds holds, CatalogMirror mirror, ServerId self, Supplier<List<Member>> members) {
+      Holds holds, CatalogMirror mirror, ServerId self, Supplier<List<Member>> members, ServerRuntime runtime) {
+    this.thread = runtime.worker("sweeper");
     this.holds = holds;
     this.mirror = mirror;
     this.self = self;

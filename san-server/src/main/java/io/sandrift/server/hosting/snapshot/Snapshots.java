@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
@@ -81,6 +82,7 @@ public final class Snapshots implements AutoCloseable {
   /** For volumes that were opened, which changes nothing in the catalog. */
   private static final Duration ROUND_WITHOUT_CHANGE = Duration.ofSeconds(15);
 
+  private final ServerRuntime runtime;
   private final VolumeCatalog catalog;
   private final Lineages lineages;
   private final Holds holds;
@@ -91,12 +93,12 @@ public final class Snapshots implements AutoCloseable {
   private final IndexSurveyCalls surveys;
   private final OrphanedSnapshots orphans;
   private final Collection<VolumeId> beingCut = new ConcurrentLinkedQueue<>();
-  private final Worker timer = new Worker("cuts");
-  private final Worker surveying = new Worker("index-survey", 2);
-  private final Worker counting = new Worker("index-sizes", 2);
-  private final Worker housekeeping = new Worker("snapshots");
-  private final Worker collecting = new Worker("snapshots");
-  private final Worker folding = new Worker("snapshots");
+  private final Worker timer;
+  private final Worker surveying;
+  private final Worker counting;
+  private final Worker housekeeping;
+  private final Worker collecting;
+  private final Worker folding;
   private volatile @Nullable BranchFolding branches;
 
   /**
@@ -107,20 +109,25 @@ public final class Snapshots implements AutoCloseable {
       CuratorFramework zookeeper,
       VolumeCatalog catalog,
       Holds holds,
-      HostedLineages volumes,
-      Disks disks,
-      Function<VolumeId, CompletableFuture<IoStatus>> flush,
+      CutLineages hosted,
       PeerCalls calls,
-      Predicate<VolumeId> trashGivesWay) {
+      Predicate<VolumeId> trashGivesWay, ServerRuntime runtime) {
+    this.runtime = runtime;
+    this.timer = runtime.worker("cuts");
+    this.surveying = runtime.worker("index-survey", 2);
+    this.counting = runtime.worker("index-sizes", 2);
+    this.housekeeping = runtime.worker("snapshots");
+    this.collecting = runtime.worker("snapshots");
+    this.folding = runtime.worker("snapshots");
     this.trashGivesWay = trashGivesWay;
     this.catalog = catalog;
     this.lineages = holds.lineages();
     this.holds = holds;
-    this.hosted = new CutLineages(volumes, disks, flush);
+    this.hosted = hosted;
     this.calls = calls;
     this.rpc = new PeerRpc(this.calls);
     this.surveys = new IndexSurveyCalls(hosted, rpc);
-    this.orphans = new OrphanedSnapshots(zookeeper, lineages, volumes, beingCut::contains);
+    this.orphans = new OrphanedSnapshots(zookeeper, lineages, hosted.volumes(), beingCut::contains);
   }
 
   /**
@@ -130,9 +137,9 @@ public final class Snapshots implements AutoCloseable {
    */
   public void start(Consumer<Lineage> guard) {
     new WriteHolds(hosted, timer).serve(rpc);
-    new IndexSurvey(hosted).serve(new PeerRpc(calls, surveying), counting);
+    new IndexSurvey(hosted, runtime).serve(new PeerRpc(calls, surveying), counting);
     CollectionScheduler collector =
-        new CollectionScheduler(hosted, guard, () -> !collecting.isClosed());
+        new CollectionScheduler(hosted, guard, () -> !collecting.isClosed(), runtime);
     new PeerRpc(calls, collecting)
         .serve(
             BranchFolding.EMPTY_BRANCHES,
@@ -157,7 +164,7 @@ public final class Snapshots implements AutoCloseable {
   public void startFolding(ServerId self, Supplier<Set<ServerId>> servers) {
     KnownLineages known = hosted.volumes().known();
     branches = new BranchFolding(this::freshMapWithoutOpening, servers, rpc);
-    FoldScheduler scheduler = new FoldScheduler(self, known, this::foldWhatIsDue);
+    FoldScheduler scheduler = new FoldScheduler(self, known, this::foldWhatIsDue, runtime);
     Rounds rounds = folding.whileNeeded(ROUND, scheduler::round);
     known.watch(
         id -> {
@@ -194,7 +201,7 @@ public final class Snapshots implements AutoCloseable {
   /** Folds now if the background work has fallen so far behind that a branch would be refused. */
   private void makeRoomForBranch(Lineage lineage, long origin) {
     if (FoldRules.isNeededFor(lineage, origin)) {
-      RetryableSnapshotException.overcome(
+      RetryableSnapshotException.overcome(runtime, 
           PATIENCE,
           "the data of deleted clones and rollbacks must be merged before another is made",
           () -> {
@@ -285,7 +292,7 @@ public final class Snapshots implements AutoCloseable {
       Function<PendingCut, T> finish) {
     Set<VolumeId> ids = volumes.stream().map(Volume::lineage).collect(Collectors.toSet());
     AtomicInteger cuts = new AtomicInteger();
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.overcome(runtime, 
         PATIENCE,
         "no snapshot was taken",
         () -> cutOnce(names, schedule, guard, ids, cuts, finish));
@@ -442,7 +449,7 @@ public final class Snapshots implements AutoCloseable {
     Lineage restored;
     try {
       restored =
-          RetryableSnapshotException.overcome(
+          RetryableSnapshotException.overcome(runtime, 
               PATIENCE,
               "the volume wasn't rolled back",
               () -> unlessBusy(() -> lineages.rollback(name, guard)));
@@ -455,7 +462,7 @@ public final class Snapshots implements AutoCloseable {
         volume.name(),
         name,
         keepsStateBefore ? "in " + kept : "dropped");
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.overcome(runtime, 
         PATIENCE,
         "the volume is rolled back, but don't mount it before all its servers answer",
         () -> {
@@ -479,7 +486,7 @@ public final class Snapshots implements AutoCloseable {
    * @param since null for all that {@code to} holds
    */
   public ChangedRanges changes(@Nullable SnapshotName since, SnapshotName to, long offset) {
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.overcome(runtime, 
         PATIENCE,
         "the changes can't be listed",
         () -> {
@@ -497,7 +504,7 @@ public final class Snapshots implements AutoCloseable {
 
   /** All that a snapshot holds, from an offset on. It is found by number, as names may change. */
   public ChangedRanges changes(VolumeId id, long number, long offset) {
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.overcome(runtime, 
         PATIENCE,
         "the snapshot's data can't be listed",
         () -> {
@@ -516,7 +523,7 @@ public final class Snapshots implements AutoCloseable {
 
   /** As {@link #changes}, up to a volume as it is now. Writes under way may be missed. */
   public ChangedRanges changesUntilNow(@Nullable SnapshotName since, Volume volume, long offset) {
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.overcome(runtime, 
         PATIENCE,
         "the changes can't be listed",
         () -> {
@@ -532,7 +539,7 @@ public final class Snapshots implements AutoCloseable {
 
   /** The space of all in a volume's lineage, by {@linkplain Lineage#views view}, for one copy. */
   public Map<Long, ViewUsage> usage(Volume volume) {
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.overcome(runtime, 
         PATIENCE_WITH_SIZES, "sizes aren't known", () -> surveys.usage(lineage(volume)));
   }
 

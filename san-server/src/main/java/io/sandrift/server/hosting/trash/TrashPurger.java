@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.trash;
 
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
@@ -41,8 +42,8 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   private final Supplier<List<DiskFill>> disks;
   private final BooleanSupplier isFirst;
   private final InstantSource clock;
-  private final Worker thread = new Worker("trash");
-  private final Rounds rounds = thread.whileNeeded(PAUSE, this::round);
+  private final Worker thread;
+  private final Rounds rounds;
 
   /** How many volumes the next round may purge for space. Doubles while space stays short. */
   private int batch = 1;
@@ -53,7 +54,9 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
       CatalogMirror mirror,
       Supplier<List<DiskFill>> disks,
       BooleanSupplier isFirst,
-      InstantSource clock) {
+      InstantSource clock, ServerRuntime runtime) {
+    this.thread = runtime.worker("trash");
+    this.rounds = thread.whileNeeded(PAUSE, this::round);
     this.trash = trash;
     this.space = space;
     this.mirror = mirror;

@@ -492,6 +492,23 @@ public final class ServerMetrics {
           null,
           "The sum of the minimums of the volumes that have sessions at this server.");
 
+  // ---- Background work.
+
+  public static final Metric WORKER_QUEUED =
+      gauge("sandrift_worker_queued_tasks", "", "worker", "Tasks that wait for a background worker.");
+
+  public static final Metric WORKER_TASKS =
+      counter("sandrift_worker_tasks", "", "worker", "Tasks that the worker has begun.");
+
+  public static final Metric WORKER_DELAY =
+      counter("sandrift_worker_delay_seconds", "seconds", "worker", "How late those tasks began, in all.");
+
+  public static final Metric WORKER_LAST_SUCCESS =
+      gauge("sandrift_worker_last_success_timestamp_seconds", "seconds", "worker", "When a task of the worker last ended normally, in Unix time; 0 for never.");
+
+  public static final Metric WORKER_LAST_FAILURE =
+      gauge("sandrift_worker_last_failure_timestamp_seconds", "seconds", "worker", "When one last ended with an exception, in Unix time; 0 for never.");
+
   // ---- Gossip.
 
   public static final Metric ZOOKEEPER_CONNECTED =

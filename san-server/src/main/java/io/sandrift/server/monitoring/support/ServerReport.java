@@ -7,6 +7,7 @@ import io.sandrift.load.fault.Fault;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.WorkerStats;
 import io.sandrift.volume.text.Words;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -66,6 +67,7 @@ public final class ServerReport {
         .put("system.json", hidden.json(system()).toPrettyString())
         .put("log.txt", hidden.text(log.tail(mostLogCharacters)))
         .put("internal-errors.txt", hidden.text(faults()))
+        .put("workers.json", Json.MAPPER.valueToTree(WorkerStats.all()).toPrettyString())
         .put("threads.txt", hidden.text(threads()));
   }
 

@@ -2,6 +2,7 @@ package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,9 +25,10 @@ final class AbsentMembers implements AutoCloseable {
 
   private final SSLContext tls;
   private final Set<String> beingCalled = ConcurrentHashMap.newKeySet();
-  private final Worker threads = new Worker("absent", 8);
+  private final Worker threads;
 
-  AbsentMembers(SSLContext tls) {
+  AbsentMembers(SSLContext tls, ServerRuntime runtime) {
+    this.threads = runtime.worker("absent", 8);
     this.tls = tls;
   }
 

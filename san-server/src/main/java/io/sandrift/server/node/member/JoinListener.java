@@ -1,6 +1,7 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import java.io.Closeable;
 import java.io.IOException;
@@ -37,14 +38,15 @@ final class JoinListener implements AutoCloseable {
   private final Semaphore places = new Semaphore(MOST_CONNECTIONS);
 
   /** A thread for each connection, one that accepts, and one that closes overdue connections. */
-  private final Worker threads = new Worker("join", MOST_CONNECTIONS + 2);
+  private final Worker threads;
 
   JoinListener(
       String address,
       SSLContext tls,
       Function<JoinMessages.Request, JoinMessages.Answer> admission,
-      Consumer<Configuration> fromLeader)
+      Consumer<Configuration> fromLeader, ServerRuntime runtime)
       throws IOException {
+    this.threads = runtime.worker("join", MOST_CONNECTIONS + 2);
     this.tls = tls;
     this.admission = admission;
     this.fromLeader = fromLeader;

@@ -3,6 +3,7 @@ package io.sandrift.server.node.member;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterException;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.SmallFrames;
 import io.sandrift.server.node.setup.ClusterDirectory;
@@ -46,6 +47,7 @@ public final class MemberProcess {
   private static final Duration SESSION = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
+  private final ServerRuntime runtime;
   private final ClusterDirectory directory;
   private final MachineState state;
   private final MachineProfile profile;
@@ -67,12 +69,13 @@ public final class MemberProcess {
       MachineState state,
       MachineProfile profile,
       Duration replaceAfter) {
+    this.runtime = new ServerRuntime();
     this.directory = directory;
     this.state = state;
     this.profile = profile;
     this.replaceAfter = replaceAfter;
     this.keys = new MachineKeys(directory, InstantSource.system());
-    this.guard = new RestoreGuard(directory, state.machine());
+    this.guard = new RestoreGuard(directory, state.machine(), runtime);
   }
 
   /**
@@ -131,12 +134,12 @@ public final class MemberProcess {
                 state.machine().address(),
                 tls,
                 new Admission(client, state, keys, InstantSource.system())::answer,
-                this::hear);
-        AbsentMembers absent = new AbsentMembers(tls);
-        Worker renewals = new Worker("certificate");
-        Worker thread = new Worker("member")) {
+                this::hear, runtime);
+        AbsentMembers absent = new AbsentMembers(tls, runtime);
+        Worker renewals = runtime.worker("certificate");
+        Worker thread = runtime.worker("member")) {
       SiteFollower site = new SiteFollower(directory, state, profile, keys, client);
-      MemberRounds rounds = new MemberRounds(directory, site, keys, client, absent, replaceAfter);
+      MemberRounds rounds = new MemberRounds(directory, site, keys, client, absent, replaceAfter, runtime);
       joins.start();
       guard.listen(joins::hasConnections);
       guard.dropOutdatedData();

@@ -9,6 +9,7 @@ import io.sandrift.load.ensemble.roster.Seat;
 import io.sandrift.load.ensemble.roster.VoterPlan;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.recovery.CatalogWitness;
@@ -39,6 +40,7 @@ final class MemberRounds {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRounds.class);
   private static final Duration TOUCH_PAUSE = Duration.ofSeconds(5);
 
+  private final ServerRuntime runtime;
   private final ClusterDirectory directory;
   private final SiteFollower site;
   private final MachineKeys keys;
@@ -52,7 +54,7 @@ final class MemberRounds {
   /** When this member first missed each of the others. */
   private final Map<Integer, Long> awaySinceNanos = new HashMap<>();
 
-  private long touchedNanos = System.nanoTime();
+  private long touchedNanos;
   private String keyStep = "";
 
   /**
@@ -65,7 +67,9 @@ final class MemberRounds {
       MachineKeys keys,
       CuratorFramework zookeeper,
       AbsentMembers absent,
-      Duration replaceAfter) {
+      Duration replaceAfter, ServerRuntime runtime) {
+    this.runtime = runtime;
+    this.touchedNanos = runtime.nanoTime();
     this.directory = directory;
     this.site = site;
     this.keys = keys;
@@ -115,7 +119,7 @@ final class MemberRounds {
   }
 
   private void reconfigure(EnsembleState ensemble) {
-    long now = System.nanoTime();
+    long now = runtime.nanoTime();
     Set<Integer> away = new HashSet<>(ensemble.voters());
     away.removeAll(ensemble.running().keySet());
     awaySinceNanos.keySet().retainAll(away);
@@ -149,10 +153,10 @@ final class MemberRounds {
   private void save(List<Seat> seats) throws IOException {
     if (!seats.isEmpty() && !seats.equals(directory.seats())) {
       directory.saveSeats(seats);
-    } else if (System.nanoTime() - touchedNanos > TOUCH_PAUSE.toNanos()) {
+    } else if (runtime.nanoTime() - touchedNanos > TOUCH_PAUSE.toNanos()) {
       // This tells a server that has turned to another member that it can come back.
       Files.setLastModifiedTime(directory.seatsFile(), FileTime.from(Instant.now()));
-      touchedNanos = System.nanoTime();
+      touchedNanos = runtime.nanoTime();
     }
   }
 }

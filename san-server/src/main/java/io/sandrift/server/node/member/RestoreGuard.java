@@ -1,6 +1,7 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,12 +29,14 @@ final class RestoreGuard {
   private static final Duration LONGEST_CALL = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
+  private final ServerRuntime runtime;
   private final ClusterDirectory directory;
   private final Machine self;
 
   private volatile @Nullable Configuration newer;
 
-  RestoreGuard(ClusterDirectory directory, Machine self) {
+  RestoreGuard(ClusterDirectory directory, Machine self, ServerRuntime runtime) {
+    this.runtime = runtime;
     this.directory = directory;
     this.self = self;
   }
@@ -48,9 +51,9 @@ final class RestoreGuard {
     if (own.version() == 0 || !own.hasOnlyVoter(self)) {
       return;
     }
-    long start = System.nanoTime();
+    long start = runtime.nanoTime();
     while (!isOutdated()
-        && System.nanoTime() - start
+        && runtime.nanoTime() - start
             < (isCalled.getAsBoolean() ? LONGEST_CALL : LISTEN_FOR).toNanos()) {
       LockSupport.parkNanos(PAUSE.toNanos());
     }

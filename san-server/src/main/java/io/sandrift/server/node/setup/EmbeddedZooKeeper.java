@@ -1,6 +1,7 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
 
   private final Path directory;
   private final int port;
-  private final Worker thread = new Worker("zookeeper-inside");
+  private final Worker thread;
 
   /** Guarded by this. */
   private ZooKeeperServerEmbedded server;
@@ -42,7 +43,8 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
   /** Guarded by this. */
   private boolean isClosed;
 
-  private EmbeddedZooKeeper(Path directory, int port, ZooKeeperServerEmbedded server) {
+  private EmbeddedZooKeeper(Path directory, int port, ZooKeeperServerEmbedded server, ServerRuntime runtime) {
+    this.thread = runtime.worker("zookeeper-inside");
     this.directory = directory;
     this.port = port;
     this.server = server;
@@ -55,7 +57,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
    * @param port 0 for any free one
    * @throws SetupException if the port is taken, or its data can't be read
    */
-  public static EmbeddedZooKeeper start(Path directory, int port) throws SetupException {
+  public static EmbeddedZooKeeper start(Path directory, int port, ServerRuntime runtime) throws SetupException {
     if (Files.isRegularFile(directory)) {
       throw new SetupException(
           "data directory "
@@ -63,7 +65,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
               + " belongs to a cluster, and its server can't run alone; set cluster.dir to this machine's, and check that this user can read it. If that is lost, use 'sandrift cluster join'");
     }
     ZooKeeperServerEmbedded server = run(directory, port);
-    EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server);
+    EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server, runtime);
     started.thread.every(LOOK, started::look);
     return started;
   }

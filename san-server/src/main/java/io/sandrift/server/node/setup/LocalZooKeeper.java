@@ -1,6 +1,7 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.task.ServerRuntime;
 import java.nio.file.Path;
 
 /**
@@ -24,7 +25,7 @@ public final class LocalZooKeeper implements AutoCloseable {
    */
   public static LocalZooKeeper start(Path dataDir) throws SetupException {
     EmbeddedZooKeeper server =
-        EmbeddedZooKeeper.start(dataDir.toAbsolutePath().resolve("zookeeper"), 0);
+        EmbeddedZooKeeper.start(dataDir.toAbsolutePath().resolve("zookeeper"), 0, new ServerRuntime());
     try {
       return new LocalZooKeeper(
           server,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Labels;
@@ -182,7 +183,7 @@ class TrashTest {
   }
 
   private TrashPurger purger(DiskFill... disks) {
-    return new TrashPurger(trash, space, mirror, () -> List.of(disks), () -> true, CLOCK);
+    return new TrashPurger(trash, space, mirror, () -> List.of(disks), () -> true, CLOCK, new ServerRuntime());
   }
 
   private static DiskFill refusing(Volume... stored) {

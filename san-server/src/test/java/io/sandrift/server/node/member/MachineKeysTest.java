@@ -9,6 +9,7 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
@@ -206,7 +207,7 @@ class MachineKeysTest {
   @Test
   void theLeaderTellsAnAbsentMemberItsList() throws Exception {
     try (JoinListener listener = listen();
-        AbsentMembers absent = new AbsentMembers(tlsOf(directory))) {
+        AbsentMembers absent = new AbsentMembers(tlsOf(directory), new ServerRuntime())) {
       absent.tell(
           new EnsembleState(Roster.of(STATE.machine()), LIST.seats(), LIST.version(), Map.of()));
 
@@ -287,7 +288,7 @@ class MachineKeysTest {
                           return new JoinMessages.Answer(
                               JoinMessages.Outcome.CONFLICT, "heard", null, now.toEpochMilli());
                         },
-                        told::add),
+                        told::add, new ServerRuntime()),
                 Objects::nonNull);
     listener.start();
     return listener;

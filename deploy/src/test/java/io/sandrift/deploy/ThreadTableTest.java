@@ -1,0 +1,62 @@
+package io.sandrift.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the table of threads in docs/architecture.md against the names in the sources. */
+class ThreadTableTest {
+
+  private static final List<String> MODULES =
+      List.of("san-server", "load-monitor", "volume-manager");
+
+  /** A call that names a thread. A name that is completed at run time ends with a hyphen. */
+  private static final Pattern NAMING =
+      Pattern.compile(
+          "(?:new Worker|\\.worker|Daemons\\.\\w+|ThreadFactory|new CounterRounds|new Thread| daemon)"
+              + "\\(\\s*(?:[\\w:]+,\\s*)?\"([a-z][\\w-]*)\"");
+
+  @Test
+  void everyThreadOfAServerHasARow() throws IOException {
+    List<Pattern> rows = namesInTheTable();
+
+    assertThat(namesInTheSources())
+        .contains("history", "store-sync")
+        .filteredOn(name -> rows.stream().noneMatch(row -> row.matcher(name).matches()))
+        .as("threads without a row in docs/architecture.md")
+        .isEmpty();
+  }
+
+  private static List<Pattern> namesInTheTable() throws IOException {
+    return Files.readAllLines(Path.of("../docs/architecture.md")).stream()
+        .dropWhile(line -> !line.startsWith("| Threads |"))
+        .takeWhile(line -> line.startsWith("|"))
+        .flatMap(line -> Pattern.compile("`([^`]+)`").matcher(line.split("\\|", -1)[1]).results())
+        .map(name -> Pattern.compile(name.group(1).replaceFirst("-?\\*", "(-.*)?")))
+        .toList();
+  }
+
+  private static Set<String> namesInTheSources() throws IOException {
+    Set<String> names = new TreeSet<>();
+    for (String module : MODULES) {
+      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
+        for (Path file : files.filter(ThreadTableTest::isOfAServer).toList()) {
+          NAMING.matcher(Files.readString(file)).results().forEach(at -> names.add(at.group(1)));
+        }
+      }
+    }
+    return names;
+  }
+
+  private static boolean isOfAServer(Path file) {
+    return file.toString().endsWith(".java") && !file.toString().contains("/volume/cli/");
+  }
+}

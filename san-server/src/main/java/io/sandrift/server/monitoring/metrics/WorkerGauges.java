@@ -1,0 +1,21 @@
+package io.sandrift.server.monitoring.metrics;
+
+import io.sandrift.load.task.WorkerStats;
+
+/** The metrics of the background workers. Taken anew for each page, since workers come and go. */
+public final class WorkerGauges {
+
+  private WorkerGauges() {}
+
+  public static Measurements addTo(Measurements page) {
+    for (WorkerStats.Snapshot worker : WorkerStats.all()) {
+      String name = worker.name();
+      page.tell(ServerMetrics.WORKER_QUEUED, name, worker::queued);
+      page.tell(ServerMetrics.WORKER_TASKS, name, worker::tasks);
+      page.tell(ServerMetrics.WORKER_DELAY, name, worker::delaySeconds);
+      page.tell(ServerMetrics.WORKER_LAST_SUCCESS, name, () -> worker.lastSuccessMillis() / 1e3);
+      page.tell(ServerMetrics.WORKER_LAST_FAILURE, name, () -> worker.lastFailureMillis() / 1e3);
+    }
+    return page;
+  }
+}
