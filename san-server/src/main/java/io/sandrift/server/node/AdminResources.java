@@ -84,6 +84,7 @@ import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
 import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
+import io.sandrift.server.monitoring.metrics.WorkerGauges;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.rebuild.CheckWaiver;
@@ -375,7 +376,8 @@ final class AdminResources {
             link,
             volume ->
                 disks.troubles(
-                    mirror.map(volume.lineage()).map(PackedMap::servers).orElse(List.of()))));
+                    mirror.map(volume.lineage()).map(PackedMap::servers).orElse(List.of())),
+            jobs.history().alerts()::open));
   }
 
   private List<AdminResource> servers() {
@@ -450,8 +452,9 @@ final class AdminResources {
                             .data()
                             .disks()
                             .addTo(
-                                RedundancyGauges.of(
-                                    redundancies.all(), redundancies.maintenance())),
+                                WorkerGauges.addTo(
+                                    RedundancyGauges.of(
+                                        redundancies.all(), redundancies.maintenance()))),
                         qos,
                         volumes.data().online()))),
         new HealthResource(new Readiness(status, redundancies)));

@@ -13,6 +13,7 @@ import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.monitoring.audit.RefusedLogin;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.monitoring.starvation.StarvationWatch;
 import io.sandrift.server.monitoring.trend.Capacity;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.ProvisionedSpace;
@@ -36,6 +37,7 @@ record History(
     DiskSpaces disks,
     WritableSpace writable,
     Alerts alerts,
+    StarvationWatch starvation,
     Membership membership) {
 
   static History open(
@@ -109,7 +111,11 @@ record History(
             volumes.mirror()::replicaHolders,
             promises,
             () -> storedByCopies(queries.usage(), volumes.mirror()));
-    return new History(trends, promises, capacity, disks, writable, alerts, cluster.membership());
+    StarvationWatch starvation =
+        parts.add(new StarvationWatch(self, storage.runtime().worker("starvation"), metrics));
+    queries.status().followAlerts(alerts::open);
+    return new History(
+        trends, promises, capacity, disks, writable, alerts, starvation, cluster.membership());
   }
 
   private static Map<Integer, Long> storedByCopies(UsageQuery usage, CatalogMirror mirror) {

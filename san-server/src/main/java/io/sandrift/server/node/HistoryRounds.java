@@ -9,6 +9,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
+import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.server.net.path.PathWatch;
 import java.time.Clock;
@@ -41,7 +42,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private final PathWatch paths;
   private final ZooKeeperStatus zookeeper;
   private final NodeFindings findings;
-  private final Worker thread = new Worker("history");
+  private final Worker thread;
 
   private volatile boolean isStarted;
 
@@ -62,9 +63,10 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       NodeQueries queries,
       NodeFindings findings,
       Clock clock) {
+    this.thread = storage.runtime().worker("history");
 
     this.history = history;
-    this.saving = new HistorySaving(history, trail, clock);
+    this.saving = new HistorySaving(history, trail, clock, storage.runtime());
     this.storage = storage;
     this.volumes = volumes;
     this.status = queries.status();
@@ -86,6 +88,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
               findings.volumesChanged();
               saving.copyEvents();
             });
+    history.starvation().start(this::starvationChanged);
     history.membership().addListener(this);
     membersChanged();
     thread.every(
@@ -113,6 +116,11 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       thread.execute(guarded(this::round));
     }
     lastPromisedBytes = promised;
+  }
+
+  private void starvationChanged(Optional<Finding> finding) {
+    history.alerts().noteStarvation(finding);
+    thread.execute(guarded(this::round));
   }
 
   @Override

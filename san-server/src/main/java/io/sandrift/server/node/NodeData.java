@@ -55,7 +55,10 @@ record NodeData(
     NodeDisks disks = new NodeDisks(settings, storage, cluster, guard::saveChanges, parts);
     OnlineVolumes online =
         new OnlineVolumes(
-            mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
+            mirror,
+            disks.open(),
+            new SpaceRequests(new PeerRpc(cluster.peers().calls()), storage.runtime()),
+            storage.runtime());
     SplitWatch splits =
         parts.add(
             new SplitWatch(
@@ -69,7 +72,8 @@ record NodeData(
                     () -> cluster.paths().narrowed() > 0,
                     () -> cluster.paths().view().flapsAt(storage.self()),
                     cluster.peers().links().stretch(),
-                    settings.get(ServerSettings.REPLICATION_REBUILD_AFTER))));
+                    settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)),
+                storage.runtime()));
     Replication replication =
         new Replication(
             storage.self(),
@@ -86,16 +90,7 @@ record NodeData(
             LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)),
             settings.get(ServerSettings.REPLICATION_UNSURE_WAIT));
     NodeLoad load =
-        parts.add(
-            new NodeLoad(
-                settings,
-                storage.self(),
-                storage.zookeeper(),
-                disks.open(),
-                cluster,
-                access,
-                online,
-                clock));
+        parts.add(new NodeLoad(settings, storage, disks.open(), cluster, access, online, clock));
     parts.add(replication).start();
     Departures departures =
         new Departures(load::isDraining, load::isRemoved, online::areAllAwayFrom);

@@ -115,8 +115,9 @@ final class NodeFindings {
       }
     }
     List<Finding> findings = new ArrayList<>(lastOfServer);
-    faults.next(FaultHandler.kept(), System.nanoTime()).ifPresent(findings::add);
-    return findings;
+    faults.next(FaultHandler.kept(), storage.runtime().nanoTime()).ifPresent(findings::add);
+    history.starvation().finding().ifPresent(findings::add);
+    return status.starved().withoutSymptoms(storage.self(), findings);
   }
 
   private List<Finding> checkServer() {
@@ -136,6 +137,7 @@ final class NodeFindings {
     findings.addAll(
         Finding.joined(
             paths.view().faultsAt(self).stream()
+                .filter(words -> !status.starved().explainsLink(self, words))
                 .map(words -> new Finding(AlertType.LINK_FAULTY, words))
                 .toList()));
     List<Finding> ofDrives = new ArrayList<>(volumes.data().balance().findings(self));
@@ -164,7 +166,9 @@ final class NodeFindings {
                 findings.add(
                     new Finding(AlertType.COPIES_DIFFERED, "server " + self + " " + problem)));
     checksums
-        .next(DiskFindings.corruptBlocks(self, disks.service(), disks.open()), System.nanoTime())
+        .next(
+            DiskFindings.corruptBlocks(self, disks.service(), disks.open()),
+            storage.runtime().nanoTime())
         .ifPresent(findings::add);
     status
         .damage()
@@ -188,7 +192,7 @@ final class NodeFindings {
 
   List<Finding> ofCluster() {
     List<Finding> findings =
-        new ArrayList<>(volumeFindings.next(System.nanoTime(), history.alerts().open()));
+        new ArrayList<>(volumeFindings.next(storage.runtime().nanoTime(), history.alerts().open()));
     LoadFindings.ofCluster(volumes.data().load().get()).ifPresent(findings::add);
     history.capacity().overcommit(0).ifPresent(findings::add);
     history.writable().shortage().ifPresent(findings::add);

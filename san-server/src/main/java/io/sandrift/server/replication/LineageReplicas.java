@@ -525,6 +525,10 @@ public final class LineageReplicas {
     return owned;
   }
 
+  int wantedReplicas() {
+    return volume.replicas();
+  }
+
   int minInSync() {
     return minInSync;
   }

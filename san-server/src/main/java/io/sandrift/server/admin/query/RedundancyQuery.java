@@ -127,7 +127,7 @@ public final class RedundancyQuery {
   }
 
   public Optional<String> split() {
-    return causes.split.get();
+    return causes.split.get().map(status.starved()::asCauseOfSplit);
   }
 
   /** What to do about these servers, if the network is why they are missed. */
@@ -147,8 +147,15 @@ public final class RedundancyQuery {
         .apply(volume.volume().lineage())
         .filter(words -> !volume.isComplete())
         .or(() -> maintenance().advice(volume))
+        .or(
+            () ->
+                RedundancyWords.forStarvedServers(volume, status.starved().ids(), this::isRunning))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
         .or(() -> RedundancyWords.advice(volume, rebuilds()));
+  }
+
+  private boolean isRunning(ServerId server) {
+    return status.running().contains(server);
   }
 
   private RedundancyWords.Rebuilds rebuilds() {
@@ -156,6 +163,7 @@ public final class RedundancyQuery {
     return new RedundancyWords.Rebuilds(
         rebuildAfter,
         causes.isRemoved,
+        this::isRunning,
         servers.isOutage() ? servers.missing() : List.of(),
         assessments.unreachable());
   }

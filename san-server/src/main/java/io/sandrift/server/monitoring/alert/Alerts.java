@@ -60,6 +60,8 @@ public final class Alerts implements AutoCloseable {
   /** This server's alerts while ZooKeeper can't record them; otherwise null. */
   private volatile @Nullable List<Alert> unrecorded;
 
+  private volatile Optional<Alert> starvation = Optional.empty();
+
   public Alerts(
       ServerId self,
       CuratorFramework zookeeper,
@@ -111,20 +113,26 @@ public final class Alerts implements AutoCloseable {
     List<Alert> own = unrecorded;
     AlertState known = znode.known();
     AlertState state = own == null ? known : known.withAlerts(self.value(), own, clock.millis());
-    return Stream.of(
-            zookeeperAwaySince
-                .get()
-                .filter(this::isOutage)
-                .map(Instant::toEpochMilli)
-                .map(since -> Alert.of(AWAY, "", since, since))
-                .stream(),
-            state
-                .serversDown(clock.millis(), this::missedFor)
-                .filter(alert -> isMissed(alert.server())),
-            state.alerts().stream()
-                .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
-        .flatMap(alerts -> alerts)
-        .toList();
+    List<Alert> all =
+        Stream.of(
+                zookeeperAwaySince
+                    .get()
+                    .filter(this::isOutage)
+                    .map(Instant::toEpochMilli)
+                    .map(since -> Alert.of(AWAY, "", since, since))
+                    .stream(),
+                state
+                    .serversDown(clock.millis(), this::missedFor)
+                    .filter(alert -> isMissed(alert.server())),
+                state.alerts().stream()
+                    .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())),
+                starvation.stream()
+                    .filter(
+                        alert ->
+                            state.alerts().stream().map(Alert::key).noneMatch(alert.key()::equals)))
+            .flatMap(alerts -> alerts)
+            .toList();
+    return StarvedServers.withoutSymptoms(all);
   }
 
   /** Whether the server is down, or in maintenance. On any thread; doesn't block. */
@@ -164,6 +172,15 @@ public final class Alerts implements AutoCloseable {
 
   private boolean isRunning(String server) {
     return membership.find(new ServerId(server)).isPresent();
+  }
+
+  /**
+   * Shows here at once whether this server is starved, since it then needs long to report that. On
+   * any thread; doesn't block.
+   */
+  public void noteStarvation(Optional<Finding> finding) {
+    long now = clock.millis();
+    starvation = finding.map(its -> Alert.of(its, self.value(), now, now));
   }
 
   /** Reports all current problems of this server. */

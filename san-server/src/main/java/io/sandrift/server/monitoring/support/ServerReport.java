@@ -7,6 +7,7 @@ import io.sandrift.load.fault.Fault;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.WorkerStats;
 import io.sandrift.server.monitoring.metrics.Machine;
 import io.sandrift.volume.text.Words;
 import java.lang.management.ManagementFactory;
@@ -21,7 +22,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** This server's files of a support bundle, and the parts that the dashboard shows. Safe for all threads. */
+/**
+ * This server's files of a support bundle, and the parts that the dashboard shows. Safe for all
+ * threads.
+ */
 public final class ServerReport {
   private static final int MOST_FRAMES = 64;
   private static final int MAX_FAULT_CHARACTERS = 8 << 10;
@@ -67,6 +71,7 @@ public final class ServerReport {
         .put("system.json", hidden.json(system()).toPrettyString())
         .put("log.txt", log(mostLogCharacters))
         .put("internal-errors.txt", hidden.text(faults()))
+        .put("workers.json", Json.MAPPER.valueToTree(WorkerStats.all()).toPrettyString())
         .put("threads.txt", hidden.text(threads()));
   }
 
