@@ -58,6 +58,7 @@
                 <include>**/FreshZooKeeper*</include>
                 <include>**/TestZooKeeper*</include>
                 <include>io/sandrift/load/Ports.class</include>
+                <include>io/sandrift/load/sample/Samples.class</include>
                 <include>io/sandrift/load/Program.class</include>
                 <include>io/sandrift/load/TestPath.class</include>
                 <include>io/sandrift/load/SkippedTests.class</include>
