@@ -57,6 +57,9 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   private volatile Consumer<VolumeId> beforeEmpty = volume -> {};
   private volatile Runnable beforeClone = () -> {};
 
+  /** The end of the newest {@link #callLast}. Guarded by this. */
+  private CompletableFuture<?> lastCall = CompletableFuture.completedFuture(true);
+
   // ---- Touched by the thread only.
 
   /** The keys of the volumes that could not be brought up to date the last time. */
@@ -198,6 +201,17 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
             }
           }
         });
+    return outcome;
+  }
+
+  /**
+   * Like {@link #call}, but only one such task is on the thread's queue at a time. In a storm of
+   * logins, fences and the openings that other servers wait for then overtake the logins. Otherwise
+   * those servers would time out, and drop this server's copies.
+   */
+  synchronized <T> CompletableFuture<T> callLast(VolumeId lineage, Callable<T> work) {
+    CompletableFuture<T> outcome = lastCall.thenCompose(ended -> call(lineage, work));
+    lastCall = outcome.handle((result, failure) -> true);
     return outcome;
   }
 

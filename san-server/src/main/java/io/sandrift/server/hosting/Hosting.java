@@ -17,11 +17,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The volumes of the catalog at this server, from start to stop. Safe for all threads. */
 public final class Hosting implements ServedVolumes, AutoCloseable {
@@ -120,7 +120,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online
         .lineage(id)
         .map(CompletableFuture::completedFuture)
-        .orElseGet(() -> once(id, id, () -> lineages.wake(id)))
+        .orElseGet(() -> once(id, () -> follower.call(id, () -> lineages.wake(id))))
         .thenApply(
             opened -> {
               opened.keepFor(time);
@@ -140,13 +140,14 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   private CompletableFuture<?> openDisk(PublishedLun disk) {
-    return once(disk, disk.volume().lineage(), () -> lifecycle.use(disk).lineage());
+    return once(
+        disk,
+        () -> follower.callLast(disk.volume().lineage(), () -> lifecycle.use(disk).lineage()));
   }
 
   private CompletableFuture<OpenLineage> once(
-      Object key, VolumeId lineage, Callable<OpenLineage> work) {
-    CompletableFuture<OpenLineage> opening =
-        openings.computeIfAbsent(key, first -> follower.call(lineage, work));
+      Object key, Supplier<CompletableFuture<OpenLineage>> begin) {
+    CompletableFuture<OpenLineage> opening = openings.computeIfAbsent(key, first -> begin.get());
     return opening
         .whenComplete((opened, failure) -> openings.remove(key, opening))
         .copy()

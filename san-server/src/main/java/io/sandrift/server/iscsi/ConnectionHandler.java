@@ -35,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -461,7 +462,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
           ctx,
           completed,
           LoginStatus.SERVICE_UNAVAILABLE,
-          "the nexus can't be opened: " + (failure == null ? "no reason" : failure.getMessage()));
+          failure != null && failure.getCause() instanceof TimeoutException
+              ? "the volume didn't open in time, because this server or ZooKeeper is busy; the host may try again"
+              : "the nexus can't be opened: "
+                  + (failure == null ? "no reason" : failure.getMessage()));
     } else {
       begin(ctx, completed, identity, target, opened);
     }

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -13,17 +14,24 @@ import java.util.Set;
  * renewals and the hosts' writes on the same connection, and more replicas would be dropped.
  */
 final class JoinAdmission {
-  static final int MAX_IN_FLIGHT = 32;
+  private static final int MIN_IN_FLIGHT = 4;
+  private static final int MAX_IN_FLIGHT = 32;
+
+  /** A later answer shows a queue that would soon delay the lease renewals. */
+  private static final long PROMPT = Duration.ofMillis(100).toNanos();
 
   private static final class Target {
     final Set<Replica> waiting = new LinkedHashSet<>();
     int inFlight;
 
-    /** Whether the last request got no answer. One at a time then finds out when it is back. */
-    boolean isUnreachable;
+    /**
+     * The limit of requests in flight. It grows with each prompt answer, and halves with each late
+     * one. One request at a time finds out when an unreachable server is back.
+     */
+    int window = MIN_IN_FLIGHT;
 
     boolean isFull() {
-      return inFlight >= (isUnreachable ? 1 : MAX_IN_FLIGHT);
+      return inFlight >= window;
     }
   }
 
@@ -47,12 +55,19 @@ final class JoinAdmission {
   }
 
   /** The request to open a link has been answered, has failed, or was abandoned. */
-  void ended(ServerId server, Answer answer) {
+  void ended(ServerId server, Answer answer, long waitedNanos) {
     Target target = targets.get(server);
     if (target != null) {
       target.inFlight--;
-      target.isUnreachable = answer == Answer.Plain.LOST;
-      if (!target.isUnreachable && !target.waiting.isEmpty()) {
+      boolean isReachable = answer != Answer.Plain.LOST;
+      if (!isReachable) {
+        target.window = 1;
+      } else if (waitedNanos <= PROMPT * environment.stretch(server)) {
+        target.window = Math.min(MAX_IN_FLIGHT, target.window + 1);
+      } else {
+        target.window = Math.max(MIN_IN_FLIGHT, target.window / 2);
+      }
+      if (isReachable && !target.waiting.isEmpty()) {
         environment.afterBatch(() -> admitWaiting(target));
       }
     }

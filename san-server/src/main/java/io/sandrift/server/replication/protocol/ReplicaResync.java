@@ -49,6 +49,7 @@ final class ReplicaResync {
    */
   void begin(SecondaryLink member, List<Range> unfinished) {
     boolean isJoining = !member.isCounted;
+    long askedAt = now();
     long patienceWithMembers = isResumed ? PATIENCE_WITH_RESUMING : SecondaryLink.PATIENCE;
     member.ask(
         new Message.Open(
@@ -61,7 +62,7 @@ final class ReplicaResync {
         member.isCounted ? patienceWithMembers : PATIENCE,
         answer -> {
           if (isJoining) {
-            replica.host().joins().ended(member.server, answer);
+            replica.host().joins().ended(member.server, answer, now() - askedAt);
           }
           if (answer instanceof Answer.Opened opened) {
             opened(member, opened, unfinished);
