@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,12 +67,14 @@ public final class DataBalancer implements AutoCloseable {
    *
    * @param holders the servers that hold copies, whether they run or not
    * @param isConnected whether ZooKeeper answers
+   * @param laggingServers how many servers are short of processor time
    */
   public record Cluster(
       Membership membership,
       ClusterView view,
       Supplier<Set<ServerId>> holders,
-      BooleanSupplier isConnected) {}
+      BooleanSupplier isConnected,
+      LongSupplier laggingServers) {}
 
   private record Heard(ServerReport report, long atNanos) {}
 
@@ -211,6 +214,15 @@ public final class DataBalancer implements AutoCloseable {
 
   private void plan(Term now) {
     Survey survey = survey(now);
+    if (2 * cluster.laggingServers.getAsLong() > cluster.view.members().size()) {
+      // Moves would add to the load, and every disk and link seems slow.
+      seen =
+          new Seen(
+              "no move begins while most servers are short of processor time",
+              survey.disks(),
+              now.orders);
+      return;
+    }
     BalanceState before = table.state();
     Mode mode = table.modeOf(before);
     DataPlanner.Outcome outcome =

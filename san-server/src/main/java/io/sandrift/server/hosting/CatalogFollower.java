@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -59,6 +60,8 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
 
   /** The end of the newest {@link #callLast}. Guarded by this. */
   private CompletableFuture<?> lastCall = CompletableFuture.completedFuture(true);
+
+  private final AtomicLong endedLastCalls = new AtomicLong();
 
   // ---- Touched by the thread only.
 
@@ -211,8 +214,14 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
    */
   synchronized <T> CompletableFuture<T> callLast(VolumeId lineage, Callable<T> work) {
     CompletableFuture<T> outcome = lastCall.thenCompose(ended -> call(lineage, work));
-    lastCall = outcome.handle((result, failure) -> true);
+    lastCall =
+        outcome.handle((result, failure) -> failure == null ? endedLastCalls.incrementAndGet() : 0);
     return outcome;
+  }
+
+  /** How many tasks of {@link #callLast} have succeeded. It grows while their queue moves. */
+  long endedLastCalls() {
+    return endedLastCalls.get();
   }
 
   /** Processes lineages one at a time, so that logins can run in between. */

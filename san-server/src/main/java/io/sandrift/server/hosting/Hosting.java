@@ -3,6 +3,7 @@ package io.sandrift.server.hosting;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
+import io.sandrift.server.iscsi.StillQueuedException;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -140,9 +142,16 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   private CompletableFuture<?> openDisk(PublishedLun disk) {
+    long endedBefore = follower.endedLastCalls();
     return once(
-        disk,
-        () -> follower.callLast(disk.volume().lineage(), () -> lifecycle.use(disk).lineage()));
+            disk,
+            () -> follower.callLast(disk.volume().lineage(), () -> lifecycle.use(disk).lineage()))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    failure instanceof TimeoutException && follower.endedLastCalls() != endedBefore
+                        ? new StillQueuedException()
+                        : failure));
   }
 
   private CompletableFuture<OpenLineage> once(

@@ -15,6 +15,7 @@ import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.lun.ClusterUnits;
+import io.sandrift.server.iscsi.Host;
 import io.sandrift.server.iscsi.NexusOpener;
 import io.sandrift.server.iscsi.OpenedNexus;
 import io.sandrift.server.iscsi.PresentedTargets;
@@ -24,6 +25,7 @@ import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.net.Trace;
 import io.sandrift.server.scsi.copy.DiskDirectory;
 import io.sandrift.server.scsi.copy.DiskDirectory.CopyDisk;
 import io.sandrift.server.scsi.disk.DiskDeviceServer;
@@ -162,13 +164,23 @@ public final class VolumeTargets implements LunPresenter {
             Stream.concat(known.stream(), added.stream()).collect(Collectors.toSet()));
     publish(
         online.disk(),
-        (nexus, host, trace, loop, onFenced) ->
-            use(target)
+        new NexusOpener() {
+          @Override
+          public CompletableFuture<?> openVolume() {
+            return use(target);
+          }
+
+          @Override
+          public CompletableFuture<OpenedNexus> open(
+              NexusId nexus, Host host, Trace trace, EventLoop loop, Runnable onFenced) {
+            return use(target)
                 .thenCompose(
                     unit ->
                         opening(unit.open(), unit.disk())
                             .open(nexus, host, trace, loop, onFenced)
-                            .thenCombine(withoutGuestsKeys(unit), (opened, known) -> opened)));
+                            .thenCombine(withoutGuestsKeys(unit), (opened, known) -> opened));
+          }
+        });
   }
 
   /** Earlier versions let read-only attachments register and reserve. */

@@ -32,10 +32,13 @@ import io.sandrift.server.scsi.task.HostKind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -425,20 +428,25 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             ctx.executor(),
             DeadlineClock.SYSTEM);
     Host host = new Host(lease, environment.rights(identity));
-    server
-        .loginQueue()
-        .submit(
-            ctx.channel(),
-            LoginQueue.Step.OPEN,
-            () ->
-                target
-                    .opening()
-                    .open(
-                        identity.nexusId(),
-                        host,
-                        environment.trace(),
-                        ctx.channel().eventLoop(),
-                        () -> fenced(ctx)))
+    Supplier<CompletableFuture<OpenedNexus>> openNexus =
+        () ->
+            target
+                .opening()
+                .open(
+                    identity.nexusId(),
+                    host,
+                    environment.trace(),
+                    ctx.channel().eventLoop(),
+                    () -> fenced(ctx));
+    target
+        .opening()
+        .openVolume()
+        .thenComposeAsync(
+            volume ->
+                ctx.channel().isOpen()
+                    ? server.loginQueue().submit(ctx.channel(), LoginQueue.Step.OPEN, openNexus)
+                    : CompletableFuture.failedFuture(new ClosedChannelException()),
+            ctx.executor())
         .whenCompleteAsync(
             (opened, failure) -> opened(ctx, completed, identity, target, opened, failure),
             ctx.executor())
@@ -457,6 +465,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       if (opened != null) {
         opened.release().run();
       }
+    } else if (failure != null
+        && failure.getCause() instanceof StillQueuedException
+        && !environment.isRelayed()) {
+      // QEMU gives up after a refusal, but follows any number of redirects.
+      take(ctx, completed.redirected(environment.reached()));
     } else if (opened == null) {
       refuse(
           ctx,

@@ -20,4 +20,14 @@ public interface NexusOpener {
    */
   CompletableFuture<OpenedNexus> open(
       NexusId nexus, Host host, Trace trace, EventLoop loop, Runnable onFenced);
+
+  /**
+   * Opens the target's volume, if it is closed. That has its own queue, so it takes no turn of the
+   * {@link LoginQueue}.
+   *
+   * @return completes on any thread; may fail with {@link StillQueuedException}
+   */
+  default CompletableFuture<?> openVolume() {
+    return CompletableFuture.completedFuture(true);
+  }
 }

@@ -159,6 +159,15 @@ final class PortalEnvironment implements LoginEnvironment {
     return required instanceof Authentication.Chap chap && chap.hasSeveralUsersFor(initiator);
   }
 
+  boolean isRelayed() {
+    return !client().equals(from.getAddress());
+  }
+
+  /** The portal at which the connection has arrived. */
+  TargetAddress reached() {
+    return reached;
+  }
+
   boolean isEsxi() {
     return asked != null && HostKind.of(asked.initiatorName().value()) == HostKind.ESXI;
   }

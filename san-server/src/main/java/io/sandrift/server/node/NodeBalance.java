@@ -97,7 +97,8 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             cluster.membership(),
             view,
             volumes.mirror()::holders,
-            storage.zookeeper().getZookeeperClient()::isConnected);
+            storage.zookeeper().getZookeeperClient()::isConnected,
+            peers.links().stretch()::laggingServers);
     return new NodeBalance(
         agent,
         parts.add(new DataBalancer(storage.self(), known, table, plans, peers.calls(), clock)));

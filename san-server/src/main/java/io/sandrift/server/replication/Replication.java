@@ -321,8 +321,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       }
       LineageReplicas volume = volumes.get(open.partition().volume());
       if (volume != null
-          && (hasFailed(volume.extents(), open.partition().number())
-              || staysOut(volume, open.entry()))) {
+          && (hasFailed(volume.extents(), open.partition().number()) || staysOut(volume, open))) {
         reply.accept(Answer.Plain.FAILED);
         return;
       }
@@ -336,12 +335,16 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     context.replicas().handle(from, message, reply);
   }
 
-  /** Only the one copy that a partition can do without stays out. */
-  private boolean staysOut(LineageReplicas volume, PartitionEntry entry) {
+  /** Only the one copy that a partition can do without stays out, and never a rebuild's new one. */
+  private boolean staysOut(LineageReplicas volume, Message.Open open) {
+    PartitionEntry entry = open.entry();
+    Location location = volume.extents().location(open.partition().number());
     int needed = Math.max(volume.wantedReplicas() - 1, volume.minInSync());
     return !entry.inSync().contains(context.self())
         && volume.wantedReplicas() > 1
         && entry.inSync().size() >= needed
+        && location != null
+        && !location.ledger().record(open.partition().number()).isNone()
         && splits.keepsPausing();
   }
 

@@ -103,7 +103,7 @@ public final class ClusterResource implements AdminResource {
     for (Member member : members) {
       PeerQuestions.Reply reply = stores.getOrDefault(member.id(), NOT_ASKED);
       ObjectNode view = server(member, reply, problems);
-      fault(member.id(), survey, starved)
+      fault(member.id(), survey)
           .ifPresent(
               fault -> {
                 view.put("health", "failed");
@@ -216,10 +216,8 @@ public final class ClusterResource implements AdminResource {
     return view;
   }
 
-  private static Optional<String> fault(
-      ServerId server, RedundancyQuery.Survey survey, StarvedServers starved) {
-    // A starved server's disk may seem to hang. One that has failed has an alert of its own.
-    if (survey.faults(server, Report.Fault.DISK_FAILED) > 0 && !starved.contains(server)) {
+  private static Optional<String> fault(ServerId server, RedundancyQuery.Survey survey) {
+    if (survey.faults(server, Report.Fault.DISK_FAILED) > 0) {
       return Optional.of(
           "the disk of server " + server + " has failed or hangs; its log says which");
     }

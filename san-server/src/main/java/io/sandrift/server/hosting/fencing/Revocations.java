@@ -164,6 +164,8 @@ public final class Revocations {
       for (ServerId primary : primaries.apply(lineage)) {
         answers.add(
             AbandonedLogins.shutOutAt(peers, primary, lineage)
+                // Its own timeout may be stretched beyond the one of awaitAll.
+                .orTimeout(ZOOKEEPER_LIMIT.toMillis() * 4 / 5, TimeUnit.MILLISECONDS)
                 .handle((answer, failure) -> failure != null && missing.add(primary)));
       }
     }

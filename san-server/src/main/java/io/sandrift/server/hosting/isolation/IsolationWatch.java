@@ -127,11 +127,12 @@ public final class IsolationWatch implements AutoCloseable {
 
   /** All its timeouts are counted in rounds, so longer rounds stretch them. */
   private Duration pause() {
-    return Isolation.ROUND.multipliedBy(splits.stretch());
+    return Isolation.ROUND.multipliedBy(splits.stretch().own());
   }
 
   private boolean round() {
     Set<ServerId> registered = servers.get();
+    splits.stretch().retainOnly(registered);
     boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
     // A loop can also hang in a mapped page, which the disk's watch doesn't see.
     boolean isLoopBlocked = needsOthers && targets.eventLoops().probe();
@@ -145,7 +146,7 @@ public final class IsolationWatch implements AutoCloseable {
             registered.size() == 2,
             () -> rule.isBehind(partitions()),
             this::isSpare);
-    splits.setStaysOut(flaps || isUnstable);
+    splits.setStaysOut(flaps);
     if (registered.size() > 1 && !volumes.allHosted().isEmpty()) {
       splits.wake();
     }

@@ -7,8 +7,8 @@ import java.time.Duration;
  * of a server that is in sync stops the hosts until the others have dropped it, so taking it back
  * at once would stop them again and again.
  *
- * <p>The rule only keeps copies from rejoining, and never drops one. So it does nothing when all
- * servers pause together. Pure; for one thread at a time.
+ * <p>The rule only keeps copies from rejoining, and never drops one. It does nothing while another
+ * server pauses too, since the hosts would gain nothing. Pure; for one thread at a time.
  */
 final class PauseRule {
   /** A shorter pause costs no lease. */
@@ -23,17 +23,22 @@ final class PauseRule {
    */
   static final Duration GRACE = Duration.ofMinutes(2);
 
+  /** The limit if rebuilds begin much later, or never. */
+  private static final Duration MAX_STAY_OUT = Duration.ofMinutes(20);
+
   private final long maxStayOut;
   private long pausedTotal = -1;
   private long lastPauseAt;
   private long unstableSince;
   private int pauses;
+  private boolean haveOthersPaused;
+  private long othersPausedAt;
 
   /**
    * @param rebuildAfter how long the cluster waits for a copy before it rebuilds that elsewhere
    */
   PauseRule(Duration rebuildAfter) {
-    this.maxStayOut = rebuildAfter.plus(GRACE).toNanos();
+    this.maxStayOut = Math.min(rebuildAfter.plus(GRACE).toNanos(), MAX_STAY_OUT.toNanos());
   }
 
   /**
@@ -51,6 +56,20 @@ final class PauseRule {
       unstableSince = ++pauses == 2 ? now : unstableSince;
     }
     pausedTotal = paused;
-    return pauses >= 2 && (now - unstableSince) % (maxStayOut + GRACE.toNanos()) < maxStayOut;
+    haveOthersPaused &= now - othersPausedAt <= STABLE_AFTER.toNanos();
+    return isUnstable()
+        && !haveOthersPaused
+        && (now - unstableSince) % (maxStayOut + GRACE.toNanos()) < maxStayOut;
+  }
+
+  /** Whether this server kept pausing at the last call of {@link #staysOut}. */
+  boolean isUnstable() {
+    return pauses >= 2;
+  }
+
+  /** Another server has reported that it is unstable. */
+  void anotherIsUnstable(long now) {
+    haveOthersPaused = true;
+    othersPausedAt = now;
   }
 }

@@ -64,7 +64,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   /**
    * A ping fills a jumbo frame. Its first byte, and that of its answer, has the flags. The second
-   * has the sender's {@link TimeoutStretch}.
+   * has the sender's {@link TimeoutStretch}, and the third whether it keeps pausing.
    */
   private static final int PING_BYTES = 9216;
 
@@ -176,9 +176,8 @@ public final class SplitWatch implements Splits, AutoCloseable {
     return standing;
   }
 
-  /** The largest factor for timeouts among the servers. */
-  int stretch() {
-    return around.stretch().ofAll();
+  TimeoutStretch stretch() {
+    return around.stretch();
   }
 
   boolean flaps() {
@@ -387,6 +386,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
     byte[] ping = new byte[PING_BYTES];
     ping[0] = (byte) (rule.isTroubled() ? 1 : 0);
     ping[1] = (byte) around.stretch().own();
+    ping[2] = pauseFlag();
     largeFrames
         .ask(server, PeerProbes.PING, ping, PING_LIMIT)
         .whenCompleteAsync((answer, failure) -> pingEnded(server, answer, failure), thread)
@@ -409,7 +409,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
       }
     } else {
       if (answer != null) {
-        noteStretch(server, answer);
+        noteLag(server, answer);
       }
       int flags = answer == null || answer.length == 0 ? 0 : answer[0];
       rule.links.answered(
@@ -433,14 +433,25 @@ public final class SplitWatch implements Splits, AutoCloseable {
     }
   }
 
-  private void noteStretch(ServerId server, byte[] message) {
+  private void noteLag(ServerId server, byte[] message) {
     if (message.length > 1) {
       around.stretch().report(server, message[1]);
+    }
+    if (message.length > 2 && message[2] != 0) {
+      synchronized (pauses) {
+        pauses.anotherIsUnstable(runtime.nanoTime());
+      }
+    }
+  }
+
+  private byte pauseFlag() {
+    synchronized (pauses) {
+      return (byte) (pauses.isUnstable() ? 1 : 0);
     }
   }
 
   private byte[] replyTo(ServerId caller, byte[] ping) {
-    noteStretch(caller, ping);
+    noteLag(caller, ping);
     boolean isReady =
         isSettled && runtime.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
     if (ping.length > 0
@@ -453,7 +464,8 @@ public final class SplitWatch implements Splits, AutoCloseable {
           ((silent.contains(caller) ? MISSES_CALLER : 0)
               | (facts.hasZooKeeper() ? 0 : LACKS_ZOOKEEPER)
               | (isReady ? IS_READY : 0)),
-      (byte) around.stretch().own()
+      (byte) around.stretch().own(),
+      pauseFlag()
     };
   }
 

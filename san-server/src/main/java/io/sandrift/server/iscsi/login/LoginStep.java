@@ -1,10 +1,13 @@
 package io.sandrift.server.iscsi.login;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sandrift.iscsi.pdu.LoginRequest;
 import io.sandrift.iscsi.pdu.LoginResponse;
 import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.iscsi.text.TextKey;
+import io.sandrift.iscsi.text.TextPairs;
 import java.util.concurrent.CompletableFuture;
 
 /** The action after a login request. The caller owns the response's data. */
@@ -86,23 +89,34 @@ public sealed interface LoginStep {
      * @param status a failure, such as {@link LoginStatus#OUT_OF_RESOURCES}
      */
     public Failed refused(LoginStatus status, String reason) {
+      return new Failed(unsuccessful(status, Unpooled.EMPTY_BUFFER), reason);
+    }
+
+    /** The initiator is to log in again at that address. Releases the response. */
+    public Redirected redirected(TargetAddress address) {
+      TextPairs text = TextPairs.builder().add(TextKey.TARGET_ADDRESS, address.toString()).build();
+      return new Redirected(
+          unsuccessful(
+              LoginStatus.TARGET_MOVED_TEMPORARILY, Unpooled.wrappedBuffer(text.toBytes())),
+          address);
+    }
+
+    private LoginResponse unsuccessful(LoginStatus status, ByteBuf data) {
       response.release();
       LoginResponse r = response;
-      return new Failed(
-          new LoginResponse(
-              false,
-              false,
-              r.currentStage(),
-              r.currentStage(),
-              r.isid(),
-              r.tsih(),
-              r.initiatorTaskTag(),
-              0,
-              r.expCmdSn(),
-              r.maxCmdSn(),
-              status,
-              Unpooled.EMPTY_BUFFER),
-          reason);
+      return new LoginResponse(
+          false,
+          false,
+          r.currentStage(),
+          r.currentStage(),
+          r.isid(),
+          r.tsih(),
+          r.initiatorTaskTag(),
+          0,
+          r.expCmdSn(),
+          r.maxCmdSn(),
+          status,
+          data);
     }
   }
 }

@@ -16,11 +16,10 @@ public record StarvedServers(Set<ServerId> ids) {
 
   public static final StarvedServers NONE = new StarvedServers(Set.of());
 
-  /** The alerts that rest on how long something took. */
+  /** The alerts that rest on how long something took. A hung disk's timeout stretches instead. */
   private static final Set<AlertType> SYMPTOMS =
       EnumSet.of(
           AlertType.LINK_FAULTY,
-          AlertType.DISK_HUNG,
           AlertType.DISK_SLOW,
           AlertType.SERVER_SLOW,
           AlertType.SERVER_IMPAIRED,

@@ -5,12 +5,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.net.SmallFrames;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.time.Duration;
@@ -249,6 +251,10 @@ public final class PeerLinks implements AutoCloseable {
       }
       connecting.addListener(
           done -> {
+            stretch.setDown(
+                peer,
+                done.cause() instanceof ConnectException
+                    && !(done.cause() instanceof ConnectTimeoutException));
             if (!done.isSuccess()) {
               failedNanos.put(peer, System.nanoTime());
               connection.close(inWords(done.cause()));

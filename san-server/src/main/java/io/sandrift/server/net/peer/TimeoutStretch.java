@@ -5,6 +5,7 @@ import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -26,6 +27,9 @@ public final class TimeoutStretch {
 
   /** Only of servers that lag. */
   private final Map<ServerId, Report> reports = new ConcurrentHashMap<>();
+
+  /** The servers whose port has refused the last connection. They are down, not late. */
+  private final Set<ServerId> down = ConcurrentHashMap.newKeySet();
 
   public TimeoutStretch() {
     this(ProcessorLag.SYSTEM::stretch, RunningClock.SYSTEM);
@@ -52,8 +56,33 @@ public final class TimeoutStretch {
     }
   }
 
+  /** Notes whether a server's port has refused a connection, or has accepted one. */
+  void setDown(ServerId server, boolean isDown) {
+    if (isDown) {
+      reports.remove(server);
+      down.add(server);
+    } else {
+      down.remove(server);
+    }
+  }
+
+  /** Forgets the reports of servers that ZooKeeper no longer lists. */
+  public void retainOnly(Set<ServerId> registered) {
+    reports.keySet().retainAll(registered);
+  }
+
+  /** How many servers are short of processor time, this one included. */
+  public long laggingServers() {
+    long now = runningTime.getAsLong();
+    return reports.values().stream().filter(report -> now - report.expiresAt <= 0).count()
+        + (own() > 1 ? 1 : 0);
+  }
+
   /** The factor for the answers of one server. */
   public int of(ServerId server) {
+    if (down.contains(server)) {
+      return 1;
+    }
     Report report = reports.get(server);
     if (report != null && runningTime.getAsLong() - report.expiresAt > 0) {
       reports.remove(server, report);

@@ -1,12 +1,14 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how many resyncs this server is starting with each other server. A server that returns may
@@ -21,7 +23,8 @@ final class JoinAdmission {
   private static final long PROMPT = Duration.ofMillis(100).toNanos();
 
   private static final class Target {
-    final Set<Replica> waiting = new LinkedHashSet<>();
+    final Map<VolumeId, Set<Replica>> waiting = new LinkedHashMap<>();
+    final Map<VolumeId, Integer> inFlightByVolume = new HashMap<>();
     int inFlight;
 
     /**
@@ -32,6 +35,39 @@ final class JoinAdmission {
 
     boolean isFull() {
       return inFlight >= window;
+    }
+
+    void count(Replica primary, int change) {
+      inFlight += change;
+      inFlightByVolume.merge(
+          primary.partition().volume(),
+          change,
+          (one, other) -> one + other == 0 ? null : one + other);
+    }
+
+    void stopWaiting(Replica primary) {
+      waiting.computeIfPresent(
+          primary.partition().volume(),
+          (volume, its) -> its.remove(primary) && its.isEmpty() ? null : its);
+    }
+
+    /**
+     * The volume with the fewest in flight goes next, so that a slow one can't block the others.
+     */
+    @Nullable Replica next() {
+      Replica next = null;
+      int fewest = Integer.MAX_VALUE;
+      for (Map.Entry<VolumeId, Set<Replica>> volume : waiting.entrySet()) {
+        int its = inFlightByVolume.getOrDefault(volume.getKey(), 0);
+        if (its < fewest) {
+          fewest = its;
+          next = volume.getValue().iterator().next();
+        }
+        if (its == 0) {
+          break;
+        }
+      }
+      return next;
     }
   }
 
@@ -46,39 +82,41 @@ final class JoinAdmission {
   boolean mayBegin(ServerId server, Replica primary) {
     Target target = targets.computeIfAbsent(server, first -> new Target());
     if (target.isFull()) {
-      target.waiting.add(primary);
+      target
+          .waiting
+          .computeIfAbsent(primary.partition().volume(), first -> new LinkedHashSet<>())
+          .add(primary);
       return false;
     }
-    target.waiting.remove(primary);
-    target.inFlight++;
+    target.stopWaiting(primary);
+    target.count(primary, 1);
     return true;
   }
 
   /** The request to open a link has been answered, has failed, or was abandoned. */
-  void ended(ServerId server, Answer answer, long waitedNanos) {
+  void ended(ServerId server, Replica primary, Answer answer, long waitedNanos) {
     Target target = targets.get(server);
-    if (target != null) {
-      target.inFlight--;
-      boolean isReachable = answer != Answer.Plain.LOST;
-      if (!isReachable) {
-        target.window = 1;
-      } else if (waitedNanos <= PROMPT * environment.stretch(server)) {
-        target.window = Math.min(MAX_IN_FLIGHT, target.window + 1);
-      } else {
-        target.window = Math.max(MIN_IN_FLIGHT, target.window / 2);
-      }
-      if (isReachable && !target.waiting.isEmpty()) {
-        environment.afterBatch(() -> admitWaiting(target));
-      }
+    if (target == null) {
+      return;
+    }
+    target.count(primary, -1);
+    if (answer == Answer.Plain.LOST) {
+      target.window = 1;
+      return;
+    }
+    target.window =
+        waitedNanos <= PROMPT * environment.stretch(server)
+            ? Math.min(MAX_IN_FLIGHT, target.window + 1)
+            : Math.max(MIN_IN_FLIGHT, target.window / 2);
+    if (!target.waiting.isEmpty()) {
+      environment.afterBatch(() -> admitWaiting(target));
     }
   }
 
   /** Primaries ask again at their next tick anyway, but that would limit the rate. */
-  private void admitWaiting(Target target) {
-    while (!target.isFull() && !target.waiting.isEmpty()) {
-      Iterator<Replica> oldest = target.waiting.iterator();
-      Replica next = oldest.next();
-      oldest.remove();
+  private static void admitWaiting(Target target) {
+    for (Replica next = target.next(); next != null && !target.isFull(); next = target.next()) {
+      target.stopWaiting(next);
       PrimaryRole role = next.leading();
       if (role != null && next.renewals().isWell()) {
         role.membership().beginResyncs();
@@ -88,6 +126,6 @@ final class JoinAdmission {
 
   /** A replica was closed. */
   void forget(Replica replica) {
-    targets.values().forEach(target -> target.waiting.remove(replica));
+    targets.values().forEach(target -> target.stopWaiting(replica));
   }
 }

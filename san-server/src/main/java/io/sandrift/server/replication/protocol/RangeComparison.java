@@ -134,7 +134,12 @@ final class RangeComparison {
     long grainBytes = range.length() / own.words().size();
     for (int i = 0; i < own.words().size(); i++) {
       Range grain = new Range(range.offset() + i * grainBytes, grainBytes);
-      for (SecondaryLink member : differingAt(i, own.words().get(i))) {
+      List<SecondaryLink> differing = differingAt(i, own.words().get(i));
+      if (areAllAgainstThePrimary(i, differing)) {
+        differences.add(new Difference(replica.self(), grain));
+        continue;
+      }
+      for (SecondaryLink member : differing) {
         differences.add(new Difference(member.server, grain));
         if (keepsPrimary) {
           repairs
@@ -144,6 +149,13 @@ final class RangeComparison {
       }
     }
     repair(differences, repairs);
+  }
+
+  /** The primary is then the likely culprit, so its data overwrite nothing, even on request. */
+  private boolean areAllAgainstThePrimary(int grain, List<SecondaryLink> differing) {
+    return differing.size() > 1
+        && differing.size() == members.size()
+        && differing.stream().map(member -> word(member, grain)).distinct().count() == 1;
   }
 
   private List<SecondaryLink> differingAt(int grain, long own) {

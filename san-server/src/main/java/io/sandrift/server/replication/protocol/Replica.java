@@ -217,7 +217,10 @@ public final class Replica {
   /** Whether the link that this replica lacks may be missing only for a lack of processor time. */
   private boolean isPrimaryJustLate(long now) {
     long extra = Leases.PROMISE * (stretch() - 1);
-    return extra > 0 && secondary.following() == null && promisedUntil + extra - now > 0;
+    return extra > 0
+        && !entry.primary().equals(self())
+        && secondary.following() == null
+        && promisedUntil + extra - now > 0;
   }
 
   /** The largest {@link ReplicaEnvironment#stretch} of the in-sync set. */

@@ -62,7 +62,7 @@ final class ReplicaResync {
         member.isCounted ? patienceWithMembers : PATIENCE,
         answer -> {
           if (isJoining) {
-            replica.host().joins().ended(member.server, answer, now() - askedAt);
+            replica.host().joins().ended(member.server, replica, answer, now() - askedAt);
           }
           if (answer instanceof Answer.Opened opened) {
             opened(member, opened, unfinished);

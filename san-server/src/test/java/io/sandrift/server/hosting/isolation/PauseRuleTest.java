@@ -31,6 +31,17 @@ class PauseRuleTest {
   }
 
   @Test
+  void noCopyStaysOutWhileAnotherServerPausesToo() {
+    runAndPause(8);
+    rule.anotherIsUnstable(now);
+
+    assertThat(runAndPause(8)).isFalse();
+    runAndPause(8);
+    runAndPause(8);
+    assertThat(runAndPause(8)).isTrue();
+  }
+
+  @Test
   void rarePausesKeepNoCopyOut() {
     runAndPause(8);
 

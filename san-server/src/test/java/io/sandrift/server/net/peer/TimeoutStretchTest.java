@@ -44,6 +44,16 @@ class TimeoutStretchTest {
   }
 
   @Test
+  void aServerWhosePortIsClosedGetsNoExtraTime() {
+    own = 5;
+    stretch.report(A, 8);
+
+    stretch.setDown(A, true);
+
+    assertThat(stretch.of(A)).isEqualTo(1);
+  }
+
+  @Test
   void aPeerCannotAskForMoreThanTheLimit() {
     stretch.report(A, Byte.MAX_VALUE);
     stretch.report(B, Byte.MIN_VALUE);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,19 +84,18 @@ class RangeComparisonTest {
     copies.pass(10);
 
     assertThat(copies.disk(copies.a).value(3)).isOne();
-    assertThat(answer).isEqualTo(differenceAt(copies.b, c));
+    assertThat(answer).isEqualTo(differenceAt(copies.a));
   }
 
   @Test
-  void theAdministratorCanKeepThePrimarysDataAgainstTwoSecondaries() {
+  void keepingThePrimarysDataSparesTwoSecondariesThatAgree() {
     Copies copies = filled(3);
-    copies.disk(copies.b).falsify(3, 9);
-    copies.disk(copies.world.servers().get(2)).falsify(3, 9);
+    copies.disk(copies.a).falsify(3, 9);
 
     copies.compare(copies.a, true);
     copies.pass(10);
 
-    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(3) == 1);
+    assertThat(copies.disk(copies.b).value(3)).isOne();
   }
 
   @Test
@@ -132,11 +130,8 @@ class RangeComparisonTest {
     assertThat(copies.difference()).isEmpty();
   }
 
-  private static Answer differenceAt(SimulatedServer... servers) {
-    return new Answer.Compared(
-        Stream.of(servers)
-            .map(server -> new Difference(server.id, SimulatedCopy.range(3, 1)))
-            .toList());
+  private static Answer differenceAt(SimulatedServer server) {
+    return new Answer.Compared(List.of(new Difference(server.id, SimulatedCopy.range(3, 1))));
   }
 
   /** With all marks cleared. */

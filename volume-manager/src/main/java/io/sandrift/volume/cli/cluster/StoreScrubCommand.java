@@ -66,7 +66,7 @@ final class StoreScrubCommand implements Runnable {
   @Option(
       names = "--keep-primary",
       description =
-          "Where copies differ, overwrite the others with the primary's data.")
+          "Where copies differ, overwrite the others with the primary's data, unless they all agree with each other.")
   private boolean keepsPrimary;
 
   @Option(names = "--no-wait", description = "Only begin.")

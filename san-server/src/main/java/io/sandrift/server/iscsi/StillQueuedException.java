@@ -1,0 +1,10 @@
+package io.sandrift.server.iscsi;
+
+/** A login's volume still waits behind others that are being opened. Nothing has failed. */
+public final class StillQueuedException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  public StillQueuedException() {
+    super("its volume waits behind others that are being opened", null, false, false);
+  }
+}
