@@ -66,6 +66,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
 
   private static final Logger LOG = LoggerFactory.getLogger(InitiatorSession.class);
 
+  private static final Duration MIN_QUEUE_WAIT = Duration.ofSeconds(1);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
   private static final Duration CLOCK_STEP = Duration.ofMillis(100);
@@ -102,6 +103,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
   private @Nullable ScheduledFuture<?> clock;
   private volatile String portal = "";
 
+  private long connectedAtNanos;
   private long lostAtNanos;
   private int failedAttempts;
   private boolean wasNotAllowed;
@@ -245,6 +247,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
                     true),
             options.loginTimeout().toMillis(),
             TimeUnit.MILLISECONDS);
+    connectedAtNanos = System.nanoTime();
     send(exchange.first());
   }
 
@@ -254,7 +257,10 @@ final class InitiatorSession implements InitiatorConnection.Listener {
       send(next.request());
     } else if (step instanceof LoginExchange.Redirected moved) {
       dropConnection();
-      TargetAddress next = portals.redirected(moved.address(), moved.permanently());
+      TargetAddress next =
+          isQueued(moved)
+              ? moved.address()
+              : portals.redirected(moved.address(), moved.permanently());
       if (next == null) {
         attemptFailed(
             "redirected to "
@@ -274,6 +280,14 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     } else if (step instanceof LoginExchange.Done done) {
       loggedIn(done);
     }
+  }
+
+  /** A busy target lets a login wait, and then redirects it to itself. That is no loop. */
+  private boolean isQueued(LoginExchange.Redirected moved) {
+    long now = System.nanoTime();
+    return portal.equals(moved.address().host() + ":" + moved.address().port())
+        && now - connectedAtNanos >= MIN_QUEUE_WAIT.toNanos()
+        && now - lostAtNanos <= options.reconnectTimeout().toNanos();
   }
 
   private void loggedIn(LoginExchange.Done done) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("S12")
+@Tag("D7")
 class StretchRuleTest {
   private static final long INTERVAL = 200_000_000;
 

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -57,11 +56,6 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
 
   private volatile Consumer<VolumeId> beforeEmpty = volume -> {};
   private volatile Runnable beforeClone = () -> {};
-
-  /** The end of the newest {@link #callLast}. Guarded by this. */
-  private CompletableFuture<?> lastCall = CompletableFuture.completedFuture(true);
-
-  private final AtomicLong endedLastCalls = new AtomicLong();
 
   // ---- Touched by the thread only.
 
@@ -205,23 +199,6 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
           }
         });
     return outcome;
-  }
-
-  /**
-   * Like {@link #call}, but only one such task is on the thread's queue at a time. In a storm of
-   * logins, fences and the openings that other servers wait for then overtake the logins. Otherwise
-   * those servers would time out, and drop this server's copies.
-   */
-  synchronized <T> CompletableFuture<T> callLast(VolumeId lineage, Callable<T> work) {
-    CompletableFuture<T> outcome = lastCall.thenCompose(ended -> call(lineage, work));
-    lastCall =
-        outcome.handle((result, failure) -> failure == null ? endedLastCalls.incrementAndGet() : 0);
-    return outcome;
-  }
-
-  /** How many tasks of {@link #callLast} have succeeded. It grows while their queue moves. */
-  long endedLastCalls() {
-    return endedLastCalls.get();
   }
 
   /** Processes lineages one at a time, so that logins can run in between. */

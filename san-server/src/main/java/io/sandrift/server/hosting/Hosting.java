@@ -3,7 +3,6 @@ package io.sandrift.server.hosting;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
-import io.sandrift.server.iscsi.StillQueuedException;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -41,6 +39,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private final LineageLifecycle lineages;
   private final VolumeLifecycle lifecycle;
   private final CatalogFollower follower;
+  private final LoginOpenings logins = new LoginOpenings();
 
   /** The queued openings, by lineage id or disk. Concurrent callers share one opening. */
   private final Map<Object, CompletableFuture<OpenLineage>> openings = new ConcurrentHashMap<>();
@@ -142,16 +141,11 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   private CompletableFuture<?> openDisk(PublishedLun disk) {
-    long endedBefore = follower.endedLastCalls();
-    return once(
+    VolumeId lineage = disk.volume().lineage();
+    return logins.explain(
+        once(
             disk,
-            () -> follower.callLast(disk.volume().lineage(), () -> lifecycle.use(disk).lineage()))
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    failure instanceof TimeoutException && follower.endedLastCalls() != endedBefore
-                        ? new StillQueuedException()
-                        : failure));
+            () -> logins.add(() -> follower.call(lineage, () -> lifecycle.use(disk).lineage()))));
   }
 
   private CompletableFuture<OpenLineage> once(

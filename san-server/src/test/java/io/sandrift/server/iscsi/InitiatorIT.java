@@ -63,6 +63,16 @@ class InitiatorIT {
   }
 
   @Test
+  @Tag("D7")
+  void aLoginWhoseVolumeWaitsBehindOthersSucceedsInItsTurn() throws Exception {
+    target.queuedLogins.set(2);
+
+    try (BlockDevice device = initiator.open(target.url())) {
+      writeAndReadBack(device);
+    }
+  }
+
+  @Test
   @Tag("I11")
   void aTemporaryRedirectionIsFollowedForOneLoginOnly() throws Exception {
     try (Portal moved = Portal.redirecting(LoginStatus.TARGET_MOVED_TEMPORARILY, this::portal);

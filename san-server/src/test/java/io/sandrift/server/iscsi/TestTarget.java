@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi;
 
+import io.netty.channel.EventLoop;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.iscsi.login.Authentication;
@@ -7,8 +8,10 @@ import io.sandrift.server.iscsi.login.LoginSettings;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.CommandMeter;
 import io.sandrift.server.iscsi.session.SessionLimits;
+import io.sandrift.server.net.Trace;
 import io.sandrift.server.scsi.disk.DiskDeviceServer;
 import io.sandrift.server.scsi.spc.DiskIdentity;
+import io.sandrift.server.scsi.task.NexusId;
 import io.sandrift.server.scsi.unit.LoneUnit;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
@@ -21,6 +24,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A target with one disk of 64 MiB, on a real store and a real socket. */
 final class TestTarget implements AutoCloseable {
@@ -28,6 +33,9 @@ final class TestTarget implements AutoCloseable {
   static final String NAME = "iqn.2026-11.io.sandrift:test";
 
   private static final Duration USUAL_NOP_TIMEOUT = Duration.ofSeconds(10);
+
+  /** So many logins find that the volume still waits behind others. */
+  final AtomicInteger queuedLogins = new AtomicInteger();
 
   private final ExtentStore store;
   private final ExecutorService work = Executors.newFixedThreadPool(2);
@@ -52,8 +60,24 @@ final class TestTarget implements AutoCloseable {
             "test",
             "standard",
             Authentication.NOT_REQUIRED,
-            (nexus, host, trace, loop, onFenced) ->
-                CompletableFuture.completedFuture(new OpenedNexus(disk, () -> {})),
+            new NexusOpener() {
+              @Override
+              public CompletableFuture<?> openVolume() {
+                return queuedLogins.getAndDecrement() > 0
+                    ? CompletableFuture.runAsync(
+                        () -> {
+                          throw new StillQueuedException();
+                        },
+                        CompletableFuture.delayedExecutor(1100, TimeUnit.MILLISECONDS))
+                    : CompletableFuture.completedFuture(true);
+              }
+
+              @Override
+              public CompletableFuture<OpenedNexus> open(
+                  NexusId nexus, Host host, Trace trace, EventLoop loop, Runnable onFenced) {
+                return CompletableFuture.completedFuture(new OpenedNexus(disk, () -> {}));
+              }
+            },
             false));
     target =
         new TargetServer(

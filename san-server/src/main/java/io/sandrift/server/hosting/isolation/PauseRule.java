@@ -45,13 +45,13 @@ final class PauseRule {
    * Whether this server's copies stay out. To be asked at least every few seconds.
    *
    * @param paused the total time for which this process has been paused so far
-   * @param stretch the factor for timeouts; the others excuse pauses that are so much longer
+   * @param isStarved whether it gets so little processor time that this explains its pauses
    */
-  boolean staysOut(long now, long paused, int stretch) {
+  boolean staysOut(long now, long paused, boolean isStarved) {
     if (now - lastPauseAt > STABLE_AFTER.toNanos()) {
       pauses = 0;
     }
-    if (pausedTotal >= 0 && paused - pausedTotal >= MIN_PAUSE.toNanos() * stretch) {
+    if (pausedTotal >= 0 && paused - pausedTotal >= MIN_PAUSE.toNanos() && !isStarved) {
       lastPauseAt = now;
       unstableSince = ++pauses == 2 ? now : unstableSince;
     }

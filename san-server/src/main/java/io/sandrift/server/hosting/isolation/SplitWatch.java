@@ -8,6 +8,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.load.task.ServerRuntime;
@@ -219,7 +220,9 @@ public final class SplitWatch implements Splits, AutoCloseable {
   public boolean keepsPausing() {
     synchronized (pauses) {
       return pauses.staysOut(
-          runtime.nanoTime(), RunningClock.SYSTEM.paused(), around.stretch().own());
+          runtime.nanoTime(),
+          RunningClock.SYSTEM.paused(),
+          around.stretch().own() == ProcessorLag.MAX_STRETCH);
     }
   }
 
@@ -385,7 +388,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private void ping(ServerId server) {
     byte[] ping = new byte[PING_BYTES];
     ping[0] = (byte) (rule.isTroubled() ? 1 : 0);
-    ping[1] = (byte) around.stretch().own();
+    ping[1] = reportedStretch();
     ping[2] = pauseFlag();
     largeFrames
         .ask(server, PeerProbes.PING, ping, PING_LIMIT)
@@ -444,6 +447,14 @@ public final class SplitWatch implements Splits, AutoCloseable {
     }
   }
 
+  /**
+   * A server that is to stay out asks for no extra time, or the hosts would wait out each pause.
+   */
+  private byte reportedStretch() {
+    int own = around.stretch().own();
+    return (byte) (own > 1 && keepsPausing() ? 1 : own);
+  }
+
   private byte pauseFlag() {
     synchronized (pauses) {
       return (byte) (pauses.isUnstable() ? 1 : 0);
@@ -464,7 +475,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
           ((silent.contains(caller) ? MISSES_CALLER : 0)
               | (facts.hasZooKeeper() ? 0 : LACKS_ZOOKEEPER)
               | (isReady ? IS_READY : 0)),
-      (byte) around.stretch().own(),
+      reportedStretch(),
       pauseFlag()
     };
   }

@@ -230,6 +230,13 @@ public final class ServerMetrics {
           null,
           "Time in which the whole server stood still, apart from garbage collection.");
 
+  public static final Metric TIMEOUT_STRETCH =
+      gauge(
+          "sandrift_timeout_stretch",
+          "",
+          null,
+          "The factor for its timeouts, from 1 to 10; above 1 while it is short of processor time.");
+
   public static final Metric CPU_THROTTLED =
       counter(
           "sandrift_cpu_throttled_seconds",

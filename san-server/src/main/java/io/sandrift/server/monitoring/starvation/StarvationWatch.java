@@ -2,6 +2,7 @@ package io.sandrift.server.monitoring.starvation;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.CalmReadings;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.monitoring.alert.AlertType;
@@ -42,6 +43,7 @@ public final class StarvationWatch implements AutoCloseable {
     this.self = self;
     this.thread = thread;
     metrics.tell(ServerMetrics.PAUSED, () -> last.paused());
+    metrics.tell(ServerMetrics.TIMEOUT_STRETCH, ProcessorLag.SYSTEM::stretch);
     metrics.tell(ServerMetrics.CPU_THROTTLED, () -> last.throttling().waited());
     metrics.tell(ServerMetrics.CPU_STALLED, () -> last.stalls().cgroup());
     metrics.tell(ServerMetrics.MAJOR_FAULTS, () -> last.paging().majorFaults());

@@ -7,14 +7,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("S12")
+@Tag("D7")
 class PauseRuleTest {
   private static final long SECOND = 1_000_000_000;
 
   private final PauseRule rule = new PauseRule(Duration.ofMinutes(10));
   private long now;
   private long paused;
-  private int stretch = 1;
+  private boolean isStarved;
 
   @Test
   void onePauseKeepsNoCopyOut() {
@@ -49,8 +49,8 @@ class PauseRuleTest {
   }
 
   @Test
-  void pausesThatTheOthersExcuseKeepNoCopyOut() {
-    stretch = 4;
+  void pausesFromALackOfProcessorTimeKeepNoCopyOut() {
+    isStarved = true;
     runAndPause(8);
 
     assertThat(runAndPause(8)).isFalse();
@@ -73,6 +73,6 @@ class PauseRuleTest {
 
   private boolean run(int seconds) {
     now += seconds * SECOND;
-    return rule.staysOut(now, paused, stretch);
+    return rule.staysOut(now, paused, isStarved);
   }
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("S12")
+@Tag("D7")
 class TimeoutStretchTest {
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");

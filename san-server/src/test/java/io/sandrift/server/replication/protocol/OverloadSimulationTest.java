@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three simulated servers with two copies of many partitions. Each message costs them time. */
-@Tag("S12")
+@Tag("D7")
 class OverloadSimulationTest {
   private final List<PartitionId> partitions = new ArrayList<>();
   private final List<PartitionEntry> seen = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("S12")
+@Tag("D7")
 class HandOverPaceTest {
   private final HandOverPace pace = new HandOverPace();
 
