@@ -142,10 +142,13 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   private CompletableFuture<?> openDisk(PublishedLun disk) {
     VolumeId lineage = disk.volume().lineage();
+    Supplier<CompletableFuture<OpenLineage>> open =
+        () -> follower.call(lineage, () -> lifecycle.use(disk).lineage());
+    // A lineage that is open already causes no work at other servers, so its login needn't queue.
     return logins.explain(
-        once(
-            disk,
-            () -> logins.add(() -> follower.call(lineage, () -> lifecycle.use(disk).lineage()))));
+        online.lineage(lineage).isPresent()
+            ? once(List.of(disk, lineage), open)
+            : once(disk, () -> logins.add(open)));
   }
 
   private CompletableFuture<OpenLineage> once(
