@@ -98,6 +98,16 @@ public final class VerifiedLoad implements AutoCloseable {
     return new VerifiedLoad(device, layout, seed, timeout, null).started();
   }
 
+  /**
+   * Starts a load on one block in each of the first MiB of a new device.
+   *
+   * @param pause between two steps
+   */
+  public static VerifiedLoad spread(BlockDevice device, int mebibytes, Duration pause, long seed) {
+    Layout layout = new Layout(0, TestVolume.MIB, mebibytes);
+    return new VerifiedLoad(device, layout, seed, PROGRESS_TIMEOUT, null).paced(pause).started();
+  }
+
   /** Starts a load all over the first bytes of a device. It closes the device and its initiator. */
   public static VerifiedLoad mixed(Initiator initiator, BlockDevice device, long bytes) {
     Layout layout = new Layout(0, bytes / MIXED_PLACES / BLOCK * BLOCK, MIXED_PLACES);
@@ -112,7 +122,12 @@ public final class VerifiedLoad implements AutoCloseable {
 
   /** Pauses after each step from now on, for a test that mostly waits for something else. */
   public VerifiedLoad paced() {
-    pauseNanos = Duration.ofMillis(isMixed() ? 100 : 10).toNanos();
+    return paced(Duration.ofMillis(isMixed() ? 100 : 10));
+  }
+
+  /** Pauses for so long after each step from now on. */
+  public VerifiedLoad paced(Duration pause) {
+    pauseNanos = pause.toNanos();
     return this;
   }
 
@@ -140,10 +155,16 @@ public final class VerifiedLoad implements AutoCloseable {
     requireNoFailure();
   }
 
+  /** Lets the load end after its current step, and doesn't wait for that. */
+  public void stop() {
+    isStopped = true;
+    LockSupport.unpark(thread);
+  }
+
   /** Stops the load, reads everything once more, and throws any failure. */
   public void verify() throws Exception {
     isVerified = true;
-    isStopped = true;
+    stop();
     thread.join(timeout.toMillis());
     if (thread.isAlive()) {
       AssertionError hangs =
