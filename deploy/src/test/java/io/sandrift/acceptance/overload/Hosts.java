@@ -34,7 +34,7 @@ final class Hosts implements AutoCloseable {
   private static final Duration PING = Duration.ofSeconds(5);
 
   /** The target has answered a login with an error, as opposed to answering late. */
-  private static final Pattern REFUSAL = Pattern.compile("the target (refuses|has no|can't)");
+  private static final Pattern REFUSAL = Pattern.compile("status 0x|there is no target");
 
   private final Initiator initiator =
       new Initiator(
