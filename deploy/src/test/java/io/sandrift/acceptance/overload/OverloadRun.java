@@ -86,10 +86,7 @@ final class OverloadRun implements AutoCloseable {
     messages.start();
     startHosts();
 
-    hosts.pace(volumes, Duration.ZERO);
-    measure(); // while Java compiles
-    Throughput calm = measure();
-    hosts.pace(volumes, LIGHT_PAUSE);
+    Throughput before = measureBusyHosts();
     trigger.setUsualQuotas();
     Throughput light = measure();
 
@@ -107,6 +104,8 @@ final class OverloadRun implements AutoCloseable {
 
     String recovery = checkRecovery();
     quotas.removeLimits();
+    // The first measurement may include Java's compiler and the first writes to partitions.
+    Throughput calm = before.cheaperOf(measureBusyHosts());
     hosts.verify();
     messages.finish();
     double cores = plan.triggerCores().stream().mapToDouble(Double::doubleValue).sum();
@@ -156,6 +155,13 @@ final class OverloadRun implements AutoCloseable {
     await("all copies are in sync before the trigger")
         .atMost(STEP_TIMEOUT)
         .until(() -> copies.volumes() >= volumes.size() && copies.degraded().isEmpty());
+  }
+
+  private Throughput measureBusyHosts() throws Exception {
+    hosts.pace(volumes, Duration.ZERO);
+    Throughput best = measure().cheaperOf(measure());
+    hosts.pace(volumes, LIGHT_PAUSE);
+    return best;
   }
 
   private Throughput measure() throws Exception {

@@ -34,6 +34,15 @@ record Throughput(long commands, double seconds, double processorSeconds) {
     return commands / seconds;
   }
 
+  /** The processor seconds for each command. */
+  private double cost() {
+    return processorSeconds / commands;
+  }
+
+  Throughput cheaperOf(Throughput other) {
+    return other.cost() < cost() ? other : this;
+  }
+
   /**
    * Words this rate as a share of what the processor time allows, or of the hosts' demand if that
    * is lower.
@@ -43,13 +52,12 @@ record Throughput(long commands, double seconds, double processorSeconds) {
    * @param demand the commands a second that the hosts ask for
    */
   String compareWith(Throughput calm, double cores, double demand) {
-    double cost = calm.processorSeconds / calm.commands;
-    double allowed = cores / cost;
-    return "%.0f commands a second, %.2f of %s (%.2f ms each)"
+    double allowed = cores / calm.cost();
+    return "%.1f commands a second, %.2f of %s (%.2f ms each)"
         .formatted(
             rate(),
             rate() / Math.min(allowed, demand),
             allowed <= demand ? "what the quotas allow" : "the demand",
-            cost * 1e3);
+            calm.cost() * 1e3);
   }
 }
