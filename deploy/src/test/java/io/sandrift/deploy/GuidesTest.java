@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** What the guides tell people to type is accepted, and what they point at is there. */
@@ -316,7 +317,13 @@ class GuidesTest {
   private static boolean hasOption(CommandLine command, String option) {
     return command.getCommandSpec().optionsMap().containsKey(option)
         || command.getCommandSpec().negatedOptionsMap().containsKey(option)
+        || command.getCommandSpec().options().stream().anyMatch(each -> wasCalled(each, option))
         || command.getSubcommands().values().stream().anyMatch(below -> hasOption(below, option));
+  }
+
+  /** The program also accepts the former name that an option's description gives. */
+  private static boolean wasCalled(OptionSpec option, String name) {
+    return String.join(" ", option.description()).contains("Formerly " + name + ".");
   }
 
   private static boolean leadsSomewhere(Path page, String link) throws IOException {
