@@ -120,7 +120,9 @@ final class VolumeRecoverCommand implements Runnable {
         .forEach(
             server ->
                 shared.note(
-                    "What " + server.asText() + " has of them is freed if it ever returns."));
+                    "If "
+                        + server.asText()
+                        + " returns, its copies of these partitions are erased."));
   }
 
   private static TextTable table(JsonNode preview) {
@@ -133,7 +135,7 @@ final class VolumeRecoverCommand implements Runnable {
               first -> new ArrayList<>())
           .add(each.path("partition").asInt());
     }
-    TextTable table = TextTable.headed("PARTITIONS", "COPY", "OUTCOME", "WHICH");
+    TextTable table = TextTable.headed("PARTITIONS", "COPY", "OUTCOME", "NUMBERS");
     alike.forEach(
         (fate, numbers) ->
             table.row(
