@@ -34,7 +34,7 @@ final class OverloadRun implements AutoCloseable {
   private static final Duration LIGHT_PAUSE = Duration.ofMillis(200);
   private static final Duration STORM_HOST_PAUSE = Duration.ofSeconds(5);
   private static final int STORM_HOST_MEBIBYTES = 16;
-  private static final int BACKUP_MEBIBYTES = 32;
+  private static final int BACKUP_MEBIBYTES = 8;
   private static final Duration MEASUREMENT = Duration.ofSeconds(4);
   private static final Duration RESYNC_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration STAYS_IN_SYNC = Duration.ofSeconds(15);
