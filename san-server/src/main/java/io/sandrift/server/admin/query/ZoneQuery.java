@@ -10,6 +10,7 @@ import io.sandrift.server.net.zone.Zones;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,14 +87,18 @@ public final class ZoneQuery {
     if (zones.servers().size() < 2) {
       return Optional.empty();
     }
-    List<String> words =
-        all(ensemble()).stream()
-            .filter(zone -> !zone.risks().isEmpty())
-            .map(
-                zone ->
-                    "losing zone %s would cause an outage: %s"
-                        .formatted(zone.name(), String.join("; ", zone.risks())))
-            .toList();
+    Map<List<String>, List<String>> zonesByRisks = new LinkedHashMap<>();
+    for (Zone zone : all(ensemble())) {
+      if (!zone.risks().isEmpty()) {
+        zonesByRisks.computeIfAbsent(zone.risks(), first -> new ArrayList<>()).add(zone.name());
+      }
+    }
+    List<String> words = new ArrayList<>();
+    zonesByRisks.forEach(
+        (risks, names) ->
+            words.add(
+                "losing zone %s would cause an outage: %s"
+                    .formatted(String.join(" or ", names), String.join("; ", risks))));
     return words.isEmpty()
         ? Optional.empty()
         : Optional.of(new Finding(AlertType.ZONE_AT_RISK, String.join("; ", words)));
