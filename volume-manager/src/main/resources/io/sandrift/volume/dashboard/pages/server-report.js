@@ -16,13 +16,19 @@ function part(path, seconds, label, draw) {
   return box("panel", box("toolbar", searchBox(label)), answer ? draw(answer) : loading());
 }
 
+/** An entry begins with its time in nanoseconds, and its level. Milliseconds are enough to show. */
+function logEntry(entry) {
+  const tone = { WARN: "warn", ERROR: "bad" }[entry.split(" ", 2)[1]];
+  return make("pre", { class: tone }, entry.replace(/^([\d-]+)T([\d:]+(?:\.\d{3})?)\d*Z/, "$1 $2"));
+}
+
 export const logTab = (id) =>
   part(`/v1/servers/${id}/log`, LOG_SECONDS, "Search the log", ({ log }) => {
     // The lines of a stack trace are indented, and belong to the entry above them.
     const entries = log.trimEnd().split(/\n(?! )/).filter(matches).slice(-MAX_ENTRIES).reverse();
     return [
       soft("The latest entries, the newest first, with times in UTC. The machine's journal has the whole log."),
-      entries.length > 0 ? box("log", entries.map((entry) => make("pre", {}, entry))) : empty("No entry matches."),
+      entries.length > 0 ? box("log", entries.map(logEntry)) : empty("No entry matches."),
     ];
   });
 

@@ -164,7 +164,7 @@ function usagePanel({ id, load }) {
     facts({
       "Java heap": box("with-meter", `${size(heapUsedBytes)} of ${size(heapMaxBytes)}`, meter(heapUsedBytes / heapMaxBytes, "Java heap")),
       "Direct memory": size(directBytes),
-      Processors: `this server uses ${percent(load.cpu ?? 0)} of ${processors}`,
+      "Processor use": `${percent(load.cpu ?? 0)} of ${many(processors, "processor")}`,
       "Load average": loadAverage >= 0 && loadAverage.toFixed(2),
     }),
   );

@@ -38,8 +38,14 @@ function copies({ redundancy, replicas }) {
   return `${redundancy?.copies ?? 0}/${replicas}`;
 }
 
+/** The labels are below the name, because a column of their own doesn't fit on a laptop's screen. */
+function nameAndLabels(volume) {
+  const labels = labelLinks(volume);
+  return [volumeLink(volume.name), labels && box("labels wide", labels)];
+}
+
 const COLUMNS = [
-  column("Name", (volume) => volumeLink(volume.name), { sort: "name", kind: "name" }),
+  column("Name", nameAndLabels, { sort: "name", kind: "name" }),
   column("State", (volume) => row(volumeBadges(volume)), { sort: "health" }),
   numberColumn("Size", (volume) => size(volume.sizeBytes), { sort: "-size" }),
   numberColumn("Used", (volume) => (volume.countedAt ? small("shared") : size(usedBytesOf(volume))), {
@@ -56,8 +62,6 @@ const COLUMNS = [
   column("Class", (volume) => volume.serviceClass, { sort: "class", kind: "wide" }),
   column("Map", spread, { kind: "wide" }),
 ];
-
-const LABELS = column("Labels", labelLinks, { kind: "wide" });
 
 /** The names of the ticked volumes. Only volumes that the list shows stay selected. */
 let selected = new Set();
@@ -87,7 +91,7 @@ export function volumesPage() {
   const shown = list?.volumes.map((volume) => volume.name) ?? [];
   selected = new Set(shown.filter((name) => selected.has(name)));
   const maySelect = hasRole("operator") && shown.length > 1;
-  const columns = [maySelect && selectColumn(shown), ...COLUMNS, list?.volumes.some(labelLinks) && LABELS];
+  const columns = [maySelect && selectColumn(shown), ...COLUMNS];
   const cluster = readCluster();
   const states = Object.keys(cluster?.volumeCounts ?? {}).filter((state) => state !== "unconfirmed");
   const none = Object.values(filters).some(Boolean)
