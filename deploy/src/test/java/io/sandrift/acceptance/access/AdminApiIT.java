@@ -206,7 +206,14 @@ class AdminApiIT {
               });
     }
     awaitSaid(
-        "Set the policy of a service class (audited)", "audit", "--user", "local", "--since", "1h", "-o", "wide");
+        "Set the policy of a service class (audited)",
+        "audit",
+        "--user",
+        "local",
+        "--since",
+        "1h",
+        "-o",
+        "wide");
     assertThat(json(cluster.server(1), "/v1/audit?user=nobody").path("entries")).isEmpty();
   }
 

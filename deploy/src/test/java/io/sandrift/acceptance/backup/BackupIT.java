@@ -135,7 +135,10 @@ class BackupIT {
                 .output())
         .doesNotContain("Allow")
         .doesNotContain("CHAP");
-    assertThat(Sandrift.call("audit", "-o", "wide", "--admin", server.admin()).expectSuccess().output())
+    assertThat(
+            Sandrift.call("audit", "-o", "wide", "--admin", server.admin())
+                .expectSuccess()
+                .output())
         .contains("Issue a pass to copy a volume (db)")
         .doesNotContain("POST /v1/");
   }

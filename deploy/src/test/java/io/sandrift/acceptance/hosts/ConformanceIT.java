@@ -103,7 +103,9 @@ class ConformanceIT {
     verdicts.forEach(
         (test, verdict) ->
             assertThat(verdict.equals("skipped") && !skips.explains(suite, test))
-                .as("%s.%s is skipped, and docs/evaluate/conformance.md does not say why", suite, test)
+                .as(
+                    "%s.%s is skipped, and docs/evaluate/conformance.md does not say why",
+                    suite, test)
                 .isFalse());
   }
 }

@@ -3,8 +3,8 @@ package io.sandrift.load.pressure;
 import java.time.Duration;
 
 /**
- * The saturation thresholds of the resources that have no learned limit. docs/contributing/rules.md explains the
- * defaults.
+ * The saturation thresholds of the resources that have no learned limit. docs/contributing/rules.md
+ * explains the defaults.
  *
  * @param latencyRatio the ratio of the 99th percentile to its unloaded value at which latency
  *     counts as saturated; above 1

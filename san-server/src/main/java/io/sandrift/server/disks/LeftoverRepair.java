@@ -84,7 +84,8 @@ final class LeftoverRepair {
       return;
     }
     ReadableSectors old =
-        BlockingReads.await(oldDisk, then -> leftover.salvage(view, unit, offset, GRAIN_BYTES, then));
+        BlockingReads.await(
+            oldDisk, then -> leftover.salvage(view, unit, offset, GRAIN_BYTES, then));
     ReadableSectors both = here.withOutdated(old, at -> known.get(at / BlockMasks.BYTES));
     // A doubted block stays as it is: hosts may be writing a part of it.
     ReadableSectors good = new ReadableSectors(both.bytes(), both.lost(), here.doubted());

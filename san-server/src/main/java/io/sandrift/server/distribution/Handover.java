@@ -229,9 +229,9 @@ final class Handover {
   }
 
   /**
-   * Ends a move whose session shows up in another server's sample. A busy server may have missed the
-   * announcement of the move, and then doesn't report the arrival. Without this, a later login at
-   * the destination would count as the move's success.
+   * Ends a move whose session shows up in another server's sample. A busy server may have missed
+   * the announcement of the move, and then doesn't report the arrival. Without this, a later login
+   * at the destination would count as the move's success.
    */
   private void watchSamples(Move move, MoveCheck check) {
     if (moves.containsValue(move)) {

@@ -280,7 +280,8 @@ final class DriveFile {
 
   /** Damages up to so many pages, which end with the one that was stored last. Returns how many. */
   int damage(Fault fault, int wanted, Random random) {
-    // Damage only inside the log's last access looks like a torn write; docs/explanations/failures.md says so.
+    // Damage only inside the log's last access looks like a torn write;
+    // docs/explanations/failures.md says so.
     int most = name.equals("write-log") ? Math.max(2, wanted + lastSyncedPages - 1) : wanted;
     if (fault == Fault.BAD_SECTOR) {
       return !dirty.isEmpty() && unwritable.add(dirty.first()) ? 1 : 0;

@@ -20,7 +20,10 @@ final class Mix {
   private static final List<String> FILES =
       List.of(".*", ".*", ".*", "extents.*", "write-log", "(sums|marks).*", "ledger.*");
 
-  /** Damage to both a block and its checksum may pass for good data; docs/explanations/checksums.md says so. */
+  /**
+   * Damage to both a block and its checksum may pass for good data; docs/explanations/checksums.md
+   * says so.
+   */
   private static final List<String> ROTTING_FILES =
       List.of("extents.*|write-log", "sums.*|write-log", "marks.*|write-log", "ledger.*");
 

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of a scrub that compares copies. For each unit that this server stores, it has the
- * primary compare all copies in sync: by their data if this
- * server leads, else by their checksums. Since every server does so, a unit that only one copy has
- * is found too. Its methods are safe for all threads.
+ * primary compare all copies in sync: by their data if this server leads, else by their checksums.
+ * Since every server does so, a unit that only one copy has is found too. Its methods are safe for
+ * all threads.
  */
 public final class CopyComparer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyComparer.class);

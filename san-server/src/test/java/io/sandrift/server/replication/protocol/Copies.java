@@ -2,16 +2,16 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import io.sandrift.load.membership.ServerId;
-import java.util.stream.Stream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One partition of many grains in the simulation's world, led by {@link #a}, without any checks.

@@ -35,7 +35,6 @@ import picocli.CommandLine.Option;
     })
 public final class ClusterStatusCommand implements Runnable {
 
-
   /** The API lists this among a server's roles. */
   private static final String DRAINING = "draining";
 
