@@ -3,6 +3,7 @@ package io.sandrift.server.replication;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.MapSource;
+import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -45,13 +47,20 @@ final class LineageMaps implements MapSource {
     this.follower = follower;
   }
 
-  /** Starts answering other servers. A query fails if {@code volumes} fails for it. */
-  static void serve(PeerRpc calls, Function<VolumeId, LineageMaps> volumes) {
-    Function<byte[], LineageMaps> find =
-        id -> volumes.apply(VolumeId.parse(new String(id, StandardCharsets.UTF_8)));
-    calls.serve(
-        KNOWN, (from, id) -> CompletableFuture.completedFuture(find.apply(id).follower.toPeer()));
-    calls.serve(FRESH, (from, id) -> find.apply(id).fresh());
+  /** Starts answering other servers. A query about a volume that isn't open here is refused. */
+  static void serve(PeerRpc calls, Function<VolumeId, Optional<LineageMaps>> volumes) {
+    Function<byte[], CompletableFuture<LineageMaps>> find =
+        id ->
+            volumes
+                .apply(VolumeId.parse(new String(id, StandardCharsets.UTF_8)))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(
+                    () ->
+                        CompletableFuture.failedFuture(
+                            new PeerException(
+                                PeerException.Reason.REFUSED, "the volume isn't open here")));
+    calls.serve(KNOWN, (from, id) -> find.apply(id).thenApply(maps -> maps.follower.toPeer()));
+    calls.serve(FRESH, (from, id) -> find.apply(id).thenCompose(LineageMaps::fresh));
   }
 
   private CompletableFuture<byte[]> fresh() {

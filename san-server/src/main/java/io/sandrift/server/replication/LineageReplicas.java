@@ -207,6 +207,11 @@ public final class LineageReplicas {
     return volumeMaps();
   }
 
+  /** Empty while the volume is being opened. */
+  Optional<LineageMaps> openMaps() {
+    return Optional.ofNullable(maps);
+  }
+
   LineageMaps volumeMaps() {
     return Objects.requireNonNull(maps, "the volume is being opened");
   }

@@ -31,7 +31,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -151,7 +151,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     messages.serve(this::receive);
     LineageMaps.serve(
         context.calls(),
-        id -> Objects.requireNonNull(volumes.get(id), "the volume isn't open here").volumeMaps());
+        id -> Optional.ofNullable(volumes.get(id)).flatMap(LineageReplicas::openMaps));
   }
 
   /** Returns a lineage's replicas, and opens them if necessary. Blocks on the disk. */
