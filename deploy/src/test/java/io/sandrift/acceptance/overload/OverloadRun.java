@@ -186,7 +186,7 @@ final class OverloadRun implements AutoCloseable {
 
   /** The backup is only load. It may fail, but its message must not blame a healthy part. */
   private void backUp() {
-    Server server = cluster.server(plan.victim() % OverloadPlan.SERVERS + 1);
+    Server server = trigger.survivor();
     Tool.Result result =
         Sandrift.execute("backup", "create", "saved", "--to", "nas", "--admin", server.admin());
     log("the backup has ended with exit code " + result.exitCode());

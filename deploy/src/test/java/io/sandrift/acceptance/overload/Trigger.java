@@ -5,13 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
-import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.acceptance.overload.OverloadPlan.Paused;
 import io.sandrift.acceptance.overload.OverloadPlan.Rebuild;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Does to the servers what a plan says: quotas, pauses and a kill. */
@@ -62,19 +63,24 @@ final class Trigger {
     setUsualQuotas();
   }
 
-  /** Removes the killed server. The command is refused until the others have noticed the kill. */
+  /** Begins the removal of the killed server. An overloaded server may have to be asked again. */
   void removeVictim() {
-    await("the removal of " + victim.id())
+    String path = "/v1/servers/" + victim.id() + "/remove";
+    await("the removal of " + victim.id() + " begins")
         .atMost(Duration.ofMinutes(2))
         .pollDelay(OUTAGE)
         .pollInterval(OUTAGE)
         .until(
             () -> {
-              Tool.Result result =
-                  Sandrift.execute("server", "remove", victim.id(), "--admin", cluster.liveAdmin());
-              log("server remove: " + result.output().strip().replace('\n', ' '));
-              return result.exitCode() == 0;
+              HttpResponse<String> answer = cluster.send(survivor(), "POST", path, Map.of()).get();
+              log("the removal is answered with " + answer.statusCode());
+              return answer.statusCode() / 100 == 2;
             });
+  }
+
+  /** A server that isn't killed. */
+  Server survivor() {
+    return cluster.server(plan.victim() % OverloadPlan.SERVERS + 1);
   }
 
   /** One command signals all servers, so that they stop and continue at the same moment. */
