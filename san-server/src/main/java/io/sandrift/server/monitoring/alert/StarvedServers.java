@@ -56,11 +56,13 @@ public record StarvedServers(Set<ServerId> ids) {
         : findings;
   }
 
-  /** Replaces the advice to check a link, since servers that answer late look like a split. */
+  /** Rewords a split and its advice, since servers that answer late only look like one. */
   public String asCauseOfSplit(String split) {
     return ids.isEmpty()
         ? split
-        : split.replaceFirst("; check .*", "")
+        : split
+                .replace("is split", "has servers that don't answer in time")
+                .replaceFirst("; check .*", "")
             + "; first give "
             + Words.listed(ids)
             + " more processor time or memory";

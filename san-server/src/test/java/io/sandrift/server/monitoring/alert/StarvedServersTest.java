@@ -58,7 +58,8 @@ class StarvedServersTest {
 
     assertThat(StarvedServers.NONE.asCauseOfSplit(split)).isEqualTo(split);
     assertThat(new StarvedServers(Set.of(A)).asCauseOfSplit(split))
-        .isEqualTo("the cluster is split; first give a more processor time or memory");
+        .isEqualTo(
+            "the cluster has servers that don't answer in time; first give a more processor time or memory");
   }
 
   private static Alert alert(AlertType type, String server) {
