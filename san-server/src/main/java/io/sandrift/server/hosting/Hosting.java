@@ -155,7 +155,13 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       Object key, Supplier<CompletableFuture<OpenLineage>> begin) {
     CompletableFuture<OpenLineage> opening = openings.computeIfAbsent(key, first -> begin.get());
     return opening
-        .whenComplete((opened, failure) -> openings.remove(key, opening))
+        .whenComplete(
+            (opened, failure) -> {
+              openings.remove(key, opening);
+              if (failure == null) {
+                logins.moved();
+              }
+            })
         .copy()
         .orTimeout(OPEN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }

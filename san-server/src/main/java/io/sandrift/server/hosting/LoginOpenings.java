@@ -18,8 +18,13 @@ final class LoginOpenings {
   /** Begins an opening once the earlier ones have ended. */
   synchronized <T> CompletableFuture<T> add(Supplier<CompletableFuture<T>> begin) {
     CompletableFuture<T> opening = last.thenCompose(ended -> begin.get());
-    last = opening.handle((opened, failure) -> failure == null ? succeeded.incrementAndGet() : 0);
+    last = opening.handle((opened, failure) -> true);
     return opening;
+  }
+
+  /** The thread has opened a volume, for a login or for another server. */
+  void moved() {
+    succeeded.incrementAndGet();
   }
 
   /**

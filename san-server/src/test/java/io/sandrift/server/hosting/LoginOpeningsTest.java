@@ -32,7 +32,7 @@ class LoginOpeningsTest {
     openings.add(() -> first);
     CompletableFuture<String> login = openings.explain(wait);
 
-    first.complete("first");
+    openings.moved();
     wait.completeExceptionally(new TimeoutException());
 
     assertThatThrownBy(login::join).hasCauseInstanceOf(StillQueuedException.class);
