@@ -99,7 +99,6 @@ public final class Snapshots implements AutoCloseable {
   private volatile @Nullable BranchFolding branches;
 
   /**
-   * @param flush makes a lineage durable at all its servers
    * @param trashGivesWay purges one of a lineage's volumes from the trash; false if there is none
    */
   public Snapshots(
