@@ -13,6 +13,7 @@ import io.sandrift.load.monitor.LoadMonitor;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.view.Availability;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.server.block.ExtentUsage;
@@ -148,7 +149,7 @@ final class SimulatedServer {
             Feature.abilities()));
     monitor.start();
     loop.execute(() -> {});
-    new ClusterUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false)
+    new ClusterUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false, new ServerRuntime())
         .start(volume -> CompletableFuture.completedFuture(null));
   }
 

@@ -18,7 +18,6 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.monitoring.alert.Alert;
-import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.MissingDisk;
@@ -99,7 +98,7 @@ public final class ClusterResource implements AdminResource {
         .put("connected", coordination.awaySince().isEmpty());
     coordination.awaySince().ifPresent(since -> zookeeper.put("awaySince", since.toString()));
     ArrayNode servers = answer.putArray("servers");
-    StarvedServers starved = status.starved();
+
     for (Member member : members) {
       PeerQuestions.Reply reply = stores.getOrDefault(member.id(), NOT_ASKED);
       ObjectNode view = server(member, reply, problems);

@@ -160,7 +160,9 @@ public final class Replica {
         && !hasJustHeardPrimary()
         && !isPrimaryJustLate(now)
         && candidacy.mayLead(now)) {
-      if (leftEqual.isEmpty() || !isSureMember()) {
+      if (leftEqual.isEmpty() && stretch() > 1 && mayResume()) {
+        resume(); // A plain takeover would drop members that are only late.
+      } else if (leftEqual.isEmpty() || !isSureMember()) {
         takeOver(
             "the primary is silent", unfinished -> new Takeover(this, unfinished, null, false));
       } else {
@@ -392,14 +394,18 @@ public final class Replica {
    * equal; a member that turns out to have marks is removed, and resyncs again.
    */
   public void resume() {
-    if (mayFollow()
+    if (mayResume()) {
+      takeOver("resumes", unfinished -> Takeover.resuming(this));
+    }
+  }
+
+  private boolean mayResume() {
+    return mayFollow()
         && !entry.isBlank()
         && secondary.following() == null
         && entry.primary().equals(self())
         && isSureMember()
-        && store.marks().isEmpty()) {
-      takeOver("resumes", unfinished -> Takeover.resuming(this));
-    }
+        && store.marks().isEmpty();
   }
 
   /** Stops leading without a change of the set, so that the secondaries can be closed. */
