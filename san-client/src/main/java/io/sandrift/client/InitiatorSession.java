@@ -267,7 +267,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
                 + moved.address()
                 + " after "
                 + options.maxRedirects()
-                + " redirections or in a circle; it was not followed",
+                + " redirections, in a circle, or after too long a wait; it was not followed",
             true);
       } else {
         LOG.debug("redirected to {}", moved.address());

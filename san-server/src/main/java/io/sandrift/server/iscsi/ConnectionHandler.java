@@ -468,7 +468,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     } else if (failure != null
         && failure.getCause() instanceof StillQueuedException
         && !environment.isRelayed()) {
-      // QEMU gives up after a refusal, but follows any number of redirects.
+      // QEMU gives up after a refusal, but follows about ten redirects.
       take(ctx, completed.redirected(environment.reached()));
     } else if (opened == null) {
       refuse(
