@@ -232,6 +232,8 @@ public final class RealSizeBench {
   }
 
   private void loseDisk() throws Exception {
+    // A server that has stalled since the last step must catch up first, or the loss would be real.
+    awaitWhole();
     Files.move(two.disks().resolve("d1"), home.resolve("lost-disk"));
     await("the loss is noticed", () -> List.of("missing", "failed").contains(stateOfLostDisk()));
     await(
