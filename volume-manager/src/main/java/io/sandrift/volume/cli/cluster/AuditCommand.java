@@ -6,6 +6,7 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.PeriodOptions;
 import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.Terminal;
 import io.sandrift.volume.cli.TextTable;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ public final class AuditCommand implements Runnable {
                 + AdminClient.parameter("action", action)
                 + AdminClient.parameter("volume", volume)
                 + period.parameters());
-    shared.print(audit, () -> table(audit));
+    shared.print(audit, () -> table(audit, Terminal.console().isPresent()));
     if (shared.isTable() && audit.path("entries").size() == limit) {
       shared.err().println("There may be more; raise --limit, or go back with --until.");
     }
@@ -97,11 +98,14 @@ public final class AuditCommand implements Runnable {
     }
   }
 
-  static TextTable table(JsonNode audit) {
+  /** Only a terminal gets wrapped lines, so that grep finds whole entries. */
+  static TextTable table(JsonNode audit, boolean isTerminal) {
     TextTable table =
         TextTable.headed("AT", "USER", "FROM", "SERVER", "OUTCOME", "TRACE", "WHAT")
-            .onlyIfWide("FROM", "SERVER", "TRACE")
-            .wrapLastColumn();
+            .onlyIfWide("FROM", "SERVER", "TRACE");
+    if (isTerminal) {
+      table.wrapLastColumn();
+    }
     for (JsonNode entry : audit.path("entries")) {
       table.row(
           PeriodOptions.shown(Instant.parse(entry.path("at").asText())),

@@ -24,7 +24,7 @@ class AuditCommandTest {
         .put("user", "ann")
         .put("from", "192.0.2.77")
         .put("description", WHAT);
-    return AuditCommand.table(audit);
+    return AuditCommand.table(audit, true);
   }
 
   private static String printed(TextTable table) {
