@@ -195,6 +195,11 @@ final class LoginRouter {
     ServerId to = locator.isExpected(id) ? self : locator.destination(id);
     // A host at this server's own portal has reached it, whatever was feared.
     if (!reached.isGroup() && self.equals(to)) {
+      if (!takesNoSessions.test(self)) {
+        // A login that waits for its volume comes again and again, and must keep its place in the
+        // queue.
+        locator.extend(id, clock.instant().plus(limits.arrival()));
+      }
       return CompletableFuture.completedFuture(new LoginRoute.Here(id, who.tracing()));
     }
     if (!reached.isGroup() && target.multipath()) {

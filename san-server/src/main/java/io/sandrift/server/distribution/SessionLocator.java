@@ -90,6 +90,14 @@ final class SessionLocator {
     return true;
   }
 
+  /** Keeps a place for longer, if there is one. */
+  void extend(String session, Instant expires) {
+    Place place = reservations.get(session);
+    if (place != null) {
+      reservations.put(session, client(place.who()), place, expires);
+    }
+  }
+
   boolean isExpected(String session) {
     return reservations.contains(session);
   }

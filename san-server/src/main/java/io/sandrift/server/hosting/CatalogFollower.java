@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or
  * notification: {@link #look} finds missed changes.
  */
-final class CatalogFollower implements VolumeListener, AutoCloseable {
+final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(CatalogFollower.class);
 
@@ -193,12 +193,22 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
             outcome.complete(work.call());
           } catch (Throwable e) {
             outcome.completeExceptionally(e);
-            if (online.hasFailedToOpen(lineage)) {
-              hosted.volumesOf(lineage).forEach(volume -> hasFailed(volume, e));
-            }
+            failedToOpen(lineage, e);
           }
         });
     return outcome;
+  }
+
+  @Override
+  public boolean isOpen(VolumeId lineage) {
+    return online.lineage(lineage).isPresent();
+  }
+
+  @Override
+  public void failedToOpen(VolumeId lineage, Throwable cause) {
+    if (online.hasFailedToOpen(lineage)) {
+      hosted.volumesOf(lineage).forEach(volume -> hasFailed(volume, cause));
+    }
   }
 
   /** Processes lineages one at a time, so that logins can run in between. */
@@ -212,7 +222,8 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     }
   }
 
-  void submit(Runnable change) {
+  @Override
+  public void submit(Runnable change) {
     thread.execute(change);
   }
 

@@ -1,5 +1,7 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.task.ProcessorLag;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
@@ -15,13 +17,9 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The volumes of the catalog at this server, from start to stop. Safe for all threads. */
 public final class Hosting implements ServedVolumes, AutoCloseable {
@@ -39,10 +37,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private final LineageLifecycle lineages;
   private final VolumeLifecycle lifecycle;
   private final CatalogFollower follower;
-  private final LoginOpenings logins = new LoginOpenings();
-
-  /** The queued openings, by lineage id or disk. Concurrent callers share one opening. */
-  private final Map<Object, CompletableFuture<OpenLineage>> openings = new ConcurrentHashMap<>();
+  private final OpeningQueue<OpenLineage> openings;
 
   /**
    * @param online the registry that other code queries; empty until {@link #start}
@@ -79,6 +74,14 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
         new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
         new CatalogFollower(catalog, mirror, lifecycle, lineages, online, deleted, lookEvery);
+    ServerRuntime runtime = online.runtime();
+    this.openings =
+        new OpeningQueue<>(
+            follower,
+            runtime.worker("volume-opening", OpeningQueue.MAX_BATCH),
+            OPEN_LIMIT,
+            runtime::nanoTime,
+            ProcessorLag.SYSTEM::stretch);
   }
 
   /**
@@ -121,7 +124,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online
         .lineage(id)
         .map(CompletableFuture::completedFuture)
-        .orElseGet(() -> once(id, () -> follower.call(id, () -> lineages.wake(id))))
+        .orElseGet(() -> openings.forServer(id, () -> lineages.wake(id)))
         .thenApply(
             opened -> {
               opened.keepFor(time);
@@ -141,29 +144,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   private CompletableFuture<?> openDisk(PublishedLun disk) {
-    VolumeId lineage = disk.volume().lineage();
-    Supplier<CompletableFuture<OpenLineage>> open =
-        () -> follower.call(lineage, () -> lifecycle.use(disk).lineage());
-    // A lineage that is open already causes no work at other servers, so its login needn't queue.
-    return logins.explain(
-        online.lineage(lineage).isPresent()
-            ? once(List.of(disk, lineage), open)
-            : once(disk, () -> logins.add(open)));
-  }
-
-  private CompletableFuture<OpenLineage> once(
-      Object key, Supplier<CompletableFuture<OpenLineage>> begin) {
-    CompletableFuture<OpenLineage> opening = openings.computeIfAbsent(key, first -> begin.get());
-    return opening
-        .whenComplete(
-            (opened, failure) -> {
-              openings.remove(key, opening);
-              if (failure == null) {
-                logins.moved();
-              }
-            })
-        .copy()
-        .orTimeout(OPEN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    return openings.forLogin(disk, disk.volume().lineage(), () -> lifecycle.use(disk).lineage());
   }
 
   /** Makes a lineage durable at all its servers. */
@@ -216,6 +197,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   @Override
   public void close() {
     follower.close();
+    openings.close();
   }
 
   @Override

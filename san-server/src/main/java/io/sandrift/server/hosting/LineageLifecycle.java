@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens and closes lineages at this server, and frees a lineage when its last volume is deleted.
- * Runs on {@link CatalogFollower}'s thread; blocks on ZooKeeper.
+ * Runs on {@link CatalogFollower}'s thread; blocks on ZooKeeper. While that thread waits for an
+ * {@link OpeningQueue}'s batch, {@link #wake} runs in parallel for different lineages.
  */
 final class LineageLifecycle {
 

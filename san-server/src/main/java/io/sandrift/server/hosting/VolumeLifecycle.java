@@ -154,7 +154,10 @@ final class VolumeLifecycle {
     online.put(disk);
   }
 
-  /** Returns a requested disk, and opens it if necessary. */
+  /**
+   * Returns a requested disk, and opens it if necessary. May run in an {@link OpeningQueue}'s
+   * batch.
+   */
   OpenLun use(PublishedLun disk) throws StoreException {
     if (!online.contains(disk)) {
       throw new CatalogRefusedException("'" + disk.disk().name() + "' doesn't exist any more");

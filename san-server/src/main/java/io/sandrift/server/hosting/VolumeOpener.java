@@ -28,16 +28,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.utils.ZKPaths;
 
-/** Opens lineages and their disks at this server, on {@link CatalogFollower}'s thread. */
+/**
+ * Opens lineages and their disks at this server, on {@link CatalogFollower}'s thread. Different
+ * lineages may be opened in parallel; see {@link OpeningQueue}.
+ */
 public final class VolumeOpener {
 
   /**
@@ -68,7 +71,7 @@ public final class VolumeOpener {
    * Kept across a failed and retried opening, since the gates know which logins were admitted and
    * fenced.
    */
-  private final Map<VolumeId, LineageGates> owned = new HashMap<>();
+  private final Map<VolumeId, LineageGates> owned = new ConcurrentHashMap<>();
 
   /**
    * @param guard runs before a lineage is opened, and throws to refuse it

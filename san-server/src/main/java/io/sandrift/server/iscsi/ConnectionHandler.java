@@ -28,6 +28,7 @@ import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.HostLease;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
+import io.sandrift.server.net.StillQueuedException;
 import io.sandrift.server.scsi.task.HostKind;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,7 @@
 package io.sandrift.server.iscsi;
 
 import io.netty.channel.EventLoop;
+import io.sandrift.server.net.StillQueuedException;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.scsi.task.NexusId;
 import java.util.concurrent.CompletableFuture;

@@ -41,6 +41,9 @@ final class AnswerCodec {
   /** FULL is encoded as FAILED plus one byte. */
   private static final byte[] FULL = {1, 1};
 
+  /** OPENING is encoded as REFUSED plus one byte, so earlier versions read it as REFUSED. */
+  private static final byte[] OPENING = {0, 1};
+
   private AnswerCodec() {}
 
   static byte[] encode(Answer answer) {
@@ -49,6 +52,9 @@ final class AnswerCodec {
     }
     if (answer == Answer.Plain.FULL) {
       return FULL;
+    }
+    if (answer == Answer.Plain.OPENING) {
+      return OPENING;
     }
     ByteBuf out = Unpooled.buffer();
     if (answer instanceof Answer.Granted granted) {
@@ -86,6 +92,9 @@ final class AnswerCodec {
     }
     if (Arrays.equals(bytes, FULL)) {
       return Answer.Plain.FULL;
+    }
+    if (Arrays.equals(bytes, OPENING)) {
+      return Answer.Plain.OPENING;
     }
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
     int kind = in.readByte();

@@ -5,6 +5,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;
+import io.sandrift.server.net.StillQueuedException;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerMessages;
@@ -268,7 +269,16 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       CompletableFuture<?> opened =
           messages.open(((Message.OfPartition) message).partition().volume());
       opened
-          .whenComplete((volume, failure) -> loop.run(() -> handle(from, message, reply)))
+          .whenComplete(
+              (volume, failure) ->
+                  loop.run(
+                      () -> {
+                        if (failure != null && failure.getCause() instanceof StillQueuedException) {
+                          reply.accept(Answer.Plain.OPENING);
+                        } else {
+                          handle(from, message, reply);
+                        }
+                      }))
           .exceptionally(FaultHandler::endOfChain);
     } else {
       // A helper that gets no turn leaves the message to the loop's thread.

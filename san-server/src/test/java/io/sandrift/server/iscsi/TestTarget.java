@@ -8,6 +8,7 @@ import io.sandrift.server.iscsi.login.LoginSettings;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.CommandMeter;
 import io.sandrift.server.iscsi.session.SessionLimits;
+import io.sandrift.server.net.StillQueuedException;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.scsi.disk.DiskDeviceServer;
 import io.sandrift.server.scsi.spc.DiskIdentity;

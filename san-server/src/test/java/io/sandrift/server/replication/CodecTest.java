@@ -100,6 +100,7 @@ class CodecTest {
         Answer.Plain.REFUSED,
         Answer.Plain.FAILED,
         Answer.Plain.FULL,
+        Answer.Plain.OPENING,
         new Answer.Digested(new Digest(List.of(1L, -2L))),
         new Answer.Compared(List.of(new Difference(new ServerId("a"), new Range(7, 8)))),
         new Answer.ReadLease(7, 8),

@@ -397,15 +397,14 @@ public final class LoginPhase {
 
   private LoginStep redirect(LoginRequest request, TargetLookup.Moved moved) {
     transition(State.ENDED, "the target is at " + moved.address());
-    TextPairs text =
-        TextPairs.builder().add(TextKey.TARGET_ADDRESS, moved.address().toString()).build();
+
     return new LoginStep.Redirected(
         unsuccessful(
             request,
             moved.permanently()
                 ? LoginStatus.TARGET_MOVED_PERMANENTLY
                 : LoginStatus.TARGET_MOVED_TEMPORARILY,
-            Unpooled.wrappedBuffer(text.toBytes())),
+            LoginStep.Redirected.text(moved.address())),
         moved.address());
   }
 

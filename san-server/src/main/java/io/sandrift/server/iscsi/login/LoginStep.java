@@ -46,7 +46,14 @@ public sealed interface LoginStep {
   }
 
   /** Send the response, which names the address, then close the connection. */
-  record Redirected(LoginResponse response, TargetAddress address) implements LoginStep {}
+  record Redirected(LoginResponse response, TargetAddress address) implements LoginStep {
+
+    /** The data of a response that names an address. */
+    static ByteBuf text(TargetAddress address) {
+      return Unpooled.wrappedBuffer(
+          TextPairs.builder().add(TextKey.TARGET_ADDRESS, address.toString()).build().toBytes());
+    }
+  }
 
   /**
    * The login has succeeded. Set up the session, give the response its TSIH and command window, and
@@ -94,11 +101,8 @@ public sealed interface LoginStep {
 
     /** The initiator is to log in again at that address. Releases the response. */
     public Redirected redirected(TargetAddress address) {
-      TextPairs text = TextPairs.builder().add(TextKey.TARGET_ADDRESS, address.toString()).build();
       return new Redirected(
-          unsuccessful(
-              LoginStatus.TARGET_MOVED_TEMPORARILY, Unpooled.wrappedBuffer(text.toBytes())),
-          address);
+          unsuccessful(LoginStatus.TARGET_MOVED_TEMPORARILY, Redirected.text(address)), address);
     }
 
     private LoginResponse unsuccessful(LoginStatus status, ByteBuf data) {

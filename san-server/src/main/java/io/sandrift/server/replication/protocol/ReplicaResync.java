@@ -48,10 +48,7 @@ final class ReplicaResync {
    * @param unfinished the ranges that may differ, if the member is in the in-sync set already
    */
   void begin(SecondaryLink member, List<Range> unfinished) {
-    open(member, unfinished, now());
-  }
 
-  private void open(SecondaryLink member, List<Range> unfinished, long firstAskedAt) {
     boolean isJoining = !member.isCounted;
     long askedAt = now();
     long patienceWithMembers = isResumed ? PATIENCE_WITH_RESUMING : SecondaryLink.PATIENCE;
@@ -70,26 +67,12 @@ final class ReplicaResync {
           }
           if (answer instanceof Answer.Opened opened) {
             opened(member, opened, unfinished);
-          } else if (answer == Answer.Plain.REFUSED
-              && isStillOpening(member, firstAskedAt, askedAt)) {
-            open(member, unfinished, firstAskedAt);
+          } else if (answer == Answer.Plain.OPENING && member.isCounted && !member.isLost) {
+            begin(member, unfinished);
           } else {
             primaryRole.lost(member);
           }
         });
-  }
-
-  /**
-   * A member refuses after some seconds if the volume still waits there behind others to be opened.
-   */
-  private boolean isStillOpening(SecondaryLink member, long firstAskedAt, long askedAt) {
-    return isResumed
-        && member.isCounted
-        && !member.isLost
-        && !member.isClosed()
-        && now() - askedAt > SecondaryLink.PATIENCE
-        && now() - firstAskedAt
-            < PATIENCE_WITH_RESUMING * replica.environment().stretch(member.server);
   }
 
   private void opened(SecondaryLink member, Answer.Opened opened, List<Range> unfinished) {

@@ -58,7 +58,10 @@ final class Takeover {
   private final List<ServerId> replaced;
   private final boolean isUnsure;
   private final boolean hasReaders;
-  private final long beganRunning;
+
+  /** The start of the timeout; a member that is still opening the volume restarts it. */
+  private long beganRunning;
+
   private long settlingTimeout;
   private boolean isResumed;
   private boolean isInvited;
@@ -152,8 +155,12 @@ final class Takeover {
   }
 
   private void recordAnswered(ServerId server, Answer answer) {
+    if (answer == Answer.Plain.OPENING) {
+      beganRunning = replica.environment().runningTime();
+    }
     // A member refuses until it has heard of the volume.
     if (answer == Answer.Plain.REFUSED
+        || answer == Answer.Plain.OPENING
         || (answer == Answer.Plain.LOST && replica.now() - began < UNREACHABLE)) {
       unready.add(server);
     } else if (asked.remove(server) && answer == Answer.Standing.SURE) {

@@ -57,6 +57,35 @@ class NewVolumeTest {
   }
 
   @Test
+  @Tag("D7")
+  void aMemberIsWaitedForAsLongAsItSaysThatTheVolumeIsQueued() {
+    scene.world.ignoresChangesOf = scene.b;
+    scene.b.queuedUntil = 3 * Takeover.FIRST_SETTLING;
+    startBoth(scene);
+    scene.pass(2 * Takeover.FIRST_SETTLING / World.MILLI);
+    scene.await(() -> !scene.entry().isBlank());
+
+    assertThat(scene.entry().inSync()).hasSize(2);
+  }
+
+  @Test
+  @Tag("D7")
+  void aResumedPrimaryKeepsAMemberWhoseVolumeIsQueued() {
+    startBoth(scene);
+    scene.awaitAllInSync();
+    long epoch = scene.entry().epoch();
+    scene.world.ignoresChangesOf = scene.b;
+    scene.b.queuedUntil = scene.world.now() + 8 * World.SECOND;
+
+    scene.replica(scene.a).pause();
+    scene.replica(scene.a).resume();
+    scene.pass(12_000);
+
+    assertThat(scene.entry().inSync()).hasSize(2);
+    assertThat(scene.entry().epoch()).isEqualTo(epoch + 1);
+  }
+
+  @Test
   void aHungMemberIsLeftOutAndResyncsLater() {
     startBoth(scene);
     scene.b.pause();

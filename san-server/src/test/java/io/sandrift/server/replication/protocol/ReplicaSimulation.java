@@ -194,6 +194,26 @@ final class ReplicaSimulation {
     }
   }
 
+  /** A schedule in which servers also stretch their timeouts, and are slow to open volumes. */
+  static Optional<String> violationUnderOverload(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run, run.seed() / 6 % 2 == 0);
+    simulation.world.listsServers = true;
+    simulation.world.readsSecondaries = true;
+    simulation.nextClosing(run.seed() % 2 == 0);
+    simulation.nextOverload();
+    return simulation.run();
+  }
+
+  private void nextOverload() {
+    if (world.now() >= TROUBLE) {
+      world.servers().forEach(server -> server.stretch = 1);
+      return;
+    }
+    any().stretch = world.happens(0.3) ? 1 : 2 + world.random(9);
+    any().queuedUntil = world.now() + world.random(0, 2 * World.SECOND);
+    world.after(world.random(100 * World.MILLI, 3 * World.SECOND), this::nextOverload);
+  }
+
   /** A schedule in which links are also slow, and servers judge their own. */
   static Optional<String> violationWithSlowLinks(Run run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);

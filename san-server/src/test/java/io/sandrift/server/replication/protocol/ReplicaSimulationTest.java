@@ -44,6 +44,12 @@ class ReplicaSimulationTest {
   }
 
   @Test
+  @Tag("D7")
+  void stretchedTimeoutsLoseNothing() {
+    Schedules.assertNoViolation(ReplicaSimulation::violationUnderOverload);
+  }
+
+  @Test
   void slowLinksLoseNothing() {
     Schedules.assertNoViolation(ReplicaSimulation::violationWithSlowLinks);
   }

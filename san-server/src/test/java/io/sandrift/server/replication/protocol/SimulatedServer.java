@@ -33,6 +33,9 @@ final class SimulatedServer implements ReplicaEnvironment {
   /** The factor for timeouts that it reports. */
   int stretch = 1;
 
+  /** Until then its volumes wait in the queue of openings. */
+  long queuedUntil;
+
   /** The time that it takes to handle a message or an answer, at its share of a processor. */
   long messageCost;
 

@@ -256,7 +256,13 @@ final class World {
                 if (isTold) {
                   say(() -> from.id + " → " + to.id + "  " + what);
                 }
-                to.replicas().handle(from.id, message, reply);
+                boolean opensVolume =
+                    message instanceof Message.Open || message instanceof Message.AskStanding;
+                if (opensVolume && now() < to.queuedUntil) {
+                  after(SECOND, () -> reply.accept(Answer.Plain.OPENING));
+                } else {
+                  to.replicas().handle(from.id, message, reply);
+                }
               });
         });
   }

@@ -1,6 +1,6 @@
-package io.sandrift.server.iscsi;
+package io.sandrift.server.net;
 
-/** A login's volume still waits behind others that are being opened. Nothing has failed. */
+/** A volume still waits behind others that are being opened. Nothing has failed. */
 public final class StillQueuedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

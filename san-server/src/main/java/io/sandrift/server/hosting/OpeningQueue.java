@@ -1,0 +1,193 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.net.StillQueuedException;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * The queue of volumes that logins and other servers wait for. Safe for all threads.
+ *
+ * <p>An opening mostly waits for ZooKeeper, so several lineages are opened in parallel. {@link
+ * CatalogFollower}'s thread waits for each batch, so no change of the catalog overlaps an opening.
+ *
+ * <p>Other servers' requests go first, since those servers would otherwise time out and drop this
+ * server's copies. A login to a closed lineage causes such requests, so a batch has only a few of
+ * them. See docs/decisions/0023-overload-slows-down.md.
+ *
+ * @param <T> the result of an opening
+ */
+final class OpeningQueue<T> implements AutoCloseable {
+
+  static final int MAX_BATCH = 16;
+
+  /** The logins to closed lineages in one batch. */
+  static final int MAX_LOGINS = 4;
+
+  /** The thread that owns the volumes. */
+  interface Owner {
+    /** Runs a task after all changes of the catalog that have arrived so far. */
+    void submit(Runnable task);
+
+    /** Called on that thread. */
+    boolean isOpen(VolumeId lineage);
+
+    /** Called on that thread, after a batch. */
+    void failedToOpen(VolumeId lineage, Throwable cause);
+  }
+
+  private record Opening<T>(
+      VolumeId lineage, boolean isForLogin, Callable<T> work, CompletableFuture<T> result) {}
+
+  private final Owner owner;
+  private final Worker threads;
+  private final Duration timeout;
+  private final LongSupplier nanoTime;
+  private final IntSupplier stretch;
+
+  /** The unfinished openings, by lineage id or logical unit. Concurrent callers share one. */
+  private final Map<Object, CompletableFuture<T>> results = new ConcurrentHashMap<>();
+
+  /** When an opening last succeeded, or the queue was last empty. */
+  private volatile long movedAt;
+
+  // Confined to the owner's thread.
+  private final List<Opening<T>> waiting = new ArrayList<>();
+  private boolean isBatchDue;
+
+  /**
+   * @param threads {@link #MAX_BATCH} threads, which this queue closes
+   * @param timeout how long a caller waits; the opening continues afterwards
+   * @param stretch this server's factor for timeouts
+   */
+  OpeningQueue(
+      Owner owner, Worker threads, Duration timeout, LongSupplier nanoTime, IntSupplier stretch) {
+    this.owner = owner;
+    this.threads = threads;
+    this.timeout = timeout;
+    this.nanoTime = nanoTime;
+    this.stretch = stretch;
+  }
+
+  /**
+   * Opens a lineage for another server, or for background work.
+   *
+   * @return after the timeout, fails with {@link StillQueuedException} if the queue is moving, and
+   *     otherwise with {@link TimeoutException}
+   */
+  CompletableFuture<T> forServer(VolumeId lineage, Callable<T> work) {
+    return add(lineage, new Opening<>(lineage, false, work, new CompletableFuture<>()));
+  }
+
+  /** Opens a logical unit for a login; fails like {@link #forServer}. */
+  CompletableFuture<T> forLogin(Object unit, VolumeId lineage, Callable<T> work) {
+    return add(unit, new Opening<>(lineage, true, work, new CompletableFuture<>()));
+  }
+
+  private CompletableFuture<T> add(Object key, Opening<T> opening) {
+    if (results.isEmpty()) {
+      movedAt = nanoTime.getAsLong();
+    }
+    CompletableFuture<T> earlier = results.putIfAbsent(key, opening.result());
+    CompletableFuture<T> result = earlier == null ? opening.result() : earlier;
+    if (earlier == null) {
+      owner.submit(() -> enqueue(opening));
+    }
+    return result
+        .whenComplete((opened, failure) -> results.remove(key, result))
+        .copy()
+        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    failure instanceof TimeoutException && isMoving()
+                        ? new StillQueuedException()
+                        : failure));
+  }
+
+  private boolean isMoving() {
+    return nanoTime.getAsLong() - movedAt < timeout.toNanos() * stretch.getAsInt();
+  }
+
+  private void enqueue(Opening<T> opening) {
+    waiting.add(opening);
+    scheduleBatch();
+  }
+
+  private void scheduleBatch() {
+    if (!isBatchDue && !waiting.isEmpty()) {
+      isBatchDue = true;
+      owner.submit(this::runBatch);
+    }
+  }
+
+  private void runBatch() {
+    isBatchDue = false;
+    List<Opening<T>> batch = takeBatch();
+    scheduleBatch();
+    List<CompletableFuture<?>> others = new ArrayList<>();
+    for (Opening<T> opening : batch.subList(1, batch.size())) {
+      others.add(threads.submit(() -> run(opening)));
+    }
+    run(batch.get(0));
+    others.forEach(other -> other.handle((ended, closed) -> true).join());
+    for (Opening<T> opening : batch) {
+      Throwable cause = opening.result().handle((opened, failure) -> failure).getNow(null);
+      if (cause != null) {
+        owner.failedToOpen(opening.lineage(), cause);
+      }
+    }
+  }
+
+  /**
+   * At most one opening for each lineage. One place is kept for a login, so that logins advance.
+   */
+  private List<Opening<T>> takeBatch() {
+    Predicate<Opening<T>> addsWork =
+        opening -> opening.isForLogin() && !owner.isOpen(opening.lineage());
+    Map<VolumeId, Opening<T>> batch = new LinkedHashMap<>();
+    fill(batch, opening -> !opening.isForLogin(), MAX_BATCH - 1);
+    fill(batch, addsWork.negate(), MAX_BATCH - 1);
+    fill(batch, Opening::isForLogin, Math.min(MAX_BATCH, batch.size() + MAX_LOGINS));
+    waiting.removeAll(batch.values());
+    return List.copyOf(batch.values());
+  }
+
+  private void fill(Map<VolumeId, Opening<T>> batch, Predicate<Opening<T>> isWanted, int size) {
+    for (Opening<T> opening : waiting) {
+      if (batch.size() >= size) {
+        return;
+      }
+      if (isWanted.test(opening)) {
+        batch.putIfAbsent(opening.lineage(), opening);
+      }
+    }
+  }
+
+  private void run(Opening<T> opening) {
+    try {
+      T opened = opening.work().call();
+      movedAt = nanoTime.getAsLong();
+      opening.result().complete(opened);
+    } catch (Throwable e) {
+      opening.result().completeExceptionally(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.close();
+  }
+}
