@@ -3,6 +3,7 @@ package io.sandrift.server.block;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -249,7 +250,11 @@ class RequestRetry implements EndListener {
 
   private void afterPause() {
     long longest = map.isReplicated() ? LONGEST_PAUSE_WITH_REPLICAS_MILLIS : LONGEST_PAUSE_MILLIS;
-    long pause = Math.min(longest, FIRST_PAUSE_MILLIS << Math.min(failures - 1, 10));
+    // Each attempt may read the map from ZooKeeper, which delays the takeover on a lagging server.
+    long pause =
+        Math.min(
+            longest * ProcessorLag.SYSTEM.stretch(),
+            FIRST_PAUSE_MILLIS << Math.min(failures - 1, 10));
     if (!route.later(this::beginByNewestMap, pause)) {
       end(IoStatus.UNAVAILABLE);
     }

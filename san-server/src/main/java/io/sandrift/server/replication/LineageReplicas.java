@@ -2,6 +2,7 @@ package io.sandrift.server.replication;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
@@ -127,7 +128,9 @@ public final class LineageReplicas {
                     .thenCombine(
                         owned.lineageGate().refreshForTakeover(), (logins, refreshed) -> logins)
                     .thenCombine(context.checks().save(volume.id()), (logins, saved) -> logins)
-                    .orTimeout(FENCE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(
+                        FENCE_LIMIT.toMillis() * ProcessorLag.SYSTEM.stretch(),
+                        TimeUnit.MILLISECONDS)
                     .thenAccept(owned::admitOnly)
                     .whenComplete((done, failure) -> then.accept(failure == null)));
     if (map.isReplicated() || hasRecords()) {

@@ -13,7 +13,7 @@ public sealed interface Answer {
     DURABLE,
     /** The receiver doesn't follow this link, the epoch is outdated, or it can't do this now. */
     REFUSED,
-    /** The volume waits at the receiver behind others that are being opened; ask again. */
+    /** The receiver is still opening the volume, behind others; ask again. */
     OPENING,
     /** The receiver's store has failed. */
     FAILED,

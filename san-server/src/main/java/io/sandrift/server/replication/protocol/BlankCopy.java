@@ -24,7 +24,8 @@ final class BlankCopy {
   }
 
   private final Replica replica;
-  private final List<Runnable> waiting = new ArrayList<>(0);
+  private final List<Consumer<Answer>> waiting = new ArrayList<>(0);
+  private long waitingSince;
   private State state = State.UNRECORDED;
 
   BlankCopy(Replica replica) {
@@ -63,12 +64,32 @@ final class BlankCopy {
   void answer(Consumer<Answer> reply) {
     record();
     if (state == State.RECORDING) {
-      waiting.add(() -> answer(reply));
+      if (waiting.isEmpty()) {
+        waitingSince = replica.now();
+      }
+      waiting.add(reply);
     } else if (state == State.UNRECORDED) {
       reply.accept(Answer.Plain.REFUSED);
     } else {
       reply.accept(isRecorded() ? Answer.Standing.SURE : Answer.Standing.NONE);
     }
+  }
+
+  /**
+   * On a lagging server, the record may wait behind those of many volumes. The members that ask
+   * hear so before they time out. A disk that hangs is found by its own watch.
+   */
+  void tick(long now) {
+    int stretch = replica.environment().stretch(replica.self());
+    if (stretch > 1 && now - waitingSince > Takeover.FIRST_SETTLING / 4 * stretch) {
+      takeWaiting().forEach(reply -> reply.accept(Answer.Plain.OPENING));
+    }
+  }
+
+  private List<Consumer<Answer>> takeWaiting() {
+    List<Consumer<Answer>> replies = List.copyOf(waiting);
+    waiting.clear();
+    return replies;
   }
 
   private void save(boolean isSynced) {
@@ -84,9 +105,7 @@ final class BlankCopy {
 
   private void end(State outcome) {
     state = outcome;
-    List<Runnable> questions = List.copyOf(waiting);
-    waiting.clear();
-    questions.forEach(Runnable::run);
+    takeWaiting().forEach(this::answer);
     if (isRecorded() && isMember()) {
       replica.tick();
     }

@@ -91,6 +91,9 @@ public final class Replica {
   private long offerAt;
   private long awaitsLinkUntil;
 
+  /** When this replica was opened, or last saw a primary begin, in running time. */
+  private long linkDueSince;
+
   /** The flushes that wait for this replica as a secondary, the oldest first. */
   private final Queue<Reply> flushes = new ArrayDeque<>(1);
 
@@ -117,6 +120,7 @@ public final class Replica {
     this.promisedUntil = now();
     this.offerAt = now();
     this.awaitsLinkUntil = now();
+    this.linkDueSince = environment().runningTime();
     renewals().share(entry, 1);
     if (rules().has(SafetyRule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {
       promise();
@@ -212,8 +216,11 @@ public final class Replica {
   }
 
   private boolean isAwaitingLink(long now) {
-    long waiting = secondary.following() == null ? LINKING * (stretch() - 1) : 0;
-    return awaitsLinkUntil + waiting - now > 0;
+    boolean mayBeLate =
+        secondary.following() == null
+            && stretch() > 1
+            && !environment().hasTimedOut(entry.primary(), linkDueSince, LINKING);
+    return awaitsLinkUntil - now > 0 || mayBeLate;
   }
 
   /** Whether the link that this replica lacks may be missing only for a lack of processor time. */
@@ -237,6 +244,7 @@ public final class Replica {
   /** Another member is becoming primary, and will open a link. */
   private void awaitLink() {
     awaitsLinkUntil = now() + LINKING;
+    linkDueSince = environment().runningTime();
   }
 
   /** Checks the invariants that cost little. Returns the first that is broken, or null. */
@@ -281,6 +289,7 @@ public final class Replica {
   private void leadFirst(BlankCopy blank, long now) {
     if (!blank.isRecorded()) {
       blank.record();
+      blank.tick(now);
     } else if (entry.primary().equals(self())
         || (entry.inSync().contains(self())
             && !hasPromised(now - headStartOfOthers())
@@ -343,6 +352,8 @@ public final class Replica {
     leftEqual = List.of();
     if (!newer.primary().equals(before.primary())) {
       awaitLink();
+    } else if (secondary.following() == null) {
+      linkDueSince = environment().runningTime();
     }
     if (before.isBlank() && !newer.primary().equals(self())) {
       // The first primary needs a moment to open its links. Taking over would drop its copy.

@@ -70,6 +70,19 @@ class NewVolumeTest {
 
   @Test
   @Tag("D7")
+  void aLaggingMemberIsWaitedForWhileItRecordsItsCopy() {
+    scene.b.stretch = 2;
+    scene.disk(scene.b).isStuck = true;
+    startBoth(scene);
+    scene.pass(4 * Takeover.FIRST_SETTLING / World.MILLI);
+    scene.disk(scene.b).unstick();
+    scene.await(() -> !scene.entry().isBlank());
+
+    assertThat(scene.entry().inSync()).hasSize(2);
+  }
+
+  @Test
+  @Tag("D7")
   void aResumedPrimaryKeepsAMemberWhoseVolumeIsQueued() {
     startBoth(scene);
     scene.awaitAllInSync();
