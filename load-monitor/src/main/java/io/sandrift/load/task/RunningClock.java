@@ -1,6 +1,7 @@
 package io.sandrift.load.task;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,6 +18,9 @@ public final class RunningClock implements LongSupplier {
 
   static final Duration MAX_GAP = Duration.ofMillis(200);
 
+  /** A gap of this length is a long pause: it costs a server its leases. */
+  public static final Duration LONG_PAUSE = Duration.ofSeconds(1);
+
   /** Measures {@link ProcessorLag} too. */
   static final Worker THREAD = new Worker("running-clock");
 
@@ -27,6 +31,7 @@ public final class RunningClock implements LongSupplier {
 
   private final LongSupplier nanoTime;
   private volatile State state;
+  private volatile OptionalLong longPauseEndedAt = OptionalLong.empty();
 
   RunningClock(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -53,10 +58,22 @@ public final class RunningClock implements LongSupplier {
     return known.paused + Math.max(0, nanoTime.getAsLong() - known.tickedAt - MAX_GAP.toNanos());
   }
 
+  /** Whether a {@link #LONG_PAUSE} has ended within this time, even before the next tick. */
+  public boolean hasPausedWithin(Duration time) {
+    long tickedAt = state.tickedAt;
+    OptionalLong endedAt = longPauseEndedAt;
+    long now = nanoTime.getAsLong();
+    return now - tickedAt >= LONG_PAUSE.toNanos()
+        || (endedAt.isPresent() && now - endedAt.getAsLong() < time.toNanos());
+  }
+
   /** Called by one thread. */
   void tick() {
     State known = state;
     long now = nanoTime.getAsLong();
+    if (now - known.tickedAt >= LONG_PAUSE.toNanos()) {
+      longPauseEndedAt = OptionalLong.of(now);
+    }
     state = new State(now, known.paused + Math.max(0, now - known.tickedAt - MAX_GAP.toNanos()));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RunningClockTest {
@@ -36,6 +37,23 @@ class RunningClockTest {
     pass(Duration.ofMillis(50));
 
     assertThat(elapsed()).isEqualTo(RunningClock.MAX_GAP.plusMillis(50));
+  }
+
+  @Test
+  @Tag("D7")
+  void aLongPauseIsRememberedAndAShortOneIsNot() {
+    Duration memory = Duration.ofMillis(200);
+    pass(Duration.ofMillis(400));
+    clock.tick();
+    assertThat(clock.hasPausedWithin(memory)).isFalse();
+
+    pass(RunningClock.LONG_PAUSE);
+    assertThat(clock.hasPausedWithin(memory)).isTrue();
+    clock.tick();
+    assertThat(clock.hasPausedWithin(memory)).isTrue();
+
+    pass(memory);
+    assertThat(clock.hasPausedWithin(memory)).isFalse();
   }
 
   private void pass(Duration time) {

@@ -99,6 +99,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
 
   private final Local local;
   private final Zoning zoning;
+  private final Disturbances disturbances;
   private final BalanceTable table;
   private final LinkGauge link;
   private final Supplier<Set<ServerId>> servers;
@@ -119,7 +120,9 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
       BalanceTable table,
       LinkGauge link,
       Supplier<Set<ServerId>> servers,
-      Zoning zoning) {
+      Zoning zoning,
+      Disturbances disturbances) {
+    this.disturbances = disturbances;
     this.zoning = zoning;
     this.local = local;
     this.table = table;
@@ -193,7 +196,8 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
             link.speed(),
             volumeLoads(),
             local.volumes.allHosted().stream().anyMatch(this::lacksCopies),
-            orders.wantedLineage());
+            orders.wantedLineage(),
+            isDisturbed());
     List<Shift> awaited = new ArrayList<>();
     for (Shift shift : orders.shifts()) {
       PartitionId partition = new PartitionId(shift.copy().lineage(), shift.copy().partition());
@@ -216,6 +220,10 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
         awaited,
         awaited.stream().noneMatch(this::hasOldLocation),
         local.service.isFollowingPlan.getAsBoolean());
+  }
+
+  private boolean isDisturbed() {
+    return disturbances.affect(local.self);
   }
 
   private List<VolumeLoad> volumeLoads() {
@@ -263,7 +271,11 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
 
   private void probe(Part part) {
     if (part.namesADisk()) {
-      local.disks.find(part.disk()).map(gauges::get).ifPresent(DiskGauge::probe);
+      local
+          .disks
+          .find(part.disk())
+          .map(gauges::get)
+          .ifPresent(gauge -> gauge.probe(this::isDisturbed));
     } else {
       Set<ServerId> slow =
           table.state().slow().stream()

@@ -215,7 +215,8 @@ public final class DataBalancer implements AutoCloseable {
   private void plan(Term now) {
     Survey survey = survey(now);
     if (2 * cluster.laggingServers.getAsLong() > cluster.view.members().size()) {
-      // Moves would add to the load, and every disk and link seems slow.
+      // Moves and probes would add to the load, and every disk and link seems slow.
+      now.orders = now.orders.withoutTests();
       seen =
           new Seen(
               "no move begins while most servers are short of processor time",

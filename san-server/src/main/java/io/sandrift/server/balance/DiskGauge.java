@@ -12,6 +12,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -127,9 +128,9 @@ final class DiskGauge {
     return heats;
   }
 
-  void probe() {
+  void probe(BooleanSupplier isDisturbed) {
     if (disk.isWorking()) {
-      probe.begin(exercise::run, this::counts, () -> {});
+      probe.begin(exercise::run, this::counts, isDisturbed, () -> {});
     }
   }
 
@@ -138,6 +139,8 @@ final class DiskGauge {
     SpeedProbe.Result<DiskCounts> last = probe.result();
     return last == null || last.hasStalled()
         ? null
-        : last.after().speedSince(last.before(), last.seconds(), last.age());
+        : last.after()
+            .speedSince(last.before(), last.seconds(), last.age())
+            .withDisturbance(last.wasDisturbed());
   }
 }

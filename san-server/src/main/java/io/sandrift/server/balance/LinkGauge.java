@@ -45,6 +45,7 @@ public final class LinkGauge {
   }
 
   private final PeerRpc calls;
+  private final Disturbances disturbances;
   private final Supplier<PeerTraffic> traffic;
   private final Map<ServerId, Delay> delays = new ConcurrentHashMap<>();
   private final SpeedProbe<List<Long>> probe =
@@ -53,7 +54,8 @@ public final class LinkGauge {
   /**
    * @param traffic begins to count this server's traffic
    */
-  public LinkGauge(PeerCalls calls, Supplier<PeerTraffic> traffic) {
+  public LinkGauge(PeerCalls calls, Supplier<PeerTraffic> traffic, Disturbances disturbances) {
+    this.disturbances = disturbances;
     this.calls = new PeerRpc(calls);
     this.traffic = traffic;
   }
@@ -63,6 +65,9 @@ public final class LinkGauge {
   }
 
   void answeredAfter(ServerId peer, long nanos) {
+    if (disturbances.affect(peer)) {
+      return;
+    }
     Delay next = new Delay(Math.min(LONGEST_MILLIS, nanos / 1e6), System.nanoTime());
     delays.compute(peer, (same, mean) -> (mean == null ? new Delay(0, 0) : mean).then(next));
   }
@@ -103,6 +108,7 @@ public final class LinkGauge {
           }
         },
         () -> Stream.concat(Stream.of(echoed.sum()), counted.bytes().stream()).toList(),
+        () -> disturbances.affect(peer),
         counted::close);
   }
 
@@ -112,7 +118,10 @@ public final class LinkGauge {
     return last == null
         ? null
         : new Speed(
-            last.hasStalled() ? 0 : SpeedProbe.growth(last.before(), last.after()) / last.seconds(),
-            last.age());
+                last.hasStalled()
+                    ? 0
+                    : SpeedProbe.growth(last.before(), last.after()) / last.seconds(),
+                last.age())
+            .withDisturbance(last.wasDisturbed());
   }
 }

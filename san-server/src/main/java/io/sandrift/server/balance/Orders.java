@@ -31,6 +31,11 @@ record Orders(
 
   static final Orders NONE = new Orders(Set.of(), List.of(), List.of(), false, false, null, null);
 
+  Orders withoutTests() {
+    return new Orders(
+        Set.of(), shifts, limits, wantsCopies, evensSpace, wantedLineage, followingLineages);
+  }
+
   /** The lineages of which the report is to list all copies. */
   List<VolumeId> listed() {
     return Stream.concat(

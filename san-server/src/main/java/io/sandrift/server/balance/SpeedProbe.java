@@ -41,8 +41,10 @@ final class SpeedProbe<C> {
 
   /**
    * @param hasStalled whether the process stood still for over a tenth of a probe's full length
+   * @param wasDisturbed see {@link Disturbances}
    */
-  record Result<C>(C before, C after, double seconds, boolean hasStalled, long atNanos) {
+  record Result<C>(
+      C before, C after, double seconds, boolean hasStalled, boolean wasDisturbed, long atNanos) {
     double age() {
       return (System.nanoTime() - atNanos) / 1e9;
     }
@@ -73,9 +75,10 @@ final class SpeedProbe<C> {
   /**
    * Begins a probe, unless one is under way or the part rests. One thread at a time calls it.
    *
+   * @param isDisturbed is polled while the probe runs
    * @param then runs at its end, or at once if none begins
    */
-  void begin(Exercise exercise, Supplier<C> counters, Runnable then) {
+  void begin(Exercise exercise, Supplier<C> counters, BooleanSupplier isDisturbed, Runnable then) {
     if (threads.get() > 0 || rests()) {
       then.run();
       return;
@@ -86,7 +89,7 @@ final class SpeedProbe<C> {
     steps.set(0);
     Worker worker = new Worker("speed-probe", LANES + 1);
     worker
-        .submit(() -> watch(counters))
+        .submit(() -> watch(counters, isDisturbed))
         .whenComplete(
             (done, failure) -> {
               threads.decrementAndGet();
@@ -130,21 +133,25 @@ final class SpeedProbe<C> {
     return step <= mostSteps;
   }
 
-  private void watch(Supplier<C> counters) {
+  private void watch(Supplier<C> counters, BooleanSupplier isDisturbed) {
     long now = System.nanoTime();
     long stalled = 0;
+    boolean wasDisturbed = false;
     do {
       LockSupport.parkNanos(LOOK_NANOS);
       long slept = System.nanoTime() - now;
       stalled += slept > STALL_NANOS ? slept : 0;
       now += slept;
+      wasDisturbed |= isDisturbed.getAsBoolean();
     } while (nanosSinceStart() < lengthNanos && threads.get() > 1);
     Start<C> from = Objects.requireNonNull(start);
     C after = counters.get();
     now = System.nanoTime();
     if (!hasFailed) {
       double seconds = Math.max(1, now - from.atNanos) / 1e9;
-      result = new Result<>(from.counters, after, seconds, 10 * stalled > lengthNanos, now);
+      result =
+          new Result<>(
+              from.counters, after, seconds, 10 * stalled > lengthNanos, wasDisturbed, now);
     }
   }
 

@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.server.balance.BalanceAgent;
 import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.balance.DataBalancer;
+import io.sandrift.server.balance.Disturbances;
 import io.sandrift.server.balance.FirstHome;
 import io.sandrift.server.balance.LinkGauge;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
@@ -61,11 +62,13 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     view.distribution()
         .onLocalHost(
             target -> volumes.access().targets().lineageOf(target).ifPresent(homes::hostArrived));
+    Disturbances disturbances = Disturbances.ofThisProcess(peers.links().stretch());
     BalanceAgent agent =
         new BalanceAgent(
             local,
             table,
-            new LinkGauge(peers.bulk(), () -> PeerTraffic.of(peers.server(), peers.links())),
+            new LinkGauge(
+                peers.bulk(), () -> PeerTraffic.of(peers.server(), peers.links()), disturbances),
             cluster::servers,
             (volume, partitions) ->
                 InZone.at(
@@ -82,7 +85,8 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
                         .map(session -> session.clientAddress().getHostAddress())
                         .distinct()
                         .map(cluster.zones()::ofHost),
-                    partitions));
+                    partitions),
+            disturbances);
     parts.add(agent).start(peers.calls());
     data.replication().follow(agent);
     data.disks().service().reportWith(agent::activity, table::state);

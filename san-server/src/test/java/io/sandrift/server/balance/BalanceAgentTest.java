@@ -56,6 +56,7 @@ class BalanceAgentTest {
   private Qos qos;
   private BalanceAgent agent;
   private VolumeId db;
+  private volatile boolean isDisturbed;
 
   private final ReplicaControl replicas =
       new ReplicaControl() {
@@ -113,9 +114,10 @@ class BalanceAgentTest {
         new BalanceAgent(
             new BalanceAgent.Local(A, server.disks, service, server, replicas, qos, () -> false),
             table,
-            new LinkGauge(calls, PeerTraffic::new),
+            new LinkGauge(calls, PeerTraffic::new, any -> false),
             () -> Set.of(A, B),
-            (volume, partitions) -> null);
+            (volume, partitions) -> null,
+            any -> isDisturbed);
     agent.start(calls);
   }
 
@@ -133,6 +135,16 @@ class BalanceAgentTest {
     assertThat(ask(Orders.NONE).report().disks())
         .extracting(DiskLoad::works)
         .containsExactly(true, false);
+  }
+
+  @Test
+  @Tag("D7")
+  void aDisturbedServerSaysSo() {
+    assertThat(ask(Orders.NONE).report().isDisturbed()).isFalse();
+
+    isDisturbed = true;
+
+    assertThat(ask(Orders.NONE).report().isDisturbed()).isTrue();
   }
 
   @Test

@@ -79,7 +79,7 @@ class DiskGaugeTest {
             .atMost(Duration.ofMinutes(1))
             .until(
                 () -> {
-                  gauge.probe(); // again, if this process has stalled
+                  gauge.probe(() -> false); // again, if this process has stalled
                   return Optional.ofNullable(gauge.speed());
                 },
                 Optional::isPresent)

@@ -9,6 +9,9 @@ import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.volume.balance.ServerReport.LatePeer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +22,9 @@ class LinkGaugeTest {
   private static final ServerId C = new ServerId("c");
 
   private final MemoryPeers peers = new MemoryPeers(server -> !server.equals(C));
-  private final LinkGauge gauge = new LinkGauge(peers.at(new ServerId("a")), PeerTraffic::new);
+  private final Set<ServerId> lagging = ConcurrentHashMap.newKeySet();
+  private final LinkGauge gauge =
+      new LinkGauge(peers.at(new ServerId("a")), PeerTraffic::new, lagging::contains);
 
   @AfterEach
   void close() {
@@ -50,12 +55,39 @@ class LinkGaugeTest {
 
   @Test
   void theLinkIsProbedWithThePromptestPeer() {
-    new LinkGauge(peers.at(B), PeerTraffic::new).start();
+    new LinkGauge(peers.at(B), PeerTraffic::new, any -> false).start();
     answers(40, 1, 100);
 
     gauge.probe(List.of(C, B));
 
     await().atMost(Duration.ofMinutes(1)).until(() -> gauge.speed() != null);
+  }
+
+  @Test
+  @Tag("D7")
+  void answersAreNotHeldAgainstAPeerThatLagged() {
+    answers(4, 1, 1);
+    lagging.add(C);
+    answers(40, 1, 400);
+    lagging.clear();
+
+    assertThat(gauge.latePeers()).isEmpty();
+  }
+
+  @Test
+  @Tag("D7")
+  void aProbeWithALaggingPeerIsDisturbed() {
+    new LinkGauge(peers.at(B), PeerTraffic::new, any -> false).start();
+    lagging.add(B);
+
+    gauge.probe(List.of(B));
+
+    assertThat(
+            await()
+                .atMost(Duration.ofMinutes(1))
+                .until(gauge::speed, Objects::nonNull)
+                .wasDisturbed())
+        .isTrue();
   }
 
   /** A peer answers four times a second. */

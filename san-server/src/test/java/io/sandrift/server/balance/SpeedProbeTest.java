@@ -17,6 +17,7 @@ class SpeedProbeTest {
   private static final Duration LONG = Duration.ofHours(1);
 
   private final AtomicLong done = new AtomicLong();
+  private volatile boolean isDisturbed;
   private final SpeedProbe.Exercise counting =
       (lane, takesAStep) -> {
         while (takesAStep.getAsBoolean()) {
@@ -83,6 +84,20 @@ class SpeedProbeTest {
     assertThat(probe.result()).isNull();
   }
 
+  @Test
+  @Tag("D7")
+  void aProbeSaysWhetherItWasDisturbed() throws Exception {
+    SpeedProbe<Long> calm = new SpeedProbe<>(LONG, 500);
+    SpeedProbe<Long> disturbed = new SpeedProbe<>(LONG, 500);
+
+    run(calm, counting);
+    isDisturbed = true;
+    run(disturbed, counting);
+
+    assertThat(calm.result().wasDisturbed()).isFalse();
+    assertThat(disturbed.result().wasDisturbed()).isTrue();
+  }
+
   private boolean hasRun(SpeedProbe<Long> probe, SpeedProbe.Exercise exercise) throws Exception {
     SpeedProbe.Result<Long> before = probe.result();
     run(probe, exercise);
@@ -91,7 +106,7 @@ class SpeedProbeTest {
 
   private void run(SpeedProbe<Long> probe, SpeedProbe.Exercise exercise) throws Exception {
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    probe.begin(exercise, done::get, () -> ended.complete(true));
+    probe.begin(exercise, done::get, () -> isDisturbed, () -> ended.complete(true));
     ended.get(1, TimeUnit.MINUTES);
   }
 }

@@ -63,8 +63,9 @@ public record BalanceState(
 
     /** What is wrong, what is being done, and what to do. */
     public String inWords() {
-      String advice =
-          part.namesADisk() ? "check or replace it" : "check its network and its machine";
+      // A server whose process stalls has no speed, and its network isn't at fault.
+      String ofServer = speed == 0 ? "check its machine" : "check its network and its machine";
+      String advice = part.namesADisk() ? "check or replace it" : ofServer;
       return "%s is slow: %s; %s; %s".formatted(part.inWords(), reason, remedy(), advice);
     }
 

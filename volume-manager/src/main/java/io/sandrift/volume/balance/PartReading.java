@@ -52,14 +52,17 @@ record PartReading(
     List<PartReading> all = new ArrayList<>();
     for (ServerReport report : survey.reports()) {
       DoubleSummaryStatistics its = complaints.get(report.server());
-      double late = its != null && its.getCount() >= WITNESSES ? its.getAverage() : 0;
+      double late =
+          !report.isDisturbed() && its != null && its.getCount() >= WITNESSES
+              ? its.getAverage()
+              : 0;
       all.add(
           new PartReading(
               Part.of(report.server()), "", hostsWork ? late : 0, late, 0, report.link()));
       // The disks of a server that stalls would look slow too.
       report.disks().stream()
           .filter(disk -> disk.takesCopies() || disk.usedBytes() > 0 || !disk.works())
-          .forEach(disk -> all.add(of(disk, late == 0, probed)));
+          .forEach(disk -> all.add(of(disk, late == 0 && !report.isDisturbed(), probed)));
     }
     return all;
   }
@@ -112,7 +115,7 @@ record PartReading(
               * proven[proven.length / 2]
               / usual;
     }
-    return new Speed(rate, speed.provenRate(), speed.ageSeconds(), own);
+    return new Speed(rate, speed.provenRate(), speed.ageSeconds(), own, speed.wasDisturbed());
   }
 
   /** A probe is short, so a small count is rough. The disk gets the benefit: two deviations. */
@@ -141,6 +144,11 @@ record PartReading(
 
   double provenRate() {
     return speed == null ? 0 : speed.provenRate();
+  }
+
+  /** Whether its last probe is this recent, and can prove that the part is slow. */
+  boolean hasReliableProbe(double seconds) {
+    return speed != null && speed.ageSeconds() <= seconds && !speed.wasDisturbed();
   }
 
   /** The seconds since its last probe. */

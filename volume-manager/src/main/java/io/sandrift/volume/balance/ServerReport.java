@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param volumes those in use here: first those with a minimum, then the busiest
  * @param lacksCopies whether a partition that it leads lacks a copy that isn't on a slow part
  * @param listed the lineage of which the disks list all copies
+ * @param isDisturbed whether it is short of processor time or has just paused, which delays its
+ *     answers and its disks; false from release 0.6
  */
 public record ServerReport(
     ServerId server,
@@ -28,7 +30,20 @@ public record ServerReport(
     @Nullable Speed link,
     List<VolumeLoad> volumes,
     boolean lacksCopies,
-    @Nullable VolumeId listed) {
+    @Nullable VolumeId listed,
+    boolean isDisturbed) {
+
+  /** The report of a server that is not disturbed. */
+  public ServerReport(
+      ServerId server,
+      List<DiskLoad> disks,
+      List<LatePeer> latePeers,
+      @Nullable Speed link,
+      List<VolumeLoad> volumes,
+      boolean lacksCopies,
+      @Nullable VolumeId listed) {
+    this(server, disks, latePeers, link, volumes, lacksCopies, listed, false);
+  }
 
   /**
    * What a part did while a probe kept it busy.
@@ -36,10 +51,17 @@ public record ServerReport(
    * @param rate in all, with the hosts' work, which may be of an easier kind
    * @param provenRate as far as the probe's own work bears that out
    * @param work null for a link
+   * @param wasDisturbed whether a server lacked processor time or paused during the probe. The part
+   *     may then be much faster
    */
-  public record Speed(double rate, double provenRate, double ageSeconds, @Nullable Work work) {
+  public record Speed(
+      double rate,
+      double provenRate,
+      double ageSeconds,
+      @Nullable Work work,
+      boolean wasDisturbed) {
     public Speed(double rate, double provenRate, double ageSeconds) {
-      this(rate, provenRate, ageSeconds, null);
+      this(rate, provenRate, ageSeconds, null, false);
     }
 
     public Speed(double rate, double ageSeconds) {
@@ -48,7 +70,11 @@ public record ServerReport(
 
     /** Of a disk that did so many accesses in the busier direction. */
     public static Speed of(Work work, long accesses, double ageSeconds) {
-      return new Speed(accesses / work.seconds, work.provenRate(accesses), ageSeconds, work);
+      return new Speed(accesses / work.seconds, work.provenRate(accesses), ageSeconds, work, false);
+    }
+
+    public Speed withDisturbance(boolean disturbed) {
+      return new Speed(rate, provenRate, ageSeconds, work, disturbed);
     }
   }
 

@@ -142,12 +142,14 @@ final class SlowParts {
       return;
     }
     boolean mayHaveChanged = reading.work() < reading.rate() / WELL_AGAIN;
+    double lasted = history.trouble.age(round.now);
+    // A disturbed probe has not shown that the part is only busy, so the next one is due soon.
     double due =
-        Math.max(
-            SECONDS_UNTIL_TEST,
-            mayHaveChanged ? history.trouble.age(round.now) / 2 : history.trouble.age(round.now));
+        reading.hasReliableProbe(STALE_SECONDS)
+            ? Math.max(SECONDS_UNTIL_TEST, mayHaveChanged ? lasted / 2 : lasted)
+            : 0;
     double usual = usualRate(others, FRESH_SECONDS);
-    if (reading.age() <= FRESH_SECONDS
+    if (reading.hasReliableProbe(FRESH_SECONDS)
         && SLOWER * Math.max(reading.rate(), reading.work()) < usual) {
       // Hosts queue at the worst disk, so the next one of a bad batch never keeps them for long.
       if (history.trouble.hasLasted() || (reading.part().namesADisk() && hasSlowPart(kind))) {
@@ -230,7 +232,7 @@ final class SlowParts {
     }
     double fresh = Math.min(FRESH_SECONDS, since);
     double usual = usualRate(others, fresh);
-    if (reading.age() <= fresh && usual > 0) {
+    if (reading.hasReliableProbe(fresh) && usual > 0) {
       history.shares.accept(Math.max(reading.rate(), reading.work()) / usual);
       history.comparedAt = round.now;
     } else {

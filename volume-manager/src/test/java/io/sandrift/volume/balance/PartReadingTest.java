@@ -139,6 +139,24 @@ class PartReadingTest {
     return PartReading.allOf(new Survey(reports, Map.of(), Set.of(), false)).get(0).waitMillis();
   }
 
+  @Test
+  @Tag("D7")
+  void theDiskDelaysOfADisturbedServerAreDiscarded() {
+    assertThat(waitForABusyDisk(false)).isEqualTo(200);
+    assertThat(waitForABusyDisk(true)).isZero();
+  }
+
+  private static double waitForABusyDisk(boolean isDisturbed) {
+    Activity busy = new Activity(1, 200, 5, 5);
+    DiskLoad disk =
+        new DiskLoad(new Part(A, 1, "d1"), "ssd", true, true, 9, 1, 0, busy, null, List.of());
+    ServerReport report =
+        new ServerReport(A, List.of(disk), List.of(), null, List.of(), false, null, isDisturbed);
+    return PartReading.allOf(new Survey(List.of(report), Map.of(), Set.of(), false))
+        .get(1)
+        .waitMillis();
+  }
+
   private static Work work(
       int steps, boolean waitedForReads, int reads, int writes, int asked, int moved) {
     return new Work(1.5, steps, waitedForReads, reads, writes, asked, moved);

@@ -24,6 +24,10 @@ class SlowServersTest {
   private static final List<ServerReport.VolumeLoad> USED =
       List.of(new ServerReport.VolumeLoad("db", VolumeId.random(), 0, 100, 4));
 
+  private final Map<ServerId, Integer> testedAt = new HashMap<>();
+  private boolean isCDisturbed;
+  private int probesDisturbedUntil;
+
   @Test
   void aServerThatOthersWaitForIsSlowIfItsLinkCarriesLittle() {
     assertThat(slowAfterAMinute(Set.of("a", "b"), 10e6))
@@ -41,20 +45,63 @@ class SlowServersTest {
     assertThat(slowAfterAMinute(Set.of("a"), 10e6)).isEmpty();
   }
 
-  private static List<SlowPart> slowAfterAMinute(Set<String> witnesses, double linkOfC) {
+  @Test
+  @Tag("D7")
+  void complaintsAboutADisturbedServerAreDiscarded() {
+    isCDisturbed = true;
+
+    assertThat(slowAfterAMinute(Set.of("a", "b"), 10e6)).isEmpty();
+    assertThat(testedAt).isEmpty();
+  }
+
+  @Test
+  @Tag("D7")
+  void aDisturbedProbeProvesNoSlowLink() {
+    probesDisturbedUntil = 60;
+
+    assertThat(slowAfterAMinute(Set.of("a", "b"), 10e6)).isEmpty();
+  }
+
+  @Test
+  @Tag("D7")
+  void aSlowLinkIsNamedAfterTheDisturbance() {
+    probesDisturbedUntil = 30;
+
+    assertThat(slowAfterAMinute(Set.of("a", "b"), 10e6)).hasSize(1);
+  }
+
+  @Test
+  @Tag("D7")
+  void theNetworkOfAServerThatStallsIsNotBlamed() {
+    assertThat(slowAfterAMinute(Set.of("a", "b"), 0).get(0).inWords())
+        .contains("it stalls")
+        .doesNotContain("network");
+  }
+
+  private List<SlowPart> slowAfterAMinute(Set<String> witnesses, double linkOfC) {
     DataPlanner planner = new DataPlanner();
     BalanceState state = BalanceState.EMPTY;
-    Map<ServerId, Integer> testedAt = new HashMap<>();
+
     for (int second = 0; second < 60; second += 2) {
       List<ServerReport> reports = new ArrayList<>();
       for (ServerId server : List.of(new ServerId("a"), new ServerId("b"), C)) {
         Speed link =
             testedAt.containsKey(server)
                 ? new Speed(server.equals(C) ? linkOfC : 100e6, second - testedAt.get(server))
+                    .withDisturbance(testedAt.get(server) < probesDisturbedUntil)
                 : null;
         List<LatePeer> late =
             witnesses.contains(server.value()) ? List.of(new LatePeer(C, 200)) : List.of();
-        reports.add(new ServerReport(server, List.of(), late, link, USED, false, null));
+        reports.add(
+            new ServerReport(
+                server,
+                List.of(),
+                late,
+                link,
+                USED,
+                false,
+                null,
+                isCDisturbed && server.equals(C)));
       }
       DataPlanner.Outcome outcome =
           planner.plan(

@@ -1,0 +1,23 @@
+package io.sandrift.server.balance;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.RunningClock;
+import io.sandrift.server.net.peer.TimeoutStretch;
+import java.time.Duration;
+
+/**
+ * Tells when a reading would measure a lack of processor time or a long pause, and not a disk or a
+ * link. Short stalls don't count: no other rule deals with them, so the planner must avoid such a
+ * server. Safe for all threads.
+ */
+public interface Disturbances {
+  /** The other servers' mean delays need about this long to forget a pause. */
+  Duration AFTER_PAUSE = Duration.ofSeconds(15);
+
+  /** Whether readings that this server now takes of a server, or of itself, are unreliable. */
+  boolean affect(ServerId server);
+
+  static Disturbances ofThisProcess(TimeoutStretch stretch) {
+    return server -> stretch.of(server) > 1 || RunningClock.SYSTEM.hasPausedWithin(AFTER_PAUSE);
+  }
+}
