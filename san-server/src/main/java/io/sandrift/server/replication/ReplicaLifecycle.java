@@ -387,11 +387,12 @@ final class ReplicaLifecycle {
   ReplicaStatus standing() {
     PrimaryRole leading = leading();
 
-    ReplicaRecord record = Objects.requireNonNull(partition).copy().record();
+    ReplicatedPartition kept = Objects.requireNonNull(partition);
+    ReplicaRecord record = kept.copy().record();
     return new ReplicaStatus(
         number,
         leading != null,
-        record.member(),
+        ReplicaStatus.lastInSync(record.member(), kept.replica().entry(), context.self()),
         record.isUnsure(),
         leading == null ? Map.of() : bytesOf(leading.grainsToCopy()),
         leading == null ? Map.of() : bytesOf(leading.grainsWithoutSpace()),

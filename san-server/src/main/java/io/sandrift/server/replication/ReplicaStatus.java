@@ -1,6 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Map;
 import java.util.Set;
 
@@ -9,7 +10,7 @@ import java.util.Set;
  *
  * @param isLeading whether it is the primary now
  * @param lastInSync the last epoch at which it was in sync, according to its disk; 0 for an empty
- *     disk
+ *     disk, unless the partition is blank
  * @param isUnsure whether it may have lost writes that weren't flushed
  * @param bytesToCopy on a primary, the bytes that each resyncing replica still lacks
  * @param stalledBytes on a primary, the bytes that each replica lacks whose resync has found no
@@ -27,6 +28,18 @@ public record ReplicaStatus(
     Map<ServerId, Long> stalledBytes,
     Set<ServerId> awaited,
     boolean hasDifferences) {
+
+  /**
+   * A member of a blank entry is in sync before its disk says so. Its status may be compared with a
+   * newer map, and must not then look like that of a disk that has lost its data.
+   *
+   * @param recorded the last epoch in sync, according to the disk
+   */
+  static long lastInSync(long recorded, PartitionEntry entry, ServerId self) {
+    return recorded == 0 && entry.isBlank() && entry.inSync().contains(self)
+        ? entry.epoch()
+        : recorded;
+  }
 
   /** On a primary, the replicas whose resyncs have stalled for lack of space. */
   public Set<ServerId> withoutSpace() {
