@@ -113,7 +113,7 @@ record History(
             () -> storedByCopies(queries.usage(), volumes.mirror()));
     StarvationWatch starvation =
         parts.add(new StarvationWatch(self, storage.runtime().worker("starvation"), metrics));
-    queries.status().followAlerts(alerts::open);
+    queries.status().followAlerts(alerts);
     return new History(
         trends, promises, capacity, disks, writable, alerts, starvation, cluster.membership());
   }

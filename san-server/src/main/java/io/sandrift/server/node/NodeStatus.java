@@ -2,8 +2,9 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,7 +33,7 @@ final class NodeStatus implements ServerStatus {
   private final Supplier<Optional<String>> damage;
   private final Supplier<List<String>> deadDisks;
   private volatile @Nullable Registered registered;
-  private volatile Supplier<List<Alert>> alerts = List::of;
+  private volatile @Nullable Alerts alerts;
 
   /**
    * @param sessions counts those that are logged in here
@@ -61,14 +63,21 @@ final class NodeStatus implements ServerStatus {
     registered = new Registered(self, membership);
   }
 
-  /** Gives the cluster's open alerts, which are set up later than this object. */
-  void followAlerts(Supplier<List<Alert>> open) {
-    alerts = open;
+  /** Gives the cluster's alerts, which are set up later than this object. */
+  void followAlerts(Alerts started) {
+    alerts = started;
   }
 
   @Override
   public StarvedServers starved() {
-    return StarvedServers.in(alerts.get());
+    Alerts known = alerts;
+    return known == null ? StarvedServers.NONE : StarvedServers.in(known.open());
+  }
+
+  @Override
+  public Set<ServerId> lostWhileStarved() {
+    Alerts known = alerts;
+    return known == null ? Set.of() : known.lostWhileStarved();
   }
 
   @Override

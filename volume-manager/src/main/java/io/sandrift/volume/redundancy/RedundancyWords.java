@@ -6,6 +6,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -135,6 +136,19 @@ public final class RedundancyWords {
             "give %s more processor time or memory, as the alert ServerStarved says; the copies then catch up by themselves"
                 .formatted(Words.listed(its)))
         : Optional.empty();
+  }
+
+  /**
+   * The advice for data that wait for a starved server that has just lost its registration. It may
+   * still run, and recovering would discard its writes. Empty if the data wait for no such server.
+   */
+  public static Optional<String> forLostStarvedServers(Redundancy volume, Set<ServerId> lost) {
+    if (lost.isEmpty() || volume.lacksADisk() || Collections.disjoint(volume.awaited(), lost)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s left the cluster while short of processor time or memory; provide more, and start any server that has stopped"
+            .formatted(Words.listed(volume.awaited().stream().filter(lost::contains).toList())));
   }
 
   /**

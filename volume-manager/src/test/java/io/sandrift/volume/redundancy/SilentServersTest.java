@@ -49,6 +49,15 @@ class SilentServersTest {
         .isEmpty();
   }
 
+  @Test
+  @Tag("D7")
+  void aStarvedServerThatHasLostItsRegistrationIsWaitedFor() {
+    assertThat(RedundancyWords.forLostStarvedServers(unreachable, Set.of(id("a"))).orElseThrow())
+        .startsWith("a left the cluster while short of processor time")
+        .doesNotContain("recover");
+    assertThat(RedundancyWords.forLostStarvedServers(unreachable, Set.of(id("c")))).isEmpty();
+  }
+
   private String advice(String running) {
     return RedundancyWords.advice(
             unreachable,

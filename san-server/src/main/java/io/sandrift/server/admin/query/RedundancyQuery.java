@@ -150,6 +150,7 @@ public final class RedundancyQuery {
         .or(
             () ->
                 RedundancyWords.forStarvedServers(volume, status.starved().ids(), this::isRunning))
+        .or(() -> RedundancyWords.forLostStarvedServers(volume, status.lostWhileStarved()))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
         .or(() -> RedundancyWords.advice(volume, rebuilds()));
   }

@@ -6,6 +6,7 @@ import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.volume.space.Fullness;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** This server's own status. Safe for all threads. */
 public interface ServerStatus {
@@ -40,6 +41,13 @@ public interface ServerStatus {
   /** The running servers, this one included, that have the alert {@code ServerStarved}. */
   default StarvedServers starved() {
     return StarvedServers.NONE;
+  }
+
+  /**
+   * The servers that had that alert when they lost their registration, a few minutes ago at most.
+   */
+  default Set<ServerId> lostWhileStarved() {
+    return Set.of();
   }
 
   /** The reasons why this server doesn't serve now, a sentence each; empty when it serves. */

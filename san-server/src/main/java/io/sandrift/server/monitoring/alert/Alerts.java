@@ -38,6 +38,9 @@ public final class Alerts implements AutoCloseable {
           AlertType.ZOOKEEPER_AWAY,
           "ZooKeeper can't be reached, so the alerts of other servers may be out of date; check that it runs");
 
+  /** A starved server that is away for longer counts as down. */
+  private static final Duration STARVED_ABSENCE = Duration.ofMinutes(5);
+
   private final ServerId self;
   private final CuratorFramework zookeeper;
   private final Membership membership;
@@ -133,6 +136,16 @@ public final class Alerts implements AutoCloseable {
             .flatMap(alerts -> alerts)
             .toList();
     return StarvedServers.withoutSymptoms(all);
+  }
+
+  /**
+   * The servers that have just lost their registration while they were starved, and so may still
+   * run. On any thread; doesn't block.
+   */
+  public Set<ServerId> lostWhileStarved() {
+    return StarvedServers.in(znode.known().alerts()).ids().stream()
+        .filter(id -> isMissed(id.value()) && missedFor(id.value()) < STARVED_ABSENCE.toMillis())
+        .collect(Collectors.toSet());
   }
 
   /** Whether the server is down, or in maintenance. On any thread; doesn't block. */
