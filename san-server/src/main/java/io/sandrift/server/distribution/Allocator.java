@@ -55,6 +55,7 @@ final class Allocator {
       now = new Held(wanted, wanted.spec().create(random.split()));
       if (now.policy() instanceof BalancingPolicy balancing) {
         balancing.findZonesBy(environment::zoneOf);
+        balancing.findStarvedBy(environment::isStarved);
       }
       held.put(service, now);
     }

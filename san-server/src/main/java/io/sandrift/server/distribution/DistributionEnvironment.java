@@ -39,6 +39,11 @@ public interface DistributionEnvironment extends Nodes {
     return false;
   }
 
+  /** Whether a server gets so little processor time that a login there takes many seconds. */
+  default boolean isStarved(ServerId server) {
+    return false;
+  }
+
   /** The server on the machine of the host at an address. */
   default Optional<ServerId> serverAt(String host) {
     return Optional.empty();

@@ -4,6 +4,7 @@ import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.CalmReadings;
 import io.sandrift.load.service.InstanceRating;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
@@ -16,6 +17,7 @@ import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.path.PathWatch;
+import io.sandrift.server.net.peer.TimeoutStretch;
 import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.partition.PartitionMap;
@@ -37,7 +39,13 @@ final class NodeDistribution implements DistributionEnvironment {
 
   private static final int KNOCK_MILLIS = 1000;
 
+  /**
+   * A server with this factor waits for a processor for over 85 % of the time. Busy ones wait less.
+   */
+  private static final int STARVED_STRETCH = 7;
+
   private final ServerId self;
+  private final TimeoutStretch stretch;
   private final Membership membership;
   private final HostNetworks networks;
   private final PathWatch paths;
@@ -53,6 +61,7 @@ final class NodeDistribution implements DistributionEnvironment {
       VolumeTargets targets,
       HostedLineages volumes) {
     this.self = self;
+    this.stretch = cluster.peers().links().stretch();
     this.membership = cluster.membership();
     this.networks = cluster.portals().networks();
     this.paths = cluster.paths();
@@ -103,6 +112,12 @@ final class NodeDistribution implements DistributionEnvironment {
   @Override
   public boolean isBadFor(String host, ServerId server) {
     return paths.view().isBadFor(host, server);
+  }
+
+  @Override
+  public boolean isStarved(ServerId server) {
+    int factor = server.equals(self) ? stretch.own() : stretch.reportedBy(server);
+    return factor >= STARVED_STRETCH && !CalmReadings.ARE_ON;
   }
 
   @Override

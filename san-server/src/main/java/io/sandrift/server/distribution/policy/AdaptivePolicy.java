@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   private final MoveHistory history;
   private final Homing homing;
   private Function<ServerId, String> zones = server -> "";
+  private Predicate<ServerId> isStarved = server -> false;
 
   AdaptivePolicy(AdaptiveRules rules, RandomGenerator random) {
     this.rules = rules;
@@ -89,6 +91,11 @@ final class AdaptivePolicy implements BalancingPolicy {
   @Override
   public void findZonesBy(Function<ServerId, String> zones) {
     this.zones = zones;
+  }
+
+  @Override
+  public void findStarvedBy(Predicate<ServerId> isStarved) {
+    this.isStarved = isStarved;
   }
 
   private boolean isIn(String zone, ServerLoad server) {
@@ -274,10 +281,7 @@ final class AdaptivePolicy implements BalancingPolicy {
       homes.add(inZone);
     }
     ServerTrack home = session.homeServer() == null ? null : tracks.get(session.homeServer());
-    if (home == null
-        || home == from
-        || home.isImpaired()
-        || !home.load().admits(session.service())) {
+    if (home == null || home == from || home.isImpaired() || !takesMoves(home, session.service())) {
       return homes;
     }
     // After a restart, the home server first takes its primary roles back.
@@ -295,7 +299,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     Map<String, ServerTrack> calmest = new HashMap<>();
     for (ServerTrack server : servers) {
       String zone = zones.apply(server.load().server());
-      if (!zone.isEmpty() && !server.isImpaired() && server.load().admits(service)) {
+      if (!zone.isEmpty() && !server.isImpaired() && takesMoves(server, service)) {
         calmest.merge(
             zone, server, (one, other) -> predicted(other) < predicted(one) ? other : one);
       }
@@ -598,8 +602,12 @@ final class AdaptivePolicy implements BalancingPolicy {
   private boolean isDestination(ServerTrack to, ServerTrack from, String service) {
     return to != from
         && to.temperature() != Temperature.HOT
-        && to.load().admits(service)
+        && takesMoves(to, service)
         && predicted(to) < from.belief();
+  }
+
+  private boolean takesMoves(ServerTrack server, String service) {
+    return server.load().admits(service) && !isStarved.test(server.load().server());
   }
 
   /** The server's estimated pressure, including new clients sent there as well as moves. */

@@ -78,6 +78,12 @@ public final class TimeoutStretch {
         + (own() > 1 ? 1 : 0);
   }
 
+  /** The factor that another server has reported for itself; 1 once that has expired. */
+  public int reportedBy(ServerId server) {
+    Report report = reports.get(server);
+    return report == null || runningTime.getAsLong() - report.expiresAt > 0 ? 1 : report.stretch;
+  }
+
   /** The factor for the answers of one server. */
   public int of(ServerId server) {
     if (down.contains(server)) {

@@ -60,6 +60,34 @@ class AdaptivePolicyTest {
 
   // ---- the aims ----
 
+  @Test
+  @Tag("D7")
+  void noSessionMovesUntilTheServersAreNoLongerStarved() {
+    BalancingPolicy policy = adaptive(1);
+    VirtualCluster cluster = skewed(policy, 1, 2);
+    cluster.session("away", "a", "b", time -> 1);
+
+    policy.findStarvedBy(server -> true);
+    cluster.run(Duration.ofSeconds(60));
+    assertThat(cluster.made).isEmpty();
+
+    policy.findStarvedBy(server -> false);
+    cluster.run(Duration.ofSeconds(60));
+    assertThat(cluster.imbalance()).isLessThanOrEqualTo(1.15);
+  }
+
+  @Test
+  @Tag("D7")
+  void sessionsLeaveAStarvedServerOnlyForACalmOne() {
+    BalancingPolicy policy = adaptive(1);
+    VirtualCluster cluster = skewed(policy, 1, 2);
+    policy.findStarvedBy(server -> !server.equals(Loads.id("c")));
+
+    cluster.run(Duration.ofSeconds(60));
+
+    assertThat(cluster.made).extracting(VirtualCluster.Made::to).containsOnly(Loads.id("c"));
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   @Tag("S2")

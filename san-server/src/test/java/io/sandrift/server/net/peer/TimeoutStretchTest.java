@@ -32,6 +32,8 @@ class TimeoutStretchTest {
 
     assertThat(stretch.of(A)).isEqualTo(5);
     assertThat(stretch.of(B)).isEqualTo(5);
+    assertThat(stretch.reportedBy(A)).isEqualTo(2);
+    assertThat(stretch.reportedBy(B)).isEqualTo(1);
   }
 
   @Test
