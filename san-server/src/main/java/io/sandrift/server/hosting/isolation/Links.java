@@ -61,16 +61,20 @@ final class Links {
 
   /**
    * Takes back most of the time that has just passed from the silence of servers that are short of
-   * processor time, or of all servers if this one is.
+   * processor time, or of all servers if this one is. The same goes for a server's word that it
+   * gets no answers: only its next answer can withdraw that, and it is just as late.
    */
   void discount(long millis, ToIntFunction<ServerId> stretch) {
     links.forEach(
         (server, link) -> {
-          if (link.silentSince != NEVER) {
-            long excused = millis - millis / stretch.applyAsInt(server);
-            link.silentSince = Math.min(now, link.silentSince + excused);
-          }
+          long excused = millis - millis / stretch.applyAsInt(server);
+          link.silentSince = postponed(link.silentSince, excused);
+          link.missedSince = postponed(link.missedSince, excused);
         });
+  }
+
+  private long postponed(long since, long millis) {
+    return since == NEVER ? NEVER : Math.min(now, since + millis);
   }
 
   void forget() {
