@@ -39,6 +39,7 @@ public final class PeerQuestions implements AutoCloseable {
   private static final String RETRY_ADVICE = "; try again later";
 
   private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(50);
   private static final int THREADS = 4;
   private static final int MOST_WAITING = 256;
 
@@ -82,16 +83,26 @@ public final class PeerQuestions implements AutoCloseable {
   }
 
   /**
-   * Asks one server, and waits.
+   * Asks one server, and waits. The deadline grows while either server is short of processor time.
    *
    * @throws Problem the server's own, or 504 if it gave no answer
    */
   public JsonNode ask(ServerId server, String topic, JsonNode question, Duration deadline) {
     return unwrap(
-        server, asking.ask(server, Topic.binary(topic), bytes(question), deadline), deadline);
+        server,
+        asking.ask(server, Topic.binary(topic), bytes(question), deadline),
+        backstop(deadline));
   }
 
-  /** Asks all these servers at once, and waits for all of them until the deadline. */
+  /** The call has its own, stretched timeout. This wait ends before a client of the API leaves. */
+  private static Duration backstop(Duration deadline) {
+    return deadline.compareTo(MAX_WAIT) > 0 ? deadline : MAX_WAIT;
+  }
+
+  /**
+   * Asks all these servers at once, and waits for all of them until the deadline. That keeps real
+   * time, so that a starved server doesn't hold up the status that names it.
+   */
   public Map<ServerId, Reply> askAll(
       Collection<ServerId> servers, String topic, JsonNode question, Duration deadline) {
     return beginAll(servers, topic, question, deadline).get();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.volume.catalog.CatalogException;
@@ -221,10 +222,11 @@ public final class RedundancyQuery {
    */
   private Optional<String> confirm() {
     ServerId self = status.self().id();
-    long end = System.nanoTime() + CONFIRM_LIMIT.toNanos();
+    Duration timeout = CONFIRM_LIMIT.multipliedBy(ProcessorLag.SYSTEM.stretch());
+    long end = System.nanoTime() + timeout.toNanos();
     while (true) {
       try {
-        mirror.catchUp(CONFIRM_LIMIT);
+        mirror.catchUp(timeout);
         return status.members().stream().anyMatch(member -> member.id().equals(self))
             ? Optional.empty()
             : Optional.of(
