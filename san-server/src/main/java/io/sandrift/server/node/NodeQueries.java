@@ -81,7 +81,7 @@ record NodeQueries(
                 distribution::isRemoved,
                 distribution.maintenance()::ends,
                 server -> cluster.paths().view().isBehindFault(server),
-                volumes.data().splits()::inWords,
+                volumes.data().splits()::split,
                 volumes.data().guard()::adviceFor,
                 balancing.reconciler()::servers,
                 volumes.data().space()),

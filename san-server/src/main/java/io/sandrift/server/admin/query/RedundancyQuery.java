@@ -9,6 +9,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.net.path.Split;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -65,7 +66,7 @@ public final class RedundancyQuery {
       Predicate<ServerId> isRemoved,
       Supplier<Map<ServerId, Instant>> maintenanceEnds,
       Predicate<ServerId> isBehindFault,
-      Supplier<Optional<String>> split,
+      Supplier<Optional<Split>> split,
       Function<VolumeId, Optional<String>> unconfirmed,
       Supplier<Topology> servers,
       Supplier<ClusterSpace> space) {}
@@ -133,7 +134,9 @@ public final class RedundancyQuery {
 
   /** What to do about these servers, if the network is why they are missed. */
   public Optional<String> linkAdvice(Set<ServerId> missed) {
-    return missed.isEmpty() || !missed.stream().allMatch(causes.isBehindFault)
+    return missed.isEmpty()
+            || !missed.stream().allMatch(causes.isBehindFault)
+            || missed.stream().anyMatch(status.starved()::contains)
         ? Optional.empty()
         : Optional.of(
             "mend the link to "

@@ -17,6 +17,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.hosting.isolation.SplitRule.Standing;
 import io.sandrift.server.net.path.PathFault;
+import io.sandrift.server.net.path.Split;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.TimeoutStretch;
@@ -30,6 +31,7 @@ import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -195,17 +197,21 @@ public final class SplitWatch implements Splits, AutoCloseable {
   }
 
   /** Says who goes on and who stands aside, if the cluster is split. */
-  public Optional<String> inWords() {
+  public Optional<Split> split() {
     Sides sides = facts.sides();
     Set<ServerId> first = new TreeSet<>(facts.servers());
     Set<ServerId> aside = new TreeSet<>(first);
     first.removeIf(server -> sides.of(server) > 0);
     aside.retainAll(sides.running().keySet());
+    Set<ServerId> ends = new HashSet<>(aside);
+    aside.forEach(server -> ends.addAll(sides.running().getOrDefault(server, Set.of())));
     return aside.isEmpty() || first.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "the cluster is split: it goes on with %s, and without %s; check the link between them"
-                .formatted(named(first), named(aside)));
+            new Split(
+                "the cluster is split: it goes on with %s, and without %s; check the link between them"
+                    .formatted(named(first), named(aside)),
+                ends));
   }
 
   private String named(Set<ServerId> servers) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.monitoring.alert;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.path.Split;
 import io.sandrift.volume.text.Words;
 import java.util.EnumSet;
 import java.util.List;
@@ -56,15 +57,17 @@ public record StarvedServers(Set<ServerId> ids) {
         : findings;
   }
 
-  /** Rewords a split and its advice, since servers that answer late only look like one. */
-  public String asCauseOfSplit(String split) {
-    return ids.isEmpty()
-        ? split
+  /** Rewords a split at a starved server, since servers that answer late only look like one. */
+  public String asCauseOfSplit(Split split) {
+    List<ServerId> late = ids.stream().filter(split.ends()::contains).toList();
+    return late.isEmpty()
+        ? split.words()
         : split
+                .words()
                 .replace("is split", "has servers that don't answer in time")
                 .replaceFirst("; check .*", "")
             + "; first give "
-            + Words.listed(ids)
+            + Words.listed(late)
             + " more processor time or memory";
   }
 

@@ -3,6 +3,7 @@ package io.sandrift.server.monitoring.alert;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.path.Split;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -53,13 +54,31 @@ class StarvedServersTest {
   }
 
   @Test
-  void aSplitIsBlamedOnALinkOnlyIfNoServerIsStarved() {
-    String split = "the cluster is split; check the link between them";
+  void aSplitIsBlamedOnALinkOnlyIfNeitherEndIsStarved() {
+    Split split =
+        new Split(
+            "the cluster is split; check the link between them", Set.of(A, new ServerId("b")));
 
-    assertThat(StarvedServers.NONE.asCauseOfSplit(split)).isEqualTo(split);
+    assertThat(StarvedServers.NONE.asCauseOfSplit(split)).isEqualTo(split.words());
+    assertThat(new StarvedServers(Set.of(new ServerId("c"))).asCauseOfSplit(split))
+        .isEqualTo(split.words());
     assertThat(new StarvedServers(Set.of(A)).asCauseOfSplit(split))
         .isEqualTo(
             "the cluster has servers that don't answer in time; first give a more processor time or memory");
+  }
+
+  @Test
+  @Tag("D7")
+  void aFaultyLinkBetweenTwoOtherServersIsStillReported() {
+    String fault = "the link between servers a and b is down";
+    List<Finding> findings = List.of(new Finding(AlertType.LINK_FAULTY, fault));
+    List<Alert> open =
+        List.of(alert(AlertType.LINK_FAULTY, "a"), alert(AlertType.SERVER_STARVED, "c"));
+    StarvedServers starved = StarvedServers.in(open);
+
+    assertThat(starved.explainsLink(A, fault)).isFalse();
+    assertThat(starved.withoutSymptoms(A, findings)).isEqualTo(findings);
+    assertThat(StarvedServers.withoutSymptoms(open)).isEqualTo(open);
   }
 
   private static Alert alert(AlertType type, String server) {
