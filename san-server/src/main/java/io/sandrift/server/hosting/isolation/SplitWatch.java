@@ -8,7 +8,6 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.load.task.ServerRuntime;
@@ -30,6 +29,7 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -66,8 +66,8 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private static final Duration HEAD_START = Duration.ofSeconds(10);
 
   /**
-   * A ping fills a jumbo frame. Its first byte, and that of its answer, has the flags. The second
-   * has the sender's {@link TimeoutStretch}, and the third whether it keeps pausing.
+   * A ping fills a jumbo frame. Its first byte, and that of its answer, has the flags. {@link
+   * LagReports} follow.
    */
   private static final int PING_BYTES = 9216;
 
@@ -104,13 +104,15 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private final Rounds ticks;
   private final SplitRule rule;
 
-  /** Guarded by itself. */
-  private final PauseRule pauses;
+  private final LagReports lag;
 
   private final Map<Removal, CompletableFuture<Void>> removals = new HashMap<>();
   private CompletableFuture<?> request = completedFuture(null);
   private long sinceRequest;
   private long sinceRound;
+
+  /** Sent again while its content is current. Never changed, since a call may still hold it. */
+  private byte[] lastPing = new byte[PING_BYTES];
 
   private volatile long pause = ROUND;
   private volatile boolean isZooKeeperLate;
@@ -140,7 +142,12 @@ public final class SplitWatch implements Splits, AutoCloseable {
     this.peers = new PeerRpc(calls);
     this.largeFrames = peers.withLargeFrames();
     this.rule = new SplitRule(self, facts);
-    this.pauses = new PauseRule(around.rebuildAfter());
+    this.lag =
+        new LagReports(
+            around.stretch(),
+            around.rebuildAfter(),
+            runtime::nanoTime,
+            RunningClock.SYSTEM::paused);
     this.table =
         ZnodeTable.single(
             zookeeper,
@@ -221,15 +228,9 @@ public final class SplitWatch implements Splits, AutoCloseable {
         : Words.listed(servers);
   }
 
-  /** Measures at each call, since the first messages after a pause come before any timer. */
   @Override
   public boolean keepsPausing() {
-    synchronized (pauses) {
-      return pauses.staysOut(
-          runtime.nanoTime(),
-          RunningClock.SYSTEM.paused(),
-          around.stretch().own() == ProcessorLag.MAX_STRETCH);
-    }
+    return lag.keepsPausing();
   }
 
   @Override
@@ -391,13 +392,17 @@ public final class SplitWatch implements Splits, AutoCloseable {
                 .filter(after -> before.isPresent() || !after.equals(Sides.ONE)));
   }
 
+  private byte[] largePing() {
+    byte[] head = lag.write(rule.isTroubled() ? 1 : 0);
+    if (!Arrays.equals(head, 0, head.length, lastPing, 0, head.length)) {
+      lastPing = Arrays.copyOf(head, PING_BYTES);
+    }
+    return lastPing;
+  }
+
   private void ping(ServerId server) {
-    byte[] ping = new byte[PING_BYTES];
-    ping[0] = (byte) (rule.isTroubled() ? 1 : 0);
-    ping[1] = reportedStretch();
-    ping[2] = pauseFlag();
     largeFrames
-        .ask(server, PeerProbes.PING, ping, PING_LIMIT)
+        .ask(server, PeerProbes.PING, largePing(), PING_LIMIT)
         .whenCompleteAsync((answer, failure) -> pingEnded(server, answer, failure), thread)
         .exceptionally(FaultHandler::endOfChain);
     if (rule.links.isSilent(server)) {
@@ -418,7 +423,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
       }
     } else {
       if (answer != null) {
-        noteLag(server, answer);
+        lag.read(server, answer);
       }
       int flags = answer == null || answer.length == 0 ? 0 : answer[0];
       rule.links.answered(
@@ -442,33 +447,8 @@ public final class SplitWatch implements Splits, AutoCloseable {
     }
   }
 
-  private void noteLag(ServerId server, byte[] message) {
-    if (message.length > 1) {
-      around.stretch().report(server, message[1]);
-    }
-    if (message.length > 2 && message[2] != 0) {
-      synchronized (pauses) {
-        pauses.anotherIsUnstable(runtime.nanoTime());
-      }
-    }
-  }
-
-  /**
-   * A server that is to stay out asks for no extra time, or the hosts would wait out each pause.
-   */
-  private byte reportedStretch() {
-    int own = around.stretch().own();
-    return (byte) (own > 1 && keepsPausing() ? 1 : own);
-  }
-
-  private byte pauseFlag() {
-    synchronized (pauses) {
-      return (byte) (pauses.isUnstable() ? 1 : 0);
-    }
-  }
-
   private byte[] replyTo(ServerId caller, byte[] ping) {
-    noteLag(caller, ping);
+    lag.read(caller, ping);
     boolean isReady =
         isSettled && runtime.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
     if (ping.length > 0
@@ -476,14 +456,10 @@ public final class SplitWatch implements Splits, AutoCloseable {
         && runtime.nanoTime() - provedAtNanos > Isolation.ROUND.toNanos() / 2) {
       thread.execute(this::askZooKeeper);
     }
-    return new byte[] {
-      (byte)
-          ((silent.contains(caller) ? MISSES_CALLER : 0)
-              | (facts.hasZooKeeper() ? 0 : LACKS_ZOOKEEPER)
-              | (isReady ? IS_READY : 0)),
-      reportedStretch(),
-      pauseFlag()
-    };
+    return lag.write(
+        (silent.contains(caller) ? MISSES_CALLER : 0)
+            | (facts.hasZooKeeper() ? 0 : LACKS_ZOOKEEPER)
+            | (isReady ? IS_READY : 0));
   }
 
   private final class Facts implements SplitRule.Facts {

@@ -31,7 +31,7 @@ public final class StarvationWatch implements AutoCloseable {
   private final List<GarbageCollectorMXBean> collectors =
       ManagementFactory.getGarbageCollectorMXBeans();
 
-  private long stoppedNanos = stoppedNanos();
+  private long stoppedNanos = RunningClock.SYSTEM.paused();
   private long collectingMillis = collectingMillis();
   private volatile Reading last = kernel.read(System.nanoTime() / 1e9, 0);
   private volatile Optional<Finding> finding = Optional.empty();
@@ -81,7 +81,7 @@ public final class StarvationWatch implements AutoCloseable {
 
   /** Pauses for garbage collection are left out, since they call for more heap. */
   private Reading read() {
-    long stopped = stoppedNanos();
+    long stopped = RunningClock.SYSTEM.paused();
     long collecting = collectingMillis();
     double paused = (stopped - stoppedNanos) / 1e9 - (collecting - collectingMillis) / 1e3;
     stoppedNanos = stopped;
@@ -89,11 +89,6 @@ public final class StarvationWatch implements AutoCloseable {
     Reading now = kernel.read(System.nanoTime() / 1e9, last.paused() + Math.max(0, paused));
     last = now;
     return now;
-  }
-
-  private static long stoppedNanos() {
-    long running = RunningClock.SYSTEM.getAsLong();
-    return System.nanoTime() - running;
   }
 
   private long collectingMillis() {

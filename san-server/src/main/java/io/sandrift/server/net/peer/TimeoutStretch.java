@@ -35,7 +35,7 @@ public final class TimeoutStretch {
     this(ProcessorLag.SYSTEM::stretch, RunningClock.SYSTEM);
   }
 
-  TimeoutStretch(IntSupplier own, LongSupplier runningTime) {
+  public TimeoutStretch(IntSupplier own, LongSupplier runningTime) {
     this.own = own;
     this.runningTime = runningTime;
   }

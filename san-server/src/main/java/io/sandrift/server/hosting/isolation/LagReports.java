@@ -1,0 +1,66 @@
+package io.sandrift.server.hosting.isolation;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
+import io.sandrift.server.net.peer.TimeoutStretch;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * What servers tell each other about their lag and their pauses, in pings and their answers. The
+ * second byte of such a message has the sender's {@link TimeoutStretch}, and the third whether it
+ * keeps pausing; see {@link PauseRule}. Safe for all threads.
+ */
+final class LagReports {
+  /** The first byte is left to the caller. */
+  private static final int STRETCH = 1;
+
+  private static final int KEEPS_PAUSING = 2;
+
+  private final TimeoutStretch stretch;
+  private final LongSupplier nanoTime;
+  private final LongSupplier paused;
+
+  /** Guarded by this. */
+  private final PauseRule pauses;
+
+  /**
+   * @param paused the total time for which this process has been paused, in nanoseconds
+   */
+  LagReports(
+      TimeoutStretch stretch, Duration rebuildAfter, LongSupplier nanoTime, LongSupplier paused) {
+    this.stretch = stretch;
+    this.nanoTime = nanoTime;
+    this.paused = paused;
+    this.pauses = new PauseRule(rebuildAfter);
+  }
+
+  /** Measures at each call, since the first messages after a pause come before any timer. */
+  synchronized boolean keepsPausing() {
+    return pauses.staysOut(
+        nanoTime.getAsLong(), paused.getAsLong(), stretch.own() == ProcessorLag.MAX_STRETCH);
+  }
+
+  /**
+   * This server's report, after a byte of flags. A server that is to stay out asks for no extra
+   * time, or the hosts would wait out each pause.
+   */
+  synchronized byte[] write(int flags) {
+    int own = stretch.own();
+    byte[] message = new byte[KEEPS_PAUSING + 1];
+    message[0] = (byte) flags;
+    message[STRETCH] = (byte) (own > 1 && keepsPausing() ? 1 : own);
+    message[KEEPS_PAUSING] = (byte) (pauses.isUnstable() ? 1 : 0);
+    return message;
+  }
+
+  /** Notes another server's report. The messages of older versions are shorter, or have zeros. */
+  synchronized void read(ServerId server, byte[] message) {
+    if (message.length > STRETCH) {
+      stretch.report(server, message[STRETCH]);
+    }
+    if (message.length > KEEPS_PAUSING && message[KEEPS_PAUSING] != 0) {
+      pauses.anotherIsUnstable(nanoTime.getAsLong());
+    }
+  }
+}
