@@ -9,6 +9,7 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.reconcile.ClusterView;
+import io.sandrift.server.replication.repartition.PlannerMoves;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
@@ -93,7 +94,7 @@ public final class DataBalancer implements AutoCloseable {
   private final ServerId self;
   private final Cluster cluster;
   private final BalanceTable table;
-  private final Repartitioner plans;
+  private final PlannerMoves plans;
   private final PeerRpc calls;
   private final InstantSource clock;
   private final Worker thread = new Worker("balance");
@@ -108,7 +109,7 @@ public final class DataBalancer implements AutoCloseable {
       ServerId self,
       Cluster cluster,
       BalanceTable table,
-      Repartitioner plans,
+      PlannerMoves plans,
       PeerCalls calls,
       InstantSource clock) {
     this.self = self;
@@ -192,7 +193,8 @@ public final class DataBalancer implements AutoCloseable {
     return cluster.membership.longestRunning().stream().findFirst();
   }
 
-  private boolean round() {
+  /** Runs on the thread, unless a test calls it instead of {@link #start}. */
+  boolean round() {
     pause = DataPlanner.INTERVAL;
     List<String> unmet = List.of();
     try {
