@@ -1,5 +1,6 @@
 package io.sandrift.volume.balance;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.Decision.Lever;
 import io.sandrift.volume.balance.Layout.Disk;
 import io.sandrift.volume.balance.SessionStays.Stay;
@@ -77,7 +78,7 @@ final class MoveRounds {
     growth.note(layout, round.survey.isMoving() || !round.survey.isWhole(), round.now);
     MoveSearch search = searchIn(layout);
     boolean hasCopies = wantsCopies;
-    boolean isBusy = noteOverloads(layout, search, round.now);
+    boolean isBusy = noteOverloads(layout, search, round);
     boolean isUneven = search.isUneven();
     repairingSince =
         round.survey.isWhole() || !round.survey.absent().isEmpty() ? round.now : repairingSince;
@@ -213,16 +214,18 @@ final class MoveRounds {
     searchAt = goesOn ? round.now : round.now + SECONDS_BETWEEN_SEARCHES;
   }
 
-  private boolean noteOverloads(Layout layout, MoveSearch search, double now) {
+  private boolean noteOverloads(Layout layout, MoveSearch search, Round round) {
+    Set<ServerId> disturbed = round.survey.disturbed();
     overloads
         .keySet()
         .retainAll(
             layout.disks.stream().map(disk -> disk.report.part()).collect(Collectors.toSet()));
     imbalances.keySet().retainAll(overloads.keySet());
     for (Disk disk : layout.disks) {
-      boolean isOverloaded = disk.busy() > MoveSearch.OVERLOADED;
-      overload(disk).note(isOverloaded, now);
-      imbalance(disk).note(isOverloaded && search.hasColderDisk(disk), now);
+      boolean isOverloaded =
+          disk.busy() > MoveSearch.OVERLOADED && !disturbed.contains(disk.report.part().server());
+      overload(disk).note(isOverloaded, round.now);
+      imbalance(disk).note(isOverloaded && search.hasColderDisk(disk), round.now);
     }
     return overloads.values().stream().anyMatch(each -> each.seconds() > 0);
   }

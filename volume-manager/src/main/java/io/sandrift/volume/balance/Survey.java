@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The cluster in one round of the planner.
@@ -40,6 +41,14 @@ public record Survey(
 
   public List<DiskLoad> disks() {
     return reports.stream().flatMap(report -> report.disks().stream()).toList();
+  }
+
+  /** The servers whose disks may only seem busy; see {@link ServerReport#isDisturbed}. */
+  Set<ServerId> disturbed() {
+    return reports.stream()
+        .filter(ServerReport::isDisturbed)
+        .map(ServerReport::server)
+        .collect(Collectors.toSet());
   }
 
   /** The volumes in use, over all servers. */

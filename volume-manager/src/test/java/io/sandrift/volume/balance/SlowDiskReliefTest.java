@@ -31,6 +31,25 @@ class SlowDiskReliefTest {
   }
 
   @Test
+  @Tag("D7")
+  void nothingLeavesABusyDiskWhileItsServerIsDisturbed() {
+    for (int partition = 0; partition < 20; partition++) {
+      cluster.partition(partition, 9, 10, 0, 1);
+    }
+    cluster.slow.heat = 200;
+    cluster.slow.speed = probe -> 100;
+    cluster.disks.forEach(disk -> disk.otherBytes = 200 - 10L * disk.copies.size());
+
+    cluster.slow.isDisturbed = true;
+    cluster.run(60);
+    assertThat(cluster.underWay).isEmpty();
+
+    cluster.slow.isDisturbed = false;
+    cluster.run(60);
+    assertThat(cluster.underWay).isNotEmpty();
+  }
+
+  @Test
   void ifAllowedOnlyWrittenCopiesAreSetAside() {
     setAside();
 

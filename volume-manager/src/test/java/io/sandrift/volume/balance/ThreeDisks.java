@@ -34,6 +34,7 @@ final class ThreeDisks {
     double busy = 0.1;
     double heat = 50;
     boolean works = true;
+    boolean isDisturbed;
 
     /** What its first, second, ... probe finds. */
     IntToDoubleFunction speed = probe -> 100;
@@ -132,7 +133,14 @@ final class ThreeDisks {
                 : new Speed(disk.speed.applyAsDouble(disk.probes), second - disk.probedAt),
             disk.copies);
     return new ServerReport(
-        disk.part.server(), List.of(load), List.of(), null, List.of(), false, null);
+        disk.part.server(),
+        List.of(load),
+        List.of(),
+        null,
+        List.of(),
+        false,
+        null,
+        disk.isDisturbed);
   }
 
   SlowPart named() {
