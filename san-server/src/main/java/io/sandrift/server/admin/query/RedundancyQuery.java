@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.net.path.Split;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -64,7 +66,7 @@ public final class RedundancyQuery {
       Predicate<ServerId> isRemoved,
       Supplier<Map<ServerId, Instant>> maintenanceEnds,
       Predicate<ServerId> isBehindFault,
-      Supplier<Optional<String>> split,
+      Supplier<Optional<Split>> split,
       Function<VolumeId, Optional<String>> unconfirmed,
       Supplier<Topology> servers,
       Supplier<ClusterSpace> space) {}
@@ -132,7 +134,9 @@ public final class RedundancyQuery {
 
   /** What to do about these servers, if the network is why they are missed. */
   public Optional<String> linkAdvice(Set<ServerId> missed) {
-    return missed.isEmpty() || !missed.stream().allMatch(causes.isBehindFault)
+    return missed.isEmpty()
+            || !missed.stream().allMatch(causes.isBehindFault)
+            || missed.stream().anyMatch(status.starved()::contains)
         ? Optional.empty()
         : Optional.of(
             "mend the link to "
@@ -150,6 +154,7 @@ public final class RedundancyQuery {
         .or(
             () ->
                 RedundancyWords.forStarvedServers(volume, status.starved().ids(), this::isRunning))
+        .or(() -> RedundancyWords.forLostStarvedServers(volume, status.lostWhileStarved()))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
         .or(() -> RedundancyWords.advice(volume, rebuilds()));
   }
@@ -220,10 +225,11 @@ public final class RedundancyQuery {
    */
   private Optional<String> confirm() {
     ServerId self = status.self().id();
-    long end = System.nanoTime() + CONFIRM_LIMIT.toNanos();
+    Duration timeout = CONFIRM_LIMIT.multipliedBy(ProcessorLag.SYSTEM.stretch());
+    long end = System.nanoTime() + timeout.toNanos();
     while (true) {
       try {
-        mirror.catchUp(CONFIRM_LIMIT);
+        mirror.catchUp(timeout);
         return status.members().stream().anyMatch(member -> member.id().equals(self))
             ? Optional.empty()
             : Optional.of(

@@ -35,7 +35,7 @@ public final class TimeoutStretch {
     this(ProcessorLag.SYSTEM::stretch, RunningClock.SYSTEM);
   }
 
-  TimeoutStretch(IntSupplier own, LongSupplier runningTime) {
+  public TimeoutStretch(IntSupplier own, LongSupplier runningTime) {
     this.own = own;
     this.runningTime = runningTime;
   }
@@ -76,6 +76,12 @@ public final class TimeoutStretch {
     long now = runningTime.getAsLong();
     return reports.values().stream().filter(report -> now - report.expiresAt <= 0).count()
         + (own() > 1 ? 1 : 0);
+  }
+
+  /** The factor that another server has reported for itself; 1 once that has expired. */
+  public int reportedBy(ServerId server) {
+    Report report = reports.get(server);
+    return report == null || runningTime.getAsLong() - report.expiresAt > 0 ? 1 : report.stretch;
   }
 
   /** The factor for the answers of one server. */
