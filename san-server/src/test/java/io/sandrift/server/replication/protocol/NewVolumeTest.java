@@ -72,7 +72,7 @@ class NewVolumeTest {
   @Tag("D7")
   void aLaggingMemberIsWaitedForWhileItRecordsItsCopy() {
     scene.b.stretch = 2;
-    scene.disk(scene.b).isStuck = true;
+    scene.disk(scene.b).holdsNextAccess = true;
     startBoth(scene);
     scene.pass(4 * Takeover.FIRST_SETTLING / World.MILLI);
     scene.disk(scene.b).unstick();
