@@ -93,7 +93,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final ReplicationContext context;
 
   private final Map<VolumeId, LineageReplicas> volumes = new ConcurrentHashMap<>();
-  private final Slices publishing = new Slices(VOLUMES_IN_A_TURN, this::inNextTurn);
+  private final Slices publishing =
+      new Slices(VOLUMES_IN_A_TURN, this::inNextTurn, System::nanoTime);
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Runnable listener = () -> {};
   private volatile Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();

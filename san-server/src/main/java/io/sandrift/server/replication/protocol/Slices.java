@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,12 +9,24 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
-/** Cuts long loops into short turns, since all writes wait during a turn. Loops run in order. */
+/**
+ * Cuts long loops into short turns, since all writes wait during a turn. Loops run in order.
+ *
+ * <p>A slice grows with the time that it has waited for its turn. Otherwise a busy event loop would
+ * need a minute to tick thousands of replicas once, and their unfinished work would keep it busy.
+ */
 public final class Slices {
+
+  /** A slice gets its usual steps once for each such wait. They take a small part of that time. */
+  private static final long WAIT_PER_SLICE = Duration.ofMillis(10).toNanos();
+
+  private static final int MAX_GROWTH = 32;
 
   private final int stepsInATurn;
   private final Executor nextTurn;
+  private final LongSupplier nanoTime;
   private final Queue<BooleanSupplier> loops = new ArrayDeque<>();
 
   /** Whether a slice is running, or is due. */
@@ -22,7 +35,8 @@ public final class Slices {
   /**
    * @param nextTurn runs a task in a later turn, after what has arrived meanwhile
    */
-  public Slices(int stepsInATurn, Executor nextTurn) {
+  public Slices(int stepsInATurn, Executor nextTurn, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.stepsInATurn = stepsInATurn;
     this.nextTurn = nextTurn;
   }
@@ -46,7 +60,7 @@ public final class Slices {
   void repeat(BooleanSupplier step) {
     loops.add(step);
     if (!isBusy) {
-      slice();
+      slice(0);
     }
   }
 
@@ -54,10 +68,11 @@ public final class Slices {
     return isBusy;
   }
 
-  private void slice() {
+  private void slice(long waitedNanos) {
+    long limit = stepsInATurn * Math.max(1, Math.min(MAX_GROWTH, waitedNanos / WAIT_PER_SLICE));
     isBusy = true;
     try {
-      for (int steps = 0; steps < stepsInATurn && !loops.isEmpty(); steps++) {
+      for (int steps = 0; steps < limit && !loops.isEmpty(); steps++) {
         if (!loops.element().getAsBoolean()) {
           loops.remove();
         }
@@ -66,7 +81,8 @@ public final class Slices {
       // A step that throws must not end all later loops.
       isBusy = !loops.isEmpty();
       if (isBusy) {
-        nextTurn.execute(this::slice);
+        long endedAt = nanoTime.getAsLong();
+        nextTurn.execute(() -> slice(nanoTime.getAsLong() - endedAt));
       }
     }
   }

@@ -54,7 +54,7 @@ final class TickSchedule {
 
   TickSchedule(ReplicaEnvironment environment, Executor nextTurn) {
     this.environment = environment;
-    this.slices = new Slices(VISITS_IN_A_TURN, nextTurn);
+    this.slices = new Slices(VISITS_IN_A_TURN, nextTurn, environment::now);
   }
 
   void add(Replica replica) {

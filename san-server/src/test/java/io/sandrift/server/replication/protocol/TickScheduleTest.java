@@ -6,9 +6,11 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,11 +80,25 @@ class TickScheduleTest {
   }
 
   @Test
+  @Tag("D7")
+  void aSliceThatHasWaitedLongDoesMore() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    AtomicLong now = new AtomicLong();
+    List<Integer> visited = new ArrayList<>();
+    new Slices(64, turns::add, now::get).forEach(Collections.nCopies(8000, 1), visited::add);
+
+    now.addAndGet(100 * World.MILLI);
+    turns.remove().run();
+
+    assertThat(visited).hasSize(64 + 640);
+  }
+
+  @Test
   void noTurnHasMoreThanASliceOfALoop() {
     Queue<Runnable> turns = new ArrayDeque<>();
     List<PartitionId> visited = new ArrayList<>();
 
-    new Slices(64, turns::add).forEach(partitions, visited::add);
+    new Slices(64, turns::add, () -> 0).forEach(partitions, visited::add);
 
     for (int turn = 1; !turns.isEmpty(); turn++) {
       assertThat(visited).hasSize(64 * turn);
