@@ -6,10 +6,13 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.net.peer.PeerException.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.server.Handler;
 
 /**
@@ -56,16 +59,30 @@ public final class CallLinks implements PeerCalls {
 
   @Override
   public void serve(String topic, Handler handler) {
+    serveQueued(topic, (from, request, hasExpired) -> handler.handle(from, request));
+  }
+
+  @Override
+  public void serveQueued(String topic, QueuingHandler handler) {
     server
         .topics()
         .serve(
             topic,
             version,
-            (from, request) -> {
+            (from, timeoutMillis, request) -> {
               byte[] bytes = ByteBufUtil.getBytes(request);
               request.release();
-              return handler.handle(from, bytes);
+              return handler.handle(from, bytes, expiry(from, timeoutMillis));
             });
+  }
+
+  /** Allows twice the caller's timeout, since the two ends may disagree about the stretch. */
+  private BooleanSupplier expiry(ServerId caller, int timeoutMillis) {
+    long receivedAt = RunningClock.SYSTEM.getAsLong();
+    return () ->
+        timeoutMillis > CallFrame.NO_TIMEOUT
+            && TimeUnit.NANOSECONDS.toMillis(RunningClock.SYSTEM.getAsLong() - receivedAt)
+                > 2L * timeoutMillis * links.stretch().of(caller);
   }
 
   @Override
@@ -98,7 +115,8 @@ public final class CallLinks implements PeerCalls {
       answer
           .whenComplete((answered, failure) -> timeout.cancel())
           .exceptionally(FaultHandler::endOfChain);
-      loop.execute(() -> begin(to, topic, request, answer));
+      int timeoutMillis = (int) Math.min(Integer.MAX_VALUE, deadline.toMillis());
+      loop.execute(() -> begin(to, topic, timeoutMillis, request, answer));
     } catch (RejectedExecutionException e) {
       request.release();
       answer.completeExceptionally(
@@ -107,14 +125,19 @@ public final class CallLinks implements PeerCalls {
     return answer;
   }
 
-  private void begin(ServerId to, String topic, ByteBuf request, CompletableFuture<byte[]> answer) {
+  private void begin(
+      ServerId to,
+      String topic,
+      int timeoutMillis,
+      ByteBuf request,
+      CompletableFuture<byte[]> answer) {
     if (answer.isDone()) {
       request.release();
       return;
     }
     Outcome outcome = new Outcome(to, topic, answer);
     if (to.equals(links.self())) {
-      server.topics().answer(to, version, topic, request, outcome);
+      server.topics().answer(to, version, topic, timeoutMillis, request, outcome);
       return;
     }
     PeerConnection connection =
@@ -127,7 +150,7 @@ public final class CallLinks implements PeerCalls {
     connection.whenOpen(
         stands -> {
           if (stands && connection.version() >= version && !answer.isDone()) {
-            connection.call(topic, request, outcome);
+            connection.call(topic, timeoutMillis, request, outcome);
             return;
           }
           request.release();

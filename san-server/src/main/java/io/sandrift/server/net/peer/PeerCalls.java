@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * The transport of {@link PeerRpc}: requests to other servers as bytes, each with one answer. Safe
@@ -52,6 +53,22 @@ public interface PeerCalls {
    * @throws IllegalStateException if the topic has a handler already
    */
   void serve(String topic, Handler handler);
+
+  /** As {@link #serve}, for a handler that queues its requests. */
+  default void serveQueued(String topic, QueuingHandler handler) {
+    serve(topic, (from, request) -> handler.handle(from, request, () -> false));
+  }
+
+  /** Answers the requests of one topic later. */
+  @FunctionalInterface
+  interface QueuingHandler {
+    /**
+     * As {@link Handler#handle}.
+     *
+     * @param hasExpired whether the caller has stopped waiting by now; for any thread
+     */
+    CompletableFuture<byte[]> handle(ServerId from, byte[] request, BooleanSupplier hasExpired);
+  }
 
   /** Answers the requests of one topic. */
   @FunctionalInterface

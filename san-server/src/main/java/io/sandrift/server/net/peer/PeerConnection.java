@@ -258,9 +258,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** Sends a call, and takes the reference to the request. */
-  void call(String topic, ByteBuf request, PendingCall.Listener listener) {
+  void call(String topic, int timeoutMillis, ByteBuf request, PendingCall.Listener listener) {
     int id = enter(new PendingCall(listener));
-    sender.send(new CallFrame(id, topic, request));
+    sender.send(new CallFrame(id, topic, timeoutMillis, request));
   }
 
   /** Times a ping behind the block requests, if there were any since the last probe. */

@@ -87,7 +87,7 @@ public final class PeerMessages {
         .serve(
             topic,
             Topic.ANY_VERSION,
-            (from, request) -> {
+            (from, timeoutMillis, request) -> {
               if (loop.inEventLoop() || helperLoop().isPresent()) {
                 return handler.handle(from, request);
               }
@@ -108,7 +108,7 @@ public final class PeerMessages {
     PeerLinks.OfLoop own = ownLinks.get().orElse(null);
     PeerConnection connection = own == null ? null : own.find(to);
     if (connection != null && connection.isOpen()) {
-      connection.call(topic, message, outcome);
+      connection.call(topic, CallFrame.NO_TIMEOUT, message, outcome);
     } else if (loop.inEventLoop()) {
       sendByLane(to, message, outcome);
     } else {
@@ -130,7 +130,7 @@ public final class PeerMessages {
     connection.whenOpen(
         stands -> {
           if (connection.isOpen()) {
-            connection.call(topic, message, outcome);
+            connection.call(topic, CallFrame.NO_TIMEOUT, message, outcome);
           } else {
             message.release();
             outcome.lost();

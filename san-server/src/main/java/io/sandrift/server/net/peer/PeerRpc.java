@@ -95,18 +95,26 @@ public final class PeerRpc {
   }
 
   /**
-   * Answers a topic from now on.
+   * Answers a topic from now on. A call that expires while it waits for the executor is refused.
    *
    * @throws IllegalStateException if the topic has a handler already
    */
   public <Q, A> void serve(Topic<Q, A> topic, Handler<Q, A> handler) {
     calls(topic)
-        .serve(
+        .serveQueued(
             topic.name(),
-            (from, request) -> {
+            (from, request, hasExpired) -> {
               CompletableFuture<byte[]> reply = new CompletableFuture<>();
               try {
-                thread.execute(() -> forward(answer(topic, handler, from, request), reply));
+                thread.execute(
+                    () -> {
+                      if (hasExpired.getAsBoolean()) {
+                        reply.completeExceptionally(
+                            refusal("the server is busy, and the call has expired in its queue"));
+                      } else {
+                        forward(answer(topic, handler, from, request), reply);
+                      }
+                    });
               } catch (RejectedExecutionException e) {
                 reply.completeExceptionally(refusal(String.valueOf(e.getMessage())));
               }

@@ -137,6 +137,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
         from,
         version,
         call.topic(),
+        call.timeoutMillis(),
         call.request(),
         new PendingCall.Listener() {
           @Override

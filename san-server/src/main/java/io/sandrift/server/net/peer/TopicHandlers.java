@@ -14,7 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class TopicHandlers {
 
-  private record Topic(int since, PeerCalls.BufferHandler handler) {}
+  /** As {@link PeerCalls.BufferHandler}, with the timeout of the {@link CallFrame}. */
+  @FunctionalInterface
+  interface Handler {
+    CompletableFuture<byte[]> handle(ServerId from, int timeoutMillis, ByteBuf request);
+  }
+
+  private record Topic(int since, Handler handler) {}
 
   private final ServerId self;
   private final Map<String, Topic> topics = new ConcurrentHashMap<>();
@@ -28,7 +34,7 @@ final class TopicHandlers {
    *
    * @param since the version of the protocol that a caller has to speak
    */
-  void serve(String name, int since, PeerCalls.BufferHandler handler) {
+  void serve(String name, int since, Handler handler) {
     if (topics.putIfAbsent(name, new Topic(since, handler)) != null) {
       throw new IllegalStateException("topic " + name + " has a handler already");
     }
@@ -42,7 +48,12 @@ final class TopicHandlers {
    * @param listener notified on any thread
    */
   void answer(
-      ServerId from, int version, String name, ByteBuf request, PendingCall.Listener listener) {
+      ServerId from,
+      int version,
+      String name,
+      int timeoutMillis,
+      ByteBuf request,
+      PendingCall.Listener listener) {
     Topic topic = topics.get(name);
     if (topic == null) {
       request.release();
@@ -51,7 +62,7 @@ final class TopicHandlers {
       request.release();
       listener.failed(Reason.OLDER_VERSION, tooOld(from, self));
     } else {
-      handle(topic.handler, from, request)
+      handle(topic.handler, from, timeoutMillis, request)
           .whenComplete(
               (answer, failure) -> {
                 if (failure == null) {
@@ -66,9 +77,9 @@ final class TopicHandlers {
 
   /** Runs the handler. An exception that it throws becomes a failed answer. */
   private static CompletableFuture<byte[]> handle(
-      PeerCalls.BufferHandler handler, ServerId from, ByteBuf request) {
+      Handler handler, ServerId from, int timeoutMillis, ByteBuf request) {
     try {
-      return handler.handle(from, request);
+      return handler.handle(from, timeoutMillis, request);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

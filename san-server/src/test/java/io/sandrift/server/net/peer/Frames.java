@@ -59,7 +59,7 @@ final class Frames {
           new IoFrame(
               0x01020304, 3, operation, 2, 0x0506, 4096, 8, data, null, PeerClock.NONE, false));
     }
-    frames.put("CALL", new CallFrame(9, "topic", text("request")));
+    frames.put("CALL", new CallFrame(9, "topic", 0, text("request")));
     frames.put("PING", new PingFrame(0));
     for (IoStatus status :
         EnumSet.complementOf(EnumSet.of(IoStatus.WRITES_LOST, IoStatus.BUFFER_LOST))) {

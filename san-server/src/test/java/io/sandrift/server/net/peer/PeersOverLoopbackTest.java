@@ -16,6 +16,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.Seeded;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
+import io.sandrift.load.task.ProcessorLag;
+import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.HoldingReplica;
@@ -53,10 +55,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -490,6 +494,42 @@ class PeersOverLoopbackTest {
                     .call(B, "never", new byte[0], Duration.ofMillis(50))
                     .get(60, TimeUnit.SECONDS))
         .hasMessageContaining("no answer of server b to never");
+  }
+
+  @Test
+  @Tag("D7")
+  void aCallThatExpiresInTheQueueIsNotServed() throws Exception {
+    CallLinks calls = new CallLinks(server, links, loop);
+    Topic<String, String> topic = Topic.json("queued", String.class, String.class);
+    BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
+    List<String> served = new ArrayList<>();
+    new PeerRpc(calls, queue::add)
+        .serve(
+            topic,
+            (from, request) -> {
+              served.add(request);
+              return CompletableFuture.completedFuture(request);
+            });
+    PeerRpc asking = new PeerRpc(calls);
+    CompletableFuture<String> answer = asking.ask(B, topic, "awaited", Duration.ofSeconds(60));
+    Runnable awaited = queue.take();
+    Duration timeout = Duration.ofMillis(50);
+    Runnable expired = null;
+    while (expired == null) { // On a busy machine it may expire before it is sent.
+      asking.ask(B, topic, "expired", timeout).exceptionally(Throwable::getMessage).get();
+      expired = queue.poll(1, TimeUnit.SECONDS);
+    }
+    long queuedAt = RunningClock.SYSTEM.getAsLong();
+    await(
+        () ->
+            RunningClock.SYSTEM.getAsLong() - queuedAt
+                > timeout.multipliedBy(2 * ProcessorLag.MAX_STRETCH + 1).toNanos());
+
+    expired.run();
+    awaited.run();
+
+    assertThat(served).containsExactly("awaited");
+    assertThat(answer.get()).isEqualTo("awaited");
   }
 
   private void assertUnreachable(PeerLinks by, String why) {
