@@ -9,6 +9,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
+import io.sandrift.load.task.Deferral;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.Availability;
 import io.sandrift.load.view.Expected;
@@ -69,6 +70,9 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
 
   /** Confined to {@code load-monitor}. */
   private @Nullable Instant lastWindow;
+
+  /** A server that lags joins several windows into one sample. */
+  private final Deferral deferral = new Deferral();
 
   /**
    * @param zookeeper the caller starts it, and closes it after this object
@@ -154,6 +158,9 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
       tracker.listenAnew();
     }
     lastWindow = now;
+    if (!deferral.isDue()) {
+      return;
+    }
     Sample sample = sampler.sample();
     if (!sample.server().equals(self)) {
       throw new IllegalStateException("a sample of " + sample.server() + " at " + self);

@@ -30,6 +30,11 @@ public final class ServerRuntime {
     return new Worker(name, threads);
   }
 
+  /** A new thread for a job whose repeated tasks may run less often while the server lags. */
+  public Worker deferrableWorker(String name) {
+    return Worker.deferrable(name);
+  }
+
   /** Nanoseconds since an arbitrary moment. Leases need {@link BootClock} instead. */
   public long nanoTime() {
     return nanoTime.getAsLong();

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,10 @@ public final class Worker implements Executor, AutoCloseable {
 
   private final String name;
   private final WorkerStats stats;
+
+  /** The lag by which repeated tasks are deferred; always 1 unless the worker is deferrable. */
+  private final IntSupplier stretch;
+
   private final ScheduledExecutorService executor;
   private final AtomicInteger queued = new AtomicInteger();
   private final AtomicBoolean isOverflowReported = new AtomicBoolean();
@@ -51,7 +56,12 @@ public final class Worker implements Executor, AutoCloseable {
 
   /** Several threads, whose tasks may overlap. */
   public Worker(String name, int threads) {
+    this(name, threads, () -> 1);
+  }
+
+  Worker(String name, int threads, IntSupplier stretch) {
     this.name = name;
+    this.stretch = stretch;
     this.stats = WorkerStats.of(name);
     this.executor = daemons(name, threads, stats);
   }
@@ -63,7 +73,15 @@ public final class Worker implements Executor, AutoCloseable {
   public Worker(ScheduledExecutorService executor) {
     this.name = "without a name";
     this.stats = new WorkerStats();
+    this.stretch = () -> 1;
     this.executor = executor;
+  }
+
+  /**
+   * One thread, whose repeated tasks run less often while the process lags; see {@link Deferral}.
+   */
+  public static Worker deferrable(String name) {
+    return new Worker(name, 1, ProcessorLag.SYSTEM::stretch);
   }
 
   private static ScheduledExecutorService daemons(String name, int count, WorkerStats stats) {
@@ -194,7 +212,7 @@ public final class Worker implements Executor, AutoCloseable {
     return scheduled(
         () ->
             executor.scheduleWithFixedDelay(
-                guarded(task), first.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS));
+                repeated(task), first.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   /** Starts a task once in each period, however long its runs take. */
@@ -202,7 +220,7 @@ public final class Worker implements Executor, AutoCloseable {
     return scheduled(
         () ->
             executor.scheduleAtFixedRate(
-                guarded(task), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS));
+                repeated(task), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   /**
@@ -217,7 +235,8 @@ public final class Worker implements Executor, AutoCloseable {
 
   /** Repeats a task only while there is work, with a pause that may change. */
   public Rounds whileNeeded(Supplier<Duration> pause, BooleanSupplier round) {
-    return new Rounds(this, pause, round);
+    Deferral deferral = new Deferral(stretch);
+    return new Rounds(this, pause, () -> !deferral.isDue() || round.getAsBoolean());
   }
 
   /** Whether the worker takes no more tasks. Long tasks ask this between their steps. */
@@ -255,6 +274,16 @@ public final class Worker implements Executor, AutoCloseable {
       never.cancel(false);
       return never;
     }
+  }
+
+  private Runnable repeated(Runnable task) {
+    Deferral deferral = new Deferral(stretch);
+    Runnable guarded = guarded(task);
+    return () -> {
+      if (deferral.isDue()) {
+        guarded.run();
+      }
+    };
   }
 
   private Runnable guarded(Runnable task) {

@@ -89,7 +89,7 @@ public final class DiskService implements AutoCloseable {
       Hosting hosting,
       OnlineVolumes volumes,
       Runnable beforeFirstDisk) {
-    this.driveLooks = setup.runtime().worker("disk-drives");
+    this.driveLooks = setup.runtime().deferrableWorker("disk-drives");
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;

@@ -42,14 +42,13 @@ public final class Maintenance {
 
   /** When each maintenance ends. One whose time is over is left out, also without ZooKeeper. */
   public SortedMap<ServerId, Instant> ends() {
-    Instant now = clock.earliest();
     SortedMap<ServerId, Instant> ends = new TreeMap<>();
     flags
         .all()
         .forEach(
             (server, drain) -> {
               Instant until = drain.maintenanceUntil();
-              if (until != null && until.isAfter(now)) {
+              if (until != null && until.isAfter(clock.earliest())) {
                 ends.put(server, until);
               }
             });

@@ -48,7 +48,7 @@ public final class DeletionSweep implements AutoCloseable {
       Supplier<Set<ServerId>> members,
       Predicate<ServerId> hasLeft,
       ServerRuntime runtime) {
-    this.thread = runtime.worker("deletions");
+    this.thread = runtime.deferrableWorker("deletions");
     this.self = self;
     this.volumes = volumes;
     this.marks = marks;

@@ -63,7 +63,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       NodeQueries queries,
       NodeFindings findings,
       Clock clock) {
-    this.thread = storage.runtime().worker("history");
+    this.thread = storage.runtime().deferrableWorker("history");
 
     this.history = history;
     this.saving = new HistorySaving(history, trail, clock, storage.runtime());

@@ -26,7 +26,7 @@ final class HistorySaving implements AutoCloseable {
   private final Worker thread;
 
   HistorySaving(History history, AuditTrail trail, Clock clock, ServerRuntime runtime) {
-    this.thread = runtime.worker("history-saving");
+    this.thread = runtime.deferrableWorker("history-saving");
     this.history = history;
     this.trail = trail;
     this.clock = clock;

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.idle;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Deferral;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
@@ -99,6 +100,9 @@ public final class IdleVolumes implements AutoCloseable {
   private volatile ReconcileInputs outlook = ReconcileInputs.NONE;
   private volatile int waiting;
 
+  /** Owned by the caller of {@link #follow}. */
+  private final Deferral idleChecks = new Deferral();
+
   // Owned by the thread.
   private final Map<ClosableLineage, Watch> watches = new HashMap<>();
   private final Map<VolumeId, CompletableFuture<?>> openedForWork = new HashMap<>();
@@ -163,7 +167,7 @@ public final class IdleVolumes implements AutoCloseable {
     outlook = current;
     if (isNews
         || hasDiskFailed.getAsBoolean()
-        || (!hosting.keepsAllOpen() && !volumes.allHosted().isEmpty())) {
+        || (!hosting.keepsAllOpen() && !volumes.allHosted().isEmpty() && idleChecks.isDue())) {
       roundAfter(isNews ? AFTER_CHANGE : WHILE_WORKING);
     }
   }

@@ -36,7 +36,7 @@ public final class SnapshotSweeper implements AutoCloseable {
       ServerId self,
       Supplier<List<Member>> members,
       ServerRuntime runtime) {
-    this.thread = runtime.worker("sweeper");
+    this.thread = runtime.deferrableWorker("sweeper");
     this.holds = holds;
     this.mirror = mirror;
     this.self = self;

@@ -117,7 +117,7 @@ public final class PathWatch implements AutoCloseable {
   private final ServerId self;
   private final boolean mayPing;
   private final ZnodeTable<PathReport> table;
-  private final Worker thread = new Worker("paths");
+  private final Worker thread = Worker.deferrable("paths");
   private final Worker waiting = new Worker("paths-zk");
   private final Names names = new Names(InetAddress::getByName);
   private final Map<String, Probe> probes = new HashMap<>();

@@ -47,7 +47,7 @@ public final class DiskClasses implements AutoCloseable {
   private final Supplier<Collection<ServerId>> members;
   private final Disks disks;
   private final PeerCalls peers;
-  private final Worker thread = new Worker("disk-classes");
+  private final Worker thread = Worker.deferrable("disk-classes");
 
   /** Empty for a server that didn't answer the last question. */
   private final Map<ServerId, Optional<Free>> heard = new ConcurrentHashMap<>();

@@ -58,7 +58,7 @@ final class PlanInputs implements AutoCloseable {
   private final Repartitioner.Servers cluster;
   private final Duration interval;
   private final PartitionRates rates = new PartitionRates();
-  private final Worker thread = new Worker("repartition-survey");
+  private final Worker thread = Worker.deferrable("repartition-survey");
 
   /**
    * What one server says.

@@ -1,0 +1,32 @@
+package io.sandrift.load.task;
+
+import java.util.function.IntSupplier;
+
+/**
+ * Skips runs of one periodic task while the process is short of processor time, so that hosts'
+ * commands get that time. The task's timer keeps its period, so the normal rate returns as soon as
+ * the lag ends. Not for leases, heartbeats or repairs. For one thread at a time.
+ */
+public final class Deferral {
+  /** At least one of this many runs takes place. Load samples must be less than 8 s apart. */
+  static final int MAX_FACTOR = 4;
+
+  private final IntSupplier stretch;
+  private int skipped;
+
+  /** Follows this process's {@link ProcessorLag}. */
+  public Deferral() {
+    this(ProcessorLag.SYSTEM::stretch);
+  }
+
+  Deferral(IntSupplier stretch) {
+    this.stretch = stretch;
+  }
+
+  /** Returns whether the run whose time has come takes place. */
+  public boolean isDue() {
+    int maxSkipped = (stretch.getAsInt() - 1) * (MAX_FACTOR - 1) / (ProcessorLag.MAX_STRETCH - 1);
+    skipped = skipped < maxSkipped ? skipped + 1 : 0;
+    return skipped == 0;
+  }
+}
