@@ -105,10 +105,11 @@ final class MeasuredNode implements MeasuredServer {
   public List<MeasuredResource> resources() {
     List<MeasuredResource> resources = new ArrayList<>();
     for (HostedLineage volume : volumes.allHosted()) {
+      String prefix = volume.spec().id() + "/";
       for (PartitionActivity partition : volume.owned().activity()) {
         resources.add(
             new MeasuredResource(
-                volume.spec().id() + "/" + partition.partition(),
+                prefix + partition.partition(),
                 partition.operations(),
                 partition.bytes(),
                 partition.underWay()));

@@ -40,30 +40,55 @@ record KernelCounters(Path root) {
   private static final Pattern V2_THROTTLED_MICROS = Pattern.compile("throttled_usec (\\d+)");
   private static final Pattern LAST_NUMBER = Pattern.compile("(\\d+)\\s*$");
 
+  /** The directories of this process's cgroups; {@code v1} is that of the CPU controller. */
+  private record Cgroups(Optional<Path> v1, Path v2) {
+    Path cpu() {
+      return v1.orElse(v2);
+    }
+  }
+
   Reading read(double at, double paused) {
-    // Read each time, since a process can be moved to another cgroup.
+    Cgroups own = cgroups();
+    String stat = text(root.resolve("proc/self/stat"));
+    return new Reading(
+        at,
+        paused,
+        (number(USER_TICKS, stat) + number(SYSTEM_TICKS, stat)) / TICKS_PER_SECOND,
+        throttling(own.cpu(), mounts(), own.v1().isPresent()),
+        stalls(own.v2()),
+        new Paging(
+            number(MAJOR_FAULTS, stat),
+            1024 * number(SWAPPED_KIB, text(root.resolve("proc/self/status")))));
+  }
+
+  /**
+   * Whether this process is the only one in its cgroup, and has reached that cgroup's CPU limit.
+   */
+  boolean isThrottledAlone() {
+    Path cgroup = cgroups().cpu();
+    return number(THROTTLED_PERIODS, text(cgroup.resolve("cpu.stat"))) > 0
+        && text(cgroup.resolve("cgroup.procs")).lines().count() == 1;
+  }
+
+  /** Read each time, since a process can be moved to another cgroup. */
+  private Cgroups cgroups() {
     List<String[]> cgroups =
         text(root.resolve("proc/self/cgroup"))
             .lines()
             .map(line -> line.split(":", 3))
             .filter(fields -> fields.length == 3)
             .toList();
-    Path mounts = root.resolve("sys/fs/cgroup");
+    Path mounts = mounts();
     Optional<Path> v1 =
         cgroup(cgroups, names -> List.of(names.split(",")).contains("cpu"), mounts.resolve("cpu"));
     Path v2 =
         cgroup(cgroups, String::isEmpty, v1.isPresent() ? mounts.resolve("unified") : mounts)
             .orElse(mounts);
-    String stat = text(root.resolve("proc/self/stat"));
-    return new Reading(
-        at,
-        paused,
-        (number(USER_TICKS, stat) + number(SYSTEM_TICKS, stat)) / TICKS_PER_SECOND,
-        throttling(v1.orElse(v2), mounts, v1.isPresent()),
-        stalls(v2),
-        new Paging(
-            number(MAJOR_FAULTS, stat),
-            1024 * number(SWAPPED_KIB, text(root.resolve("proc/self/status")))));
+    return new Cgroups(v1, v2);
+  }
+
+  private Path mounts() {
+    return root.resolve("sys/fs/cgroup");
   }
 
   /** In a container, the mount may be the cgroup itself, whatever path /proc gives. */
@@ -110,7 +135,7 @@ record KernelCounters(Path root) {
     return found.find() ? Long.parseLong(found.group(1)) : 0;
   }
 
-  private static String text(Path file) {
+  static String text(Path file) {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException notOnThisSystem) {
