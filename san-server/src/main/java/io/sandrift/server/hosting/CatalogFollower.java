@@ -205,6 +205,14 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   }
 
   @Override
+  public CompletableFuture<?> whenStarted(VolumeId lineage) {
+    return online
+        .lineage(lineage)
+        .map(open -> open.replicas().whenStarted())
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  @Override
   public void failedToOpen(VolumeId lineage, Throwable cause) {
     if (online.hasFailedToOpen(lineage)) {
       hosted.volumesOf(lineage).forEach(volume -> hasFailed(volume, cause));

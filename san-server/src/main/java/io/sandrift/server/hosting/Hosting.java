@@ -28,7 +28,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
 
   /** Timeout for opening a volume; initiators allow a login 10 to 15 s. */
-  private static final Duration OPEN_LIMIT = Duration.ofSeconds(8);
+  private static final Duration OPEN_LIMIT = Duration.ofSeconds(9);
 
   private final VolumeOpener opener;
   private final Disks disks;

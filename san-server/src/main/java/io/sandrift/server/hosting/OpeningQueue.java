@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.StillQueuedException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -36,6 +37,12 @@ final class OpeningQueue<T> implements AutoCloseable {
   /** The logins to closed lineages in one batch. */
   static final int MAX_LOGINS = 4;
 
+  /**
+   * On a lagging server, the lineages that logins have opened, and whose replicas are still
+   * starting. If all started at once, each would take so long that its members timed out.
+   */
+  static final int MAX_STARTING = 8;
+
   /** The thread that owns the volumes. */
   interface Owner {
     /** Runs a task after all changes of the catalog that have arrived so far. */
@@ -43,6 +50,9 @@ final class OpeningQueue<T> implements AutoCloseable {
 
     /** Called on that thread. */
     boolean isOpen(VolumeId lineage);
+
+    /** Completes on any thread, and within some seconds. Called on that thread. */
+    CompletableFuture<?> whenStarted(VolumeId lineage);
 
     /** Called on that thread, after a batch. */
     void failedToOpen(VolumeId lineage, Throwable cause);
@@ -66,6 +76,7 @@ final class OpeningQueue<T> implements AutoCloseable {
   // Confined to the owner's thread.
   private final List<Opening<T>> waiting = new ArrayList<>();
   private boolean isBatchDue;
+  private int starting;
 
   /**
    * @param threads {@link #MAX_BATCH} threads, which this queue closes
@@ -136,7 +147,11 @@ final class OpeningQueue<T> implements AutoCloseable {
   private void runBatch() {
     isBatchDue = false;
     List<Opening<T>> batch = takeBatch();
-    scheduleBatch();
+    if (batch.isEmpty()) {
+      return; // The end of a start schedules the next batch.
+    }
+    List<VolumeId> started =
+        batch.stream().filter(this::startsALineage).map(Opening::lineage).toList();
     List<CompletableFuture<?>> others = new ArrayList<>();
     for (Opening<T> opening : batch.subList(1, batch.size())) {
       others.add(threads.submit(() -> run(opening)));
@@ -149,18 +164,38 @@ final class OpeningQueue<T> implements AutoCloseable {
         owner.failedToOpen(opening.lineage(), cause);
       }
     }
+    started.forEach(this::countStart);
+    // Only now, so that the fences and requests that have arrived meanwhile go first.
+    scheduleBatch();
+  }
+
+  private boolean startsALineage(Opening<T> opening) {
+    return opening.isForLogin() && !owner.isOpen(opening.lineage());
+  }
+
+  private void countStart(VolumeId lineage) {
+    starting++;
+    owner
+        .whenStarted(lineage)
+        .whenComplete((started, failure) -> owner.submit(this::startEnded))
+        .exceptionally(FaultHandler::endOfChain);
+  }
+
+  private void startEnded() {
+    starting--;
+    scheduleBatch();
   }
 
   /**
    * At most one opening for each lineage. One place is kept for a login, so that logins advance.
    */
   private List<Opening<T>> takeBatch() {
-    Predicate<Opening<T>> addsWork =
-        opening -> opening.isForLogin() && !owner.isOpen(opening.lineage());
+    int logins =
+        stretch.getAsInt() > 1 ? Math.min(MAX_LOGINS, MAX_STARTING - starting) : MAX_LOGINS;
     Map<VolumeId, Opening<T>> batch = new LinkedHashMap<>();
     fill(batch, opening -> !opening.isForLogin(), MAX_BATCH - 1);
-    fill(batch, addsWork.negate(), MAX_BATCH - 1);
-    fill(batch, Opening::isForLogin, Math.min(MAX_BATCH, batch.size() + MAX_LOGINS));
+    fill(batch, opening -> !startsALineage(opening), MAX_BATCH - 1);
+    fill(batch, Opening::isForLogin, Math.min(MAX_BATCH, batch.size() + logins));
     waiting.removeAll(batch.values());
     return List.copyOf(batch.values());
   }

@@ -51,6 +51,8 @@ public final class LineageReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(LineageReplicas.class);
   private static final Duration FENCE_AGAIN = Duration.ofMillis(100);
   private static final Duration FENCE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration START_POLL = Duration.ofMillis(200);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
 
   private final ReplicationContext context;
   private final SpreadLineage extents;
@@ -460,6 +462,23 @@ public final class LineageReplicas {
     return CompletableFuture.runAsync(this::publishStandings, context.loop()::soon);
   }
 
+  /** Completes when the replicas here have a primary and their links, or have had time for that. */
+  public CompletableFuture<Void> whenStarted() {
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    context.loop().soon(() -> awaitStart(started));
+    return started.completeOnTimeout(null, START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void awaitStart(CompletableFuture<Void> started) {
+    if (started.isDone()
+        || isClosed
+        || replicas().noneMatch(replica -> replica.entry().isBlank() || replica.isStarting())) {
+      started.complete(null);
+    } else {
+      context.loop().after(START_POLL, () -> awaitStart(started));
+    }
+  }
+
   /** Whether all replicas here may be closed. */
   public CompletableFuture<CloseReadiness> readiness() {
     return CompletableFuture.supplyAsync(
@@ -482,14 +501,14 @@ public final class LineageReplicas {
 
   /** Has each replica here do something, on the loop. */
   public CompletableFuture<Void> forEachReplica(Consumer<Replica> step) {
-    return CompletableFuture.runAsync(
-        () ->
-            lifecycles.stream()
-                .map(ReplicaLifecycle::partition)
-                .filter(Objects::nonNull)
-                .map(ReplicatedPartition::replica)
-                .forEach(step),
-        context.loop()::soon);
+    return CompletableFuture.runAsync(() -> replicas().forEach(step), context.loop()::soon);
+  }
+
+  private Stream<Replica> replicas() {
+    return lifecycles.stream()
+        .map(ReplicaLifecycle::partition)
+        .filter(Objects::nonNull)
+        .map(ReplicatedPartition::replica);
   }
 
   /** Completes when no replica writes any more. */

@@ -35,7 +35,9 @@ class OpeningQueueTest implements OpeningQueue.Owner {
   private final List<CompletableFuture<?>> results = new ArrayList<>();
   private final Worker threads = new Worker("opening-test", OpeningQueue.MAX_BATCH);
   private final OpeningQueue<Integer> queue =
-      new OpeningQueue<>(this, threads, Duration.ofMinutes(1), () -> 0, () -> 1);
+      new OpeningQueue<>(this, threads, Duration.ofMinutes(1), () -> 0, this::stretch);
+  private final List<CompletableFuture<?>> starts = new ArrayList<>();
+  private int stretch = 1;
 
   @AfterEach
   void close() {
@@ -50,6 +52,16 @@ class OpeningQueueTest implements OpeningQueue.Owner {
   @Override
   public boolean isOpen(VolumeId lineage) {
     return open.contains(lineage);
+  }
+
+  @Override
+  public CompletableFuture<?> whenStarted(VolumeId lineage) {
+    starts.add(new CompletableFuture<>());
+    return starts.get(starts.size() - 1);
+  }
+
+  private int stretch() {
+    return stretch;
   }
 
   @Override
@@ -118,6 +130,27 @@ class OpeningQueueTest implements OpeningQueue.Owner {
   }
 
   @Test
+  void aLaggingServerOpensTheNextVolumeOnlyWhenOneHasStarted() {
+    stretch = 2;
+    logins(50);
+    runAll();
+    assertThat(ended()).isEqualTo(OpeningQueue.MAX_STARTING);
+
+    starts.get(0).complete(null);
+    runAll();
+    assertThat(ended()).isEqualTo(OpeningQueue.MAX_STARTING + 1);
+  }
+
+  @Test
+  void aCalmServerDoesNotWaitForStarts() {
+    logins(50);
+
+    runAll();
+
+    assertThat(ended()).isEqualTo(50);
+  }
+
+  @Test
   void aFailureIsReportedAndMayBeRetried() {
     var broken =
         forServer(
@@ -146,11 +179,11 @@ class OpeningQueueTest implements OpeningQueue.Owner {
   }
 
   /** The queue's clock jumps after its first reading, and no opening runs. */
-  private CompletableFuture<Integer> waitForThreeTimeouts(int stretch) {
+  private CompletableFuture<Integer> waitForThreeTimeouts(int factor) {
     Duration timeout = Duration.ofMillis(10);
     AtomicLong clock = new AtomicLong();
     return new OpeningQueue<Integer>(
-            this, threads, timeout, () -> clock.getAndSet(3 * timeout.toNanos()), () -> stretch)
+            this, threads, timeout, () -> clock.getAndSet(3 * timeout.toNanos()), () -> factor)
         .forServer(id(1), () -> 1);
   }
 
@@ -178,6 +211,12 @@ class OpeningQueueTest implements OpeningQueue.Owner {
   private void runOneBatch() {
     long before = ended();
     while (ended() == before) {
+      tasks.remove().run();
+    }
+  }
+
+  private void runAll() {
+    while (!tasks.isEmpty()) {
       tasks.remove().run();
     }
   }
