@@ -30,6 +30,9 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   /** Timeout for opening a volume; initiators allow a login 10 to 15 s. */
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(9);
 
+  /** Another server hears after this time that a volume is queued; its shortest timeout is 3 s. */
+  private static final Duration PEER_WAIT = Duration.ofSeconds(2);
+
   private final VolumeOpener opener;
   private final Disks disks;
   private final LunPresenter presentation;
@@ -95,7 +98,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
    */
   public void start(Consumer<VolumeId> beforeEmpty, Runnable beforeClone) {
     follower.start(beforeEmpty, beforeClone);
-    opener.serveBy(id -> open(id, Duration.ZERO));
+    opener.serveBy(id -> open(id, Duration.ZERO, PEER_WAIT));
     if (!keepsAllOpen()) {
       follower.submit(
           () ->
@@ -116,6 +119,10 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   /** Opens a lineage at this server if it is closed, and keeps it open for the given time. */
   public CompletableFuture<ClosableLineage> open(VolumeId id, Duration time) {
+    return open(id, time, OPEN_LIMIT);
+  }
+
+  private CompletableFuture<ClosableLineage> open(VolumeId id, Duration time, Duration wait) {
     if (online.hasFailedToOpen(id)) {
       // The follower tries again at its own pace.
       return CompletableFuture.failedFuture(
@@ -124,7 +131,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online
         .lineage(id)
         .map(CompletableFuture::completedFuture)
-        .orElseGet(() -> openings.forServer(id, () -> lineages.wake(id)))
+        .orElseGet(() -> openings.forServer(id, wait, () -> lineages.wake(id)))
         .thenApply(
             opened -> {
               opened.keepFor(time);

@@ -80,7 +80,7 @@ final class OpeningQueue<T> implements AutoCloseable {
 
   /**
    * @param threads {@link #MAX_BATCH} threads, which this queue closes
-   * @param timeout how long a caller waits; the opening continues afterwards
+   * @param timeout how long a login waits, and how long a queue that stands still counts as moving
    * @param stretch this server's factor for timeouts
    */
   OpeningQueue(
@@ -95,19 +95,19 @@ final class OpeningQueue<T> implements AutoCloseable {
   /**
    * Opens a lineage for another server, or for background work.
    *
-   * @return after the timeout, fails with {@link StillQueuedException} if the queue is moving, and
+   * @return after the wait, fails with {@link StillQueuedException} if the queue is moving, and
    *     otherwise with {@link TimeoutException}
    */
-  CompletableFuture<T> forServer(VolumeId lineage, Callable<T> work) {
-    return add(lineage, new Opening<>(lineage, false, work, new CompletableFuture<>()));
+  CompletableFuture<T> forServer(VolumeId lineage, Duration wait, Callable<T> work) {
+    return add(lineage, wait, new Opening<>(lineage, false, work, new CompletableFuture<>()));
   }
 
   /** Opens a logical unit for a login; fails like {@link #forServer}. */
   CompletableFuture<T> forLogin(Object unit, VolumeId lineage, Callable<T> work) {
-    return add(unit, new Opening<>(lineage, true, work, new CompletableFuture<>()));
+    return add(unit, timeout, new Opening<>(lineage, true, work, new CompletableFuture<>()));
   }
 
-  private CompletableFuture<T> add(Object key, Opening<T> opening) {
+  private CompletableFuture<T> add(Object key, Duration wait, Opening<T> opening) {
     if (results.isEmpty()) {
       movedAt = nanoTime.getAsLong();
     }
@@ -119,7 +119,7 @@ final class OpeningQueue<T> implements AutoCloseable {
     return result
         .whenComplete((opened, failure) -> results.remove(key, result))
         .copy()
-        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .orTimeout(wait.toNanos(), TimeUnit.NANOSECONDS)
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(

@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -267,26 +268,39 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     if (message instanceof Message.Open
         || message instanceof Message.AskStanding
         || (message instanceof Message.AskSalvage ask && !ask.needsLink())) {
-      CompletableFuture<?> opened =
-          messages.open(((Message.OfPartition) message).partition().volume());
-      opened
-          .whenComplete(
-              (volume, failure) ->
-                  loop.run(
-                      () -> {
-                        if (failure != null && failure.getCause() instanceof StillQueuedException) {
-                          reply.accept(Answer.Plain.OPENING);
-                        } else {
-                          handle(from, message, reply);
-                        }
-                      }))
-          .exceptionally(FaultHandler::endOfChain);
+      openThenHandle(from, message, reply);
     } else {
       // A helper that gets no turn leaves the message to the loop's thread.
       bytes.retain();
       if (!loop.run(() -> handleAndRelease(from, message, bytes, reply))) {
         bytes.release();
       }
+    }
+  }
+
+  private void openThenHandle(ServerId from, Message message, Consumer<Answer> reply) {
+    messages
+        .open(((Message.OfPartition) message).partition().volume())
+        .whenComplete(
+            (volume, failure) -> loop.run(() -> afterOpening(from, message, reply, failure)))
+        .exceptionally(FaultHandler::endOfChain);
+  }
+
+  private void afterOpening(
+      ServerId from, Message message, Consumer<Answer> reply, @Nullable Throwable failure) {
+    boolean isQueued =
+        failure != null
+            && FaultHandler.unwrapped(failure) instanceof StillQueuedException
+            && wasWell
+            && store.isHealthy()
+            && !isRefusedInASplit(from, message);
+    if (!isQueued) {
+      handle(from, message, reply);
+    } else if (message instanceof Message.AskSalvage) {
+      // Its sender waits long, and doesn't ask again.
+      openThenHandle(from, message, reply);
+    } else {
+      reply.accept(Answer.Plain.OPENING);
     }
   }
 

@@ -184,11 +184,11 @@ class OpeningQueueTest implements OpeningQueue.Owner {
     AtomicLong clock = new AtomicLong();
     return new OpeningQueue<Integer>(
             this, threads, timeout, () -> clock.getAndSet(3 * timeout.toNanos()), () -> factor)
-        .forServer(id(1), () -> 1);
+        .forServer(id(1), timeout, () -> 1);
   }
 
   private CompletableFuture<Integer> forServer(VolumeId lineage, Callable<Integer> work) {
-    return kept(queue.forServer(lineage, work));
+    return kept(queue.forServer(lineage, Duration.ofMinutes(1), work));
   }
 
   private CompletableFuture<Integer> forLogin(

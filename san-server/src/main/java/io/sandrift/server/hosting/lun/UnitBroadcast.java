@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -188,15 +189,23 @@ final class UnitBroadcast {
       this.untilNanos = untilNanos;
     }
 
+    /**
+     * A call's timeout grows under overload, but a host waits for this one. So the membership is
+     * checked after {@link #ANSWER_LIMIT} in real time; a later answer still counts.
+     */
     void attempt(Duration limit) {
+      if (outcome.isDone()) {
+        return;
+      }
       peers
           .ask(server, kind.topic(), request, limit)
           .thenApply(UnitMessage::decodeAnswer)
+          .thenApply(outcome::complete)
+          .copy()
+          .orTimeout(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .whenComplete(
-              (answer, failure) -> {
-                if (failure == null) {
-                  outcome.complete(answer);
-                } else {
+              (answered, failure) -> {
+                if (failure != null) {
                   askWhetherItMatters(failure);
                 }
               })

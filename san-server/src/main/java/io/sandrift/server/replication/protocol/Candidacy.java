@@ -74,7 +74,7 @@ final class Candidacy {
     unknown.remove(replica.self());
     unknown.removeAll(noBetter);
     if (!unknown.isEmpty() && now - askAt >= 0) {
-      askAt = now + PAUSE;
+      askAt = now + PAUSE * replica.stretch();
       unanswered++;
       unknown.forEach(server -> ask(server, entry));
     }
@@ -97,8 +97,8 @@ final class Candidacy {
               if (epoch == asked
                   && (answer == Answer.Standing.UNSURE || answer == Answer.Standing.NONE)) {
                 noBetter.add(server);
-              } else if (answer == Answer.Standing.SURE) {
-                // That member has all writes, and will take over once it reaches ZooKeeper.
+              } else if (answer == Answer.Standing.SURE || answer == Answer.Plain.OPENING) {
+                // That member has, or may have, all writes, and will take over once it can.
                 waitFrom(replica.now());
               }
             });

@@ -164,7 +164,11 @@ public final class Replica {
         && !hasJustHeardPrimary()
         && !isPrimaryJustLate(now)
         && candidacy.mayLead(now)) {
-      if (leftEqual.isEmpty() && stretch() > 1 && mayResume()) {
+      // Behind a slow link, resuming again and again would keep a healthy member from the lead.
+      if (leftEqual.isEmpty()
+          && stretch() > 1
+          && mayResume()
+          && !renewals().delays().isMostLate()) {
         resume(); // A plain takeover would drop members that are only late.
       } else if (leftEqual.isEmpty() || !isSureMember()) {
         takeOver(

@@ -45,6 +45,19 @@ class SlowLinkTest {
     assertThat(scene.entry().primary()).isEqualTo(scene.b.id);
   }
 
+  @ParameterizedTest
+  @Tag("D7")
+  @CsvSource({"2, 1400", "3, 2100"})
+  void aLaggingPrimaryBehindASlowLinkHandsOverToo(int stretch, int millis) {
+    Scene scene = scene(3, 2);
+    scene.a.stretch = stretch;
+
+    scene.a.linkDelay = millis * World.MILLI;
+
+    keepsInSync(scene, List.of(scene.b.id));
+    assertThat(scene.entry().primary()).isEqualTo(scene.b.id);
+  }
+
   @Test
   void aLostReleaseIsSentAgain() {
     Scene scene = scene(3, 2);

@@ -86,6 +86,21 @@ class UnsureCopiesTest {
   }
 
   @Test
+  @Tag("D7")
+  void anUnsureCopyKeepsWaitingForAMemberWhoseVolumeIsQueued() {
+    scene.write(scene.a);
+    scene.world.ignoresChangesOf = scene.a;
+    scene.a.queuedUntil = scene.world.now() + 3 * waitMillis * World.MILLI;
+    scene.cutPower(scene.b);
+    scene.world.swallows = (to, message) -> message instanceof Message.Open;
+    scene.b.start();
+
+    scene.pass(2 * waitMillis);
+
+    assertThat(scene.entry().inSync()).isEqualTo(List.of(scene.a.id, scene.b.id));
+  }
+
+  @Test
   void aPowerCutOfOneCopyIsNoLoss() {
     scene.write(scene.a);
     scene.cutPower(scene.a);
