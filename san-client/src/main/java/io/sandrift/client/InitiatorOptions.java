@@ -46,7 +46,7 @@ public record InitiatorOptions(
           32,
           4,
           Duration.ofSeconds(5),
-          Duration.ofSeconds(10),
+          Duration.ofSeconds(15),
           Duration.ofSeconds(60),
           Duration.ofSeconds(45),
           Duration.ofSeconds(10),

@@ -27,8 +27,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   /** Interval for comparing online volumes with the catalog; costs one small ZooKeeper request. */
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
 
-  /** Timeout for opening a volume; initiators allow a login 10 to 15 s. */
-  private static final Duration OPEN_LIMIT = Duration.ofSeconds(9);
+  /** Timeout for opening a volume; most initiators allow a login 15 s. */
+  private static final Duration OPEN_LIMIT = Duration.ofSeconds(12);
 
   /** Another server hears after this time that a volume is queued; its shortest timeout is 3 s. */
   private static final Duration PEER_WAIT = Duration.ofSeconds(2);

@@ -41,7 +41,7 @@ final class OpeningQueue<T> implements AutoCloseable {
    * On a lagging server, the lineages that logins have opened, and whose replicas are still
    * starting. If all started at once, each would take so long that its members timed out.
    */
-  static final int MAX_STARTING = 8;
+  static final int MAX_STARTING = 16;
 
   /** The thread that owns the volumes. */
   interface Owner {

@@ -20,6 +20,7 @@ import io.sandrift.iscsi.text.SessionParameters;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.DeadlineClock;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.iscsi.login.LoginOutcome;
 import io.sandrift.server.iscsi.login.LoginPhase;
 import io.sandrift.server.iscsi.login.LoginStep;
@@ -439,14 +440,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                     environment.trace(),
                     ctx.channel().eventLoop(),
                     () -> fenced(ctx));
-    target
-        .opening()
-        .openVolume()
-        .thenComposeAsync(
-            volume ->
-                ctx.channel().isOpen()
-                    ? server.loginQueue().submit(ctx.channel(), LoginQueue.Step.OPEN, openNexus)
-                    : CompletableFuture.failedFuture(new ClosedChannelException()),
+    CompletableFuture<OpenedNexus> opening =
+        target
+            .opening()
+            .openVolume()
+            .thenComposeAsync(
+                volume ->
+                    ctx.channel().isOpen()
+                        ? server.loginQueue().submit(ctx.channel(), LoginQueue.Step.OPEN, openNexus)
+                        : CompletableFuture.failedFuture(new ClosedChannelException()),
+                ctx.executor());
+    Duration left =
+        Duration.ofNanos(Objects.requireNonNull(loginTimer).getDelay(TimeUnit.NANOSECONDS));
+    LoginDeadline.limit(
+            opening,
+            left,
+            () -> !environment.isRelayed() && ProcessorLag.SYSTEM.stretch() > 1,
             ctx.executor())
         .whenCompleteAsync(
             (opened, failure) -> opened(ctx, completed, identity, target, opened, failure),
