@@ -303,6 +303,18 @@ public final class LineageReplicas {
 
   /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#change}. */
   void change(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+    Duration delay =
+        MapWritePace.delay(
+            map.entry(partition), to, map.size(), ProcessorLag.SYSTEM.stretch(), System.nanoTime());
+    if (delay.isZero()) {
+      changeNow(partition, to, then);
+    } else {
+      context.loop().after(delay, () -> changeNow(partition, to, then));
+    }
+  }
+
+  private void changeNow(
+      int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
     LineageMaps through = maps;
     if (through == null || isClosed || !mayChangeMap()) {
       context.loop().soon(() -> then.accept(Optional.empty()));

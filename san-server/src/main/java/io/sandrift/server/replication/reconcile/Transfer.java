@@ -20,7 +20,7 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, 
   static final int AT_ONCE = 2;
 
   /** The limit on small transfers, such as a new volume's. */
-  static final int SMALL_AT_ONCE = 64;
+  static final int SMALL_AT_ONCE = 128;
 
   /** The limit on small transfers that aren't urgent, which leaves room for repairs. */
   static final int SMALL_MOVES_AT_ONCE = 16;
