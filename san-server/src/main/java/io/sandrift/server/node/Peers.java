@@ -111,6 +111,10 @@ final class Peers implements AutoCloseable {
             Math.min(MOST_SECONDARY_LOOPS, 2 * Runtime.getRuntime().availableProcessors()),
             new DefaultThreadFactory("secondary", true, Thread.NORM_PRIORITY),
             io(isEpoll));
+    // These start now, since threads that start later inherit a priority that may have been
+    // lowered.
+    replicaLoop.execute(() -> {});
+    secondaryLoops.forEach(loop -> loop.execute(() -> {}));
     Lanes lanes =
         new Lanes(
             Map.of(

@@ -2,7 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.task.Daemons;
 import io.sandrift.load.task.ServerRuntime;
-import io.sandrift.server.monitoring.starvation.CompilerPriority;
+import io.sandrift.server.monitoring.starvation.ThreadPriorities;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.ByteSize;
@@ -120,7 +120,7 @@ public final class ServerProcess {
       log.debug("Not started", e);
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     }
-    CompilerPriority.watch(new ServerRuntime().worker("compiler-priority"));
+    ThreadPriorities.watch(new ServerRuntime().worker("priorities"));
     preparation.prepare(started);
     banner(started);
     try {

@@ -6,8 +6,8 @@ import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("D7")
 @Timeout(30)
-class CompilerPriorityTest {
+class ThreadPrioritiesTest {
   private static final Path THIS_THREAD = Path.of("/proc/thread-self");
 
   @TempDir Path root;
 
   @Test
-  void onlyTheCompilersOfAThrottledServerAreLowered() throws IOException {
-    assertThat(lowered(3, "7\n")).containsExactlyInAnyOrder(9, 10);
+  void leasesGoFirstAndTheCompilersLastInAThrottledServer() throws IOException {
+    assertThat(lowered(3, "7\n")).isEqualTo(Map.of(9, 15, 10, 15, 11, 5));
   }
 
   @Test
@@ -44,9 +44,9 @@ class CompilerPriorityTest {
     try (Worker other = new Worker("lowered")) {
       String id = other.submit(() -> String.valueOf(THIS_THREAD.toRealPath().getFileName())).get();
 
-      CompilerPriority.renice(Integer.parseInt(id));
+      ThreadPriorities.renice(Integer.parseInt(id), 10);
 
-      assertThat(other.submit(CompilerPriorityTest::nice).get())
+      assertThat(other.submit(ThreadPrioritiesTest::nice).get())
           .isEqualTo(Math.min(19, before + 10));
       assertThat(nice()).isEqualTo(before);
     }
@@ -58,15 +58,17 @@ class CompilerPriorityTest {
     return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[16]);
   }
 
-  private List<Integer> lowered(int throttledPeriods, String processes) throws IOException {
+  private Map<Integer, Integer> lowered(int throttledPeriods, String processes) throws IOException {
     write("proc/self/cgroup", "0::/server\n");
     write("sys/fs/cgroup/server/cpu.stat", "nr_throttled " + throttledPeriods + "\n");
     write("sys/fs/cgroup/server/cgroup.procs", processes);
     write("proc/self/task/8/comm", "peer-replicas-1\n");
+    write("proc/self/task/11/comm", "volume-opening-\n");
+    write("proc/self/task/12/comm", "watch-peer-repl\n");
     write("proc/self/task/9/comm", "C1 CompilerThre\n");
     write("proc/self/task/10/comm", "C2 CompilerThre\n");
-    List<Integer> lowered = new ArrayList<>();
-    boolean isDone = new CompilerPriority(root, lowered::add).lowerIfThrottled();
+    Map<Integer, Integer> lowered = new HashMap<>();
+    boolean isDone = new ThreadPriorities(root, lowered::put).lowerIfThrottled();
     assertThat(isDone).isEqualTo(!lowered.isEmpty());
     return lowered;
   }
