@@ -42,8 +42,6 @@ class RealSizeIT {
                 "BLOCKS=" + BLOCKS,
                 "VOLUMES=4",
                 "SNAPSHOTS=2",
-                // Beside other tests, the default's thousand replicas can starve two cores.
-                "PARTITIONS=64",
                 "WAIT_SECONDS=240",
                 "SANDRIFT=" + ClassArchive.launcher(),
                 "SANDRIFT_JAVA_OPTS=-Xmx192m",

@@ -39,10 +39,8 @@ final class NodeDistribution implements DistributionEnvironment {
 
   private static final int KNOCK_MILLIS = 1000;
 
-  /**
-   * A server with this factor waits for a processor for over 85 % of the time. Busy ones wait less.
-   */
-  private static final int STARVED_STRETCH = 7;
+  /** A server with this factor waits for a processor for over 70 % of the time. */
+  private static final int STARVED_STRETCH = 3;
 
   private final ServerId self;
   private final TimeoutStretch stretch;

@@ -66,7 +66,7 @@ public final class Replicas {
       Duration clearEvery,
       SafetyRule.Book rules) {
     Leases leases = new Leases(process, rules);
-    TickSchedule ticks = new TickSchedule(environment, nextTurn);
+    TickSchedule ticks = new TickSchedule(self, environment, nextTurn);
     PeerDelays delays = new PeerDelays(environment, rules);
     LeaseRenewals renewals = new LeaseRenewals(self, environment, leases, delays, replicas, ticks);
     this.host =

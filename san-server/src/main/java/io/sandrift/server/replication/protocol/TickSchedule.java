@@ -36,6 +36,7 @@ final class TickSchedule {
   record Grant(ServerRun peer, LeaseTerm term, boolean isLease) {}
 
   private final ReplicaEnvironment environment;
+  private final ServerId self;
   private final Slices slices;
 
   /** Closed replicas stay here until their next visit. */
@@ -52,7 +53,8 @@ final class TickSchedule {
   /** How many replicas the round has yet to visit. */
   private int unvisited;
 
-  TickSchedule(ReplicaEnvironment environment, Executor nextTurn) {
+  TickSchedule(ServerId self, ReplicaEnvironment environment, Executor nextTurn) {
+    this.self = self;
     this.environment = environment;
     this.slices = new Slices(VISITS_IN_A_TURN, nextTurn, environment::now);
   }
@@ -143,7 +145,9 @@ final class TickSchedule {
     isInRound = true;
     long now = environment.now();
     end(grant -> !grant.term.holds(now), replica -> {});
-    slices.repeat(() -> wakeIfRested(now));
+    // A server that is short of processor time visits its resting replicas less often.
+    long restedBy = now - (environment.stretch(self) - 1) * REST;
+    slices.repeat(() -> wakeIfRested(restedBy));
     slices.repeat(() -> visitNext(visit, then));
   }
 

@@ -142,7 +142,10 @@ public final class Reconciler implements AutoCloseable {
             reconciliation.poll(began) || wasCalled
                 ? SHORTEST_PAUSE_NANOS
                 : Math.min(
-                    reconciliation.isAtRest() ? RESTING_PAUSE_NANOS : PAUSE_NANOS, pause * 2);
+                    reconciliation.isAtRest()
+                        ? RESTING_PAUSE_NANOS
+                        : PAUSE_NANOS * control.stretch(),
+                    pause * 2);
         onInputs.accept(reconciliation.outlook());
         Topology servers = reconciliation.outlook().servers();
         control.noteLeft(
