@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The reads and writes of a session that wait for their volume's limit, oldest first. Confined to
- * the session's event loop.
+ * The reads and writes of a session that wait for their volume's limit or their {@link FairShare},
+ * oldest first. Confined to the session's event loop.
  *
  * <p>The queue is kept short by the command window. The rest waits at the host, where it takes no
  * memory of ours and runs into no command timeout. The connection is still read, so pings, task
@@ -61,8 +61,7 @@ final class HeldTasks {
 
   /** Returns whether the task has to wait; if so, it is started from here when its turn comes. */
   boolean holds(Task task) {
-    CommandKind kind = CommandKind.of(task.command.operationCode());
-    if ((kind != CommandKind.READ && kind != CommandKind.WRITE) || isHeartbeat(task)) {
+    if (!mayHold(task)) {
       return false;
     }
     lastBytes = bytes(task);
@@ -79,6 +78,11 @@ final class HeldTasks {
     countWaiting();
     queue.add(task);
     return true;
+  }
+
+  static boolean mayHold(Task task) {
+    CommandKind kind = CommandKind.of(task.command.operationCode());
+    return (kind == CommandKind.READ || kind == CommandKind.WRITE) && !isHeartbeat(task);
   }
 
   /** VMFS locks and beats with COMPARE AND WRITE of one block, and gives that only 8 s. */
@@ -127,7 +131,7 @@ final class HeldTasks {
   /** Returns the time. */
   private long countWaiting() {
     long now = session.eventLoop().ticker().nanoTime();
-    session.counters().countHeld(queue.size() * (now - countedUntilNanos));
+    session.countHeld(queue.size() * (now - countedUntilNanos));
     countedUntilNanos = now;
     return now;
   }

@@ -28,6 +28,7 @@ import io.sandrift.iscsi.pdu.TextRequest;
 import io.sandrift.iscsi.pdu.TextResponse;
 import io.sandrift.iscsi.text.SessionParameters;
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.iscsi.login.TextPhase;
 import io.sandrift.server.iscsi.login.TextStep;
 import io.sandrift.server.net.DataInFlight;
@@ -99,7 +100,13 @@ public final class Session {
   private @Nullable DeviceServer device;
   private @Nullable Nexus nexus;
 
+  private final FairShare fairShare =
+      new FairShare(ProcessorLag.SYSTEM::stretch, this::runningReadsAndWrites);
+
   /** Null unless the volume has a limit. */
+  private @Nullable Throttle volumeLimit;
+
+  /** Null unless the volume's limit or the fair share holds commands back. */
   private @Nullable HeldTasks held;
 
   private State state = State.OPEN;
@@ -159,6 +166,12 @@ public final class Session {
       eventLoop().execute(() -> limitBy(throttle));
       return;
     }
+    volumeLimit = throttle;
+    applyLimits();
+  }
+
+  private void applyLimits() {
+    Throttle throttle = fairShare.and(volumeLimit);
     List<Task> waiting = held == null ? List.of() : held.drain();
     held = throttle == null ? null : new HeldTasks(this, throttle);
     for (Task task : waiting) {
@@ -512,6 +525,9 @@ public final class Session {
     updateWindow();
     long now = clock.nanoTime();
     counters.countEnded(CommandKind.of(task.command.operationCode()), now - task.beganNanos);
+    if (fairShare.ended(now - task.beganNanos)) {
+      eventLoop().execute(this::applyLimits);
+    }
     echo.answered(statSn, now);
     return statSn++;
   }
@@ -521,10 +537,23 @@ public final class Session {
     int places = flow.commands(underWay);
     if (held != null) {
       places = Math.min(places, held.places());
-      underWay -= held.size();
+      // Commands that wait for their fair share are load on this server.
+      underWay -= volumeLimit == null ? 0 : held.size();
     }
     window.update(places);
     counters.setUnderWay(underWay);
+  }
+
+  private int runningReadsAndWrites() {
+    return (int)
+        tasks.all().stream().filter(task -> !task.isBlocked() && HeldTasks.mayHold(task)).count();
+  }
+
+  /** Counts the time that commands have waited, if the volume has a limit. */
+  void countHeld(long nanos) {
+    if (volumeLimit != null) {
+      counters.countHeld(nanos);
+    }
   }
 
   /** Starts a task that has waited for its limit. That wait is no load, and no latency of ours. */
