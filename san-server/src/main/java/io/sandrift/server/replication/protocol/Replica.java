@@ -77,6 +77,9 @@ public final class Replica {
   /** Until when this server has promised not to take over, whomever it follows now. */
   private long promisedUntil;
 
+  /** The same in running time, which a pause of this server doesn't use up. */
+  private long promisedUntilRunning;
+
   /**
    * Whether the request ids match the data. They do if this process was in sync under the primary
    * that it replaces.
@@ -117,7 +120,7 @@ public final class Replica {
     this.candidacy = new Candidacy(this, host);
     this.blankCopy = entry.isBlank() ? new BlankCopy(this) : null;
     this.openedAt = now();
-    this.promisedUntil = now();
+    promiseUntil(now());
     this.offerAt = now();
     this.awaitsLinkUntil = now();
     this.linkDueSince = environment().runningTime();
@@ -162,7 +165,7 @@ public final class Replica {
       promise(); // Taking over would drop a primary that is only slow to begin.
     } else if (!hasPromised(now - headStartOfOthers())
         && !hasJustHeardPrimary()
-        && !isPrimaryJustLate(now)
+        && !isPrimaryJustLate()
         && candidacy.mayLead(now)) {
       // Behind a slow link, resuming again and again would keep a healthy member from the lead.
       if (leftEqual.isEmpty()
@@ -227,13 +230,15 @@ public final class Replica {
     return awaitsLinkUntil - now > 0 || mayBeLate;
   }
 
-  /** Whether the link that this replica lacks may be missing only for a lack of processor time. */
-  private boolean isPrimaryJustLate(long now) {
+  /**
+   * Whether the link that this replica lacks may be missing only for a lack of processor time, or
+   * for a pause that the primary has shared.
+   */
+  private boolean isPrimaryJustLate() {
     long extra = Leases.PROMISE * (stretch() - 1);
-    return extra > 0
-        && !entry.primary().equals(self())
+    return !entry.primary().equals(self())
         && secondary.following() == null
-        && promisedUntil + extra - now > 0;
+        && promisedUntilRunning + extra - environment().runningTime() > 0;
   }
 
   /** The largest {@link ReplicaEnvironment#stretch} of the in-sync set. */
@@ -297,7 +302,7 @@ public final class Replica {
     } else if (entry.primary().equals(self())
         || (entry.inSync().contains(self())
             && !hasPromised(now - headStartOfOthers())
-            && !isPrimaryJustLate(now))) {
+            && !isPrimaryJustLate())) {
       takeOver("the partition is new", unfinished -> Takeover.first(this));
     }
   }
@@ -591,7 +596,7 @@ public final class Replica {
   void left(FollowedPrimary old, String reason) {
     long until = host.leases().promisedTo(old.primary, now());
     if (until - promisedUntil > 0) {
-      promisedUntil = until;
+      promiseUntil(until);
     }
     host.leases().left(old.primary.server(), partition, old.link);
     become(Role.OUT, reason);
@@ -603,12 +608,17 @@ public final class Replica {
 
   /** Promises not to take over, for as long as a lease may last. */
   void promise() {
-    promisedUntil = now() + Leases.PROMISE;
+    promiseUntil(now() + Leases.PROMISE);
+  }
+
+  private void promiseUntil(long time) {
+    promisedUntil = time;
+    promisedUntilRunning = environment().runningTime() + (time - now());
   }
 
   /** Leaves time to a successor that may have to wait for read leases before it takes over. */
   void awaitSuccessor() {
-    promisedUntil = now() + 2 * Leases.PROMISE;
+    promiseUntil(now() + 2 * Leases.PROMISE);
   }
 
   /** Returns false if the diagram lacks the transition. */

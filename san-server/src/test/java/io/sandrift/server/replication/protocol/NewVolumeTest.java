@@ -99,6 +99,25 @@ class NewVolumeTest {
   }
 
   @Test
+  @Tag("D7")
+  void aSharedPauseBeforeTheFirstLinkDropsNobody() {
+    startBoth(scene);
+    scene.await(() -> !scene.entry().isBlank());
+    scene.a.pause();
+    scene.tellEntry(scene.b);
+    scene.pass(50);
+    scene.b.pause();
+    scene.pass(3500);
+
+    scene.b.resume();
+    scene.pass(300);
+    scene.a.resume();
+    scene.pass(3000);
+
+    assertThat(scene.entry().epoch()).isEqualTo(2);
+  }
+
+  @Test
   void aHungMemberIsLeftOutAndResyncsLater() {
     startBoth(scene);
     scene.b.pause();
