@@ -44,7 +44,17 @@ final class LeaseContacts {
    * @param delay how much longer this replica lets others go first
    */
   boolean hasJustAsked(ServerRun primary, long delay) {
-    return isWithin(requests, primary, Leases.PROMISE + delay);
+    return isWithin(requests, primary, Leases.PROMISE + delay) && !hasRestarted(primary);
+  }
+
+  /** Whether another process of the server has answered since this one last asked. */
+  private boolean hasRestarted(ServerRun primary) {
+    Contact grant = grants.get(primary.server());
+    Contact request = requests.get(primary.server());
+    return grant != null
+        && request != null
+        && grant.process != primary.number()
+        && grant.at - request.at > 0;
   }
 
   private boolean isWithin(Map<ServerId, Contact> contacts, ServerRun peer, long nanos) {

@@ -293,8 +293,7 @@ final class ReplicaSet {
     }
     boolean hearsNobody = delays.hearsNobodySince(doubtSince);
     if (delays.isMostLate()
-        || (hearsNobody
-            && replica.now() - doubtSince > DOUBT * replica.environment().stretch(silent))) {
+        || (hearsNobody && replica.now() - doubtSince > DOUBT * replica.stretch())) {
       primaryRole.stepDownFor(silent);
       return true;
     }

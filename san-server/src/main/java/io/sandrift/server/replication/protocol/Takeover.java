@@ -244,7 +244,8 @@ final class Takeover {
       }
       return waits;
     }
-    return now - began < HEAD_START && (isLinkSlow || delays.hearsNobodySince(now - Leases.SERVE));
+    return now - began < HEAD_START
+        && (isLinkSlow || delays.hearsNobodySince(now - Leases.SERVE * replica.stretch()));
   }
 
   private void change(long now) {

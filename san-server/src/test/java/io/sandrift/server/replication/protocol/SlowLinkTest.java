@@ -59,6 +59,20 @@ class SlowLinkTest {
   }
 
   @Test
+  @Tag("D7")
+  void aLaggingSecondaryDoesNotWaitForAPrimaryThatHasRestarted() {
+    Scene scene = scene(3, 2);
+    scene.b.stretch = 10;
+    scene.world.ignoresChangesOf = scene.a;
+
+    scene.a.kill();
+    scene.a.start();
+    scene.pass(5000);
+
+    assertThat(scene.entry().primary()).isEqualTo(scene.b.id);
+  }
+
+  @Test
   void aLostReleaseIsSentAgain() {
     Scene scene = scene(3, 2);
     AtomicBoolean isLost = new AtomicBoolean();
