@@ -40,7 +40,7 @@ class SafetyRuleTest {
 
   private static Schedule against(SafetyRule rule) {
     return switch (rule) {
-      case READS_NEED_THE_LEASE -> seed(rule, 662);
+      case READS_NEED_THE_LEASE -> seed(rule, 675);
       case CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS ->
           scene(Scene::withoutLeases, SafetyRuleTest::aReplacedPrimaryWakesUp);
       case SECONDARY_READS_NEED_A_LEASE, READERS_STAY_IN_THE_SET ->
@@ -62,7 +62,7 @@ class SafetyRuleTest {
           scene(3, SecondaryReadsTest::aReaderIsCutOffDuringAHandover);
       case OVERLAPPING_WRITES_WAIT -> seed(rule, 14);
       case COPIES_HOLD_THEIR_RANGE -> seed(rule, 14);
-      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 577);
+      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 605);
       case OLDER_TERMS_ARE_REFUSED -> seed(rule, 59);
       case COPIES_ARE_QUIET_FIRST -> seed(rule, 1911);
       case THE_PRIMARY_WRITES_LAST -> seed(rule, 23);
@@ -80,21 +80,21 @@ class SafetyRuleTest {
       case MEMBERS_ARE_WHOLE -> seed(rule, 0);
       case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 190);
       case ONLY_MEMBERS_LEAD -> seed(rule, 25);
-      case UNSURE_COPIES_WAIT -> seed(rule, 412);
+      case UNSURE_COPIES_WAIT -> seed(rule, 421);
       case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 52);
-      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 57);
-      case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 53);
+      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 70);
+      case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 64);
       case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 79);
       case DISKS_REFUSE_OLD_LOCATIONS -> seedWithDisks(rule, 207);
-      case LOCATIONS_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 366);
-      case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 126);
+      case LOCATIONS_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 507);
+      case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 169);
       case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 1637);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
       case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
       case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 77);
       case RECOVERY_HEARS_ALL_REPLICAS -> seedWithRestores(rule, 0);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
-      case EMPTY_DISKS_DONT_LEAD -> seed(rule, 83);
+      case EMPTY_DISKS_DONT_LEAD -> seed(rule, 93);
       case THE_FIRST_PRIMARY_CLEARS_THE_BLANK_FLAG ->
           scene(Scene::ofNewVolume, NewVolumeTest::aMemberGetsANewDiskAfterTheFirstWrite);
       case THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS ->
@@ -106,10 +106,10 @@ class SafetyRuleTest {
       case ONLY_EMPTY_COPIES_ARE_BLANK ->
           scene(Scene::ofNewVolume, NewVolumeTest::aMemberHasLeftovers);
       case RECOVERIES_KEEP_ENTRIES_BLANK -> NewVolumeTest::theCatalogIsRecoveredBeforeTheFirstUse;
-      case FLUSHES_ARE_CONFIRMED -> seed(rule, 350);
+      case FLUSHES_ARE_CONFIRMED -> seed(rule, 371);
       case SYNCS_FOLLOW_THEIR_WRITES -> seedWithDurableWrites(rule, 0);
-      case DURABLE_WRITES_NEED_EVERY_SYNC -> seedWithDurableWrites(rule, 2);
-      case DURABLE_WRITES_NEED_A_COMPLETE_SET -> seedWithDurableWrites(rule, 10);
+      case DURABLE_WRITES_NEED_EVERY_SYNC -> seedWithDurableWrites(rule, 4);
+      case DURABLE_WRITES_NEED_A_COMPLETE_SET -> seedWithDurableWrites(rule, 35);
       case DURABLE_WRITES_NEED_EVERY_LOG -> seedWithDurableWrites(rule, 0);
       case REFUSED_RECORDS_ARE_REVOKED -> FullCopyTest::aRefusedWriteIsInThePrimarysLog;
       case ABANDONED_RECORDS_ARE_REVOKED ->
