@@ -30,7 +30,10 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   /** Timeout for opening a volume; most initiators allow a login 15 s. */
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(12);
 
-  /** Another server hears after this time that a volume is queued; its shortest timeout is 3 s. */
+  /**
+   * Another server hears after this time that a volume is queued. A primary that has just opened
+   * the volume waits for 3 s.
+   */
   private static final Duration PEER_WAIT = Duration.ofSeconds(2);
 
   private final VolumeOpener opener;

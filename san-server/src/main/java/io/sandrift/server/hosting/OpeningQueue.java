@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -73,14 +75,16 @@ final class OpeningQueue<T> implements AutoCloseable {
   /** When an opening last succeeded, or the queue was last empty. */
   private volatile long movedAt;
 
+  /** See {@link #MAX_STARTING}. */
+  private final AtomicInteger starting = new AtomicInteger();
+
   // Confined to the owner's thread.
   private final List<Opening<T>> waiting = new ArrayList<>();
   private boolean isBatchDue;
-  private int starting;
 
   /**
    * @param threads {@link #MAX_BATCH} threads, which this queue closes
-   * @param timeout how long a login waits, and how long a queue that stands still counts as moving
+   * @param timeout how long a login waits
    * @param stretch this server's factor for timeouts
    */
   OpeningQueue(
@@ -99,15 +103,25 @@ final class OpeningQueue<T> implements AutoCloseable {
    *     otherwise with {@link TimeoutException}
    */
   CompletableFuture<T> forServer(VolumeId lineage, Duration wait, Callable<T> work) {
-    return add(lineage, wait, new Opening<>(lineage, false, work, new CompletableFuture<>()));
+    // Hosts' writes may wait for this answer, so a queue that stands still is soon reported.
+    return add(
+        lineage,
+        wait,
+        () -> hasMovedWithin(wait.plus(wait.dividedBy(2))),
+        new Opening<>(lineage, false, work, new CompletableFuture<>()));
   }
 
   /** Opens a logical unit for a login; fails like {@link #forServer}. */
   CompletableFuture<T> forLogin(Object unit, VolumeId lineage, Callable<T> work) {
-    return add(unit, timeout, new Opening<>(lineage, true, work, new CompletableFuture<>()));
+    return add(
+        unit,
+        timeout,
+        () -> starting.get() > 0 || hasMovedWithin(timeout),
+        new Opening<>(lineage, true, work, new CompletableFuture<>()));
   }
 
-  private CompletableFuture<T> add(Object key, Duration wait, Opening<T> opening) {
+  private CompletableFuture<T> add(
+      Object key, Duration wait, BooleanSupplier isMoving, Opening<T> opening) {
     if (results.isEmpty()) {
       movedAt = nanoTime.getAsLong();
     }
@@ -123,13 +137,13 @@ final class OpeningQueue<T> implements AutoCloseable {
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
-                    failure instanceof TimeoutException && isMoving()
+                    failure instanceof TimeoutException && isMoving.getAsBoolean()
                         ? new StillQueuedException()
                         : failure));
   }
 
-  private boolean isMoving() {
-    return nanoTime.getAsLong() - movedAt < timeout.toNanos() * stretch.getAsInt();
+  private boolean hasMovedWithin(Duration time) {
+    return nanoTime.getAsLong() - movedAt < time.toNanos() * stretch.getAsInt();
   }
 
   private void enqueue(Opening<T> opening) {
@@ -174,7 +188,7 @@ final class OpeningQueue<T> implements AutoCloseable {
   }
 
   private void countStart(VolumeId lineage) {
-    starting++;
+    starting.incrementAndGet();
     owner
         .whenStarted(lineage)
         .whenComplete((started, failure) -> owner.submit(this::startEnded))
@@ -182,16 +196,17 @@ final class OpeningQueue<T> implements AutoCloseable {
   }
 
   private void startEnded() {
-    starting--;
+    starting.decrementAndGet();
     scheduleBatch();
   }
 
   /**
-   * At most one opening for each lineage. One place is kept for a login, so that logins advance.
+   * At most one opening for each lineage. Other servers' requests never take the last place, so
+   * that logins advance.
    */
   private List<Opening<T>> takeBatch() {
     int logins =
-        stretch.getAsInt() > 1 ? Math.min(MAX_LOGINS, MAX_STARTING - starting) : MAX_LOGINS;
+        stretch.getAsInt() > 1 ? Math.min(MAX_LOGINS, MAX_STARTING - starting.get()) : MAX_LOGINS;
     Map<VolumeId, Opening<T>> batch = new LinkedHashMap<>();
     fill(batch, opening -> !opening.isForLogin(), MAX_BATCH - 1);
     fill(batch, opening -> !startsALineage(opening), MAX_BATCH - 1);

@@ -421,6 +421,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       LoginStep.Completed completed,
       SessionIdentity identity,
       Target target) {
+    if (loginTimer == null) {
+      // The connection has just been closed.
+      completed.response().release();
+      return;
+    }
+    Duration left = Duration.ofNanos(loginTimer.getDelay(TimeUnit.NANOSECONDS));
     lease =
         new HostLease(
             new HostConnection(ctx.channel(), () -> Objects.requireNonNull(session)),
@@ -450,10 +456,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                         ? server.loginQueue().submit(ctx.channel(), LoginQueue.Step.OPEN, openNexus)
                         : CompletableFuture.failedFuture(new ClosedChannelException()),
                 ctx.executor());
-    Duration left =
-        Duration.ofNanos(Objects.requireNonNull(loginTimer).getDelay(TimeUnit.NANOSECONDS));
+
     LoginDeadline.limit(
             opening,
+            server.limits().loginTimeout(),
             left,
             () -> !environment.isRelayed() && ProcessorLag.SYSTEM.stretch() > 1,
             ctx.executor())

@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
  */
 final class LoginDeadline {
 
-  /** The time that a lagging server may need to send the redirect. */
-  private static final Duration MARGIN = Duration.ofMillis(2500);
+  /** Most initiators give up after this time, whatever the server allows. */
+  private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
 
   private LoginDeadline() {}
 
@@ -26,12 +26,14 @@ final class LoginDeadline {
    * Returns the result of an opening, or fails with {@link StillQueuedException}. A nexus that
    * opens too late is released.
    *
-   * @param left the time until the login's timeout
+   * @param timeout the server's limit for a login
+   * @param left how much of that is left
    * @param isLagging asked at the deadline
    * @param loop the connection's event loop
    */
   static CompletableFuture<OpenedNexus> limit(
       CompletableFuture<OpenedNexus> opening,
+      Duration timeout,
       Duration left,
       BooleanSupplier isLagging,
       ScheduledExecutorService loop) {
@@ -42,9 +44,11 @@ final class LoginDeadline {
             result.completeExceptionally(new CompletionException(new StillQueuedException()));
           }
         };
+    Duration allowed = timeout.compareTo(USUAL_TIMEOUT) < 0 ? timeout : USUAL_TIMEOUT;
+    // A lagging server may need the last sixth to send the redirect.
+    Duration wait = allowed.minus(allowed.dividedBy(6)).minus(timeout.minus(left));
     Future<?> timer =
-        loop.schedule(
-            FaultHandler.guarded(expire), left.minus(MARGIN).toNanos(), TimeUnit.NANOSECONDS);
+        loop.schedule(FaultHandler.guarded(expire), wait.toNanos(), TimeUnit.NANOSECONDS);
     opening
         .whenCompleteAsync(
             (opened, failure) -> {

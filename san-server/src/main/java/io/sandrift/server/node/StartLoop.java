@@ -56,6 +56,8 @@ final class StartLoop<T> implements AutoCloseable {
       Duration pause,
       ServerRuntime runtime) {
     this.restarts = runtime.worker("restart");
+    // Starts the thread now, before priorities can be lowered: a restart's threads inherit its own.
+    restarts.execute(() -> {});
     this.onRestarted = onRestarted;
     this.attempt = attempt;
     this.stopping = stopping;

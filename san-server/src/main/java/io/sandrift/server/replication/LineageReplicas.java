@@ -303,13 +303,32 @@ public final class LineageReplicas {
 
   /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#change}. */
   void change(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+    Replica leader = leaderOf(partition);
     Duration delay =
-        MapWritePace.delay(
-            map.entry(partition), to, map.size(), ProcessorLag.SYSTEM.stretch(), System.nanoTime());
+        leader == null || leader.entry().inSync().size() < minInSync
+            ? Duration.ZERO
+            : MapWritePace.delay(
+                leader.entry(), to, map.size(), ProcessorLag.SYSTEM.stretch(), System.nanoTime());
     if (delay.isZero()) {
       changeNow(partition, to, then);
     } else {
-      context.loop().after(delay, () -> changeNow(partition, to, then));
+      context.loop().after(delay, () -> changeIfLeading(partition, to, then));
+    }
+  }
+
+  /** The replica here, if it is the primary. */
+  private @Nullable Replica leaderOf(int partition) {
+    ReplicatedPartition kept = lifecycles.isEmpty() ? null : lifecycles.get(partition).partition();
+    return kept == null || kept.replica().leading() == null ? null : kept.replica();
+  }
+
+  /** A former primary's change would only upset its successor's takeover. */
+  private void changeIfLeading(
+      int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+    if (leaderOf(partition) == null) {
+      then.accept(Optional.empty());
+    } else {
+      changeNow(partition, to, then);
     }
   }
 

@@ -16,8 +16,8 @@ final class MapWritePace {
   private MapWritePace() {}
 
   /**
-   * The time until the next period begins. Hosts wait for a removal or a takeover, so those don't
-   * wait.
+   * The time until the next period begins. Hosts wait for a removal or a takeover, so those aren't
+   * delayed. A removal may still have to wait for a delayed change of its own partition.
    */
   static Duration delay(
       PartitionEntry from, PartitionEntry to, int partitions, int stretch, long now) {

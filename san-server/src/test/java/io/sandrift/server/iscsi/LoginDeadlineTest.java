@@ -50,7 +50,12 @@ class LoginDeadlineTest {
 
   private CompletableFuture<OpenedNexus> waitFor14Seconds(boolean isLagging) {
     CompletableFuture<OpenedNexus> result =
-        LoginDeadline.limit(opening, Duration.ofSeconds(15), () -> isLagging, channel.eventLoop());
+        LoginDeadline.limit(
+            opening,
+            Duration.ofSeconds(60),
+            Duration.ofSeconds(60),
+            () -> isLagging,
+            channel.eventLoop());
     channel.advanceTimeBy(14, TimeUnit.SECONDS);
     channel.runPendingTasks();
     return result;

@@ -39,7 +39,9 @@ final class FairShare {
     this.running = running;
   }
 
-  /** Notes the duration of a command that has ended. Returns whether limiting begins or ends. */
+  /**
+   * Notes the duration of a read or write that has ended. Returns whether limiting begins or ends.
+   */
   boolean ended(long nanos) {
     boolean wasLimiting = isLimiting();
     if (nanos > SLOW.toNanos() && stretch.getAsInt() > 1) {
@@ -62,7 +64,7 @@ final class FairShare {
     return new Throttle() {
       @Override
       public long delayNanos(long bytes) {
-        if (running.getAsInt() >= (int) limit) {
+        if (stretch.getAsInt() > 1 && running.getAsInt() >= (int) limit) {
           return POLL_NANOS;
         }
         return volume == null ? 0 : volume.delayNanos(bytes);

@@ -525,7 +525,7 @@ public final class Session {
     updateWindow();
     long now = clock.nanoTime();
     counters.countEnded(CommandKind.of(task.command.operationCode()), now - task.beganNanos);
-    if (fairShare.ended(now - task.beganNanos)) {
+    if (HeldTasks.mayHold(task) && fairShare.ended(now - task.beganNanos)) {
       eventLoop().execute(this::applyLimits);
     }
     echo.answered(statSn, now);

@@ -62,12 +62,14 @@ record KernelCounters(Path root) {
   }
 
   /**
-   * Whether this process is the only one in its cgroup, and has reached that cgroup's CPU limit.
+   * In how many periods this process has reached its cgroup's CPU limit; 0 unless it is the only
+   * one in that cgroup.
    */
-  boolean isThrottledAlone() {
+  long periodsThrottledAlone() {
     Path cgroup = cgroups().cpu();
-    return number(THROTTLED_PERIODS, text(cgroup.resolve("cpu.stat"))) > 0
-        && text(cgroup.resolve("cgroup.procs")).lines().count() == 1;
+    return text(cgroup.resolve("cgroup.procs")).lines().count() == 1
+        ? number(THROTTLED_PERIODS, text(cgroup.resolve("cpu.stat")))
+        : 0;
   }
 
   /** Read each time, since a process can be moved to another cgroup. */

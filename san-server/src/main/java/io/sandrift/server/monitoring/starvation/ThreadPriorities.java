@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets leases and heartbeats go first once the server lags under a CPU limit, by lowering the
- * priority of the other threads. Linux shares the limit equally between all threads that can run.
- * So while volumes open and the JIT compiler works, each step of a lease renewal would wait for
- * several periods of the limit. The leases would expire, and all hosts' commands would wait.
+ * priority of the other threads. All threads that can run compete for the limit. So while volumes
+ * open and the JIT compiler works, each step of a lease renewal would wait for several periods of
+ * the limit. The leases would expire, and all hosts' commands would wait.
  *
  * <p>Only a privileged process could raise a priority again. So priorities change only if the
  * server is alone in its cgroup, where its threads yield to no other program.
@@ -30,12 +30,12 @@ public final class ThreadPriorities {
   /**
    * The threads that keep their priority: those that carry leases and heartbeats, and Java's own,
    * which stop all others. Linux keeps 15 characters of a name. A new thread has its creator's
-   * priority.
+   * priority, so the threads that create urgent ones keep theirs too.
    */
   private static final Pattern URGENT =
       Pattern.compile(
           "(watch-)?(peer-repl|secondary)|peer-calls|splits|isolation|units|running-clock"
-              + "|.*-SendThread|GC |G1 |VM ");
+              + "|restart|.*-SendThread|.*-EventThrea|GC |G1 |VM ");
 
   private static final Pattern COMPILER = Pattern.compile("C[12] CompilerThre");
 
@@ -45,10 +45,16 @@ public final class ThreadPriorities {
   /** A tenth of the weight of those other threads. */
   private static final int COMPILER_INCREMENT = 15;
 
+  /** Between two checks, which are 20 of the usual periods apart. */
+  private static final int MIN_THROTTLED_PERIODS = 10;
+
   private static final int PRIO_PROCESS = 0;
 
   private final Path root;
   private final Scheduler scheduler;
+
+  /** At the last check; 0 if the server did not lag then. */
+  private long throttledPeriods;
 
   /** Changes the priorities of threads. */
   @FunctionalInterface
@@ -75,17 +81,21 @@ public final class ThreadPriorities {
     thread.every(
         PERIOD,
         () -> {
-          if (ProcessorLag.SYSTEM.stretch() > 1 && priority.lowerIfThrottled()) {
+          if (priority.lowerIfThrottled(ProcessorLag.SYSTEM.stretch() > 1)) {
             thread.close();
           }
         });
   }
 
   /** Returns whether nothing is left to do. */
-  boolean lowerIfThrottled() {
-    if (!new KernelCounters(root).isThrottledAlone()) {
+  boolean lowerIfThrottled(boolean isLagging) {
+    long before = throttledPeriods;
+    throttledPeriods = isLagging ? new KernelCounters(root).periodsThrottledAlone() : 0;
+    if (before == 0 || throttledPeriods - before < MIN_THROTTLED_PERIODS) {
       return false;
     }
+    LOG.info(
+        "This server lags under its CPU limit, so leases and heartbeats now go before its other threads, until it restarts");
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(root.resolve("proc/self/task"))) {
       for (Path thread : threads) {
         String name = KernelCounters.text(thread.resolve("comm"));

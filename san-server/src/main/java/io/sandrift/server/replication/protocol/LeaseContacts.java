@@ -11,6 +11,9 @@ import java.util.Map;
  */
 final class LeaseContacts {
 
+  /** A thread with this stretch waits for a processor for nearly 90 % of the time. */
+  private static final int STARVED_STRETCH = 8;
+
   private record Contact(long process, long at) {}
 
   private final ReplicaEnvironment environment;
@@ -22,10 +25,16 @@ final class LeaseContacts {
   }
 
   /**
+   * Between starved servers, even a very late grant shows that its sender is well. It gives no
+   * lease, so hosts wait meanwhile.
+   *
    * @param askedAt in running time
    */
   void granted(ServerRun secondary, long askedAt) {
-    grants.put(secondary.server(), new Contact(secondary.number(), askedAt));
+    boolean isStarved = environment.stretch(secondary.server()) >= STARVED_STRETCH;
+    grants.put(
+        secondary.server(),
+        new Contact(secondary.number(), isStarved ? environment.runningTime() : askedAt));
   }
 
   void asked(ServerRun primary) {

@@ -235,7 +235,7 @@ public final class Replica {
    * for a pause that the primary has shared.
    */
   private boolean isPrimaryJustLate() {
-    long extra = Leases.PROMISE * (stretch() - 1);
+    long extra = (Leases.PROMISE + headStartOfOthers()) * stretch() - Leases.PROMISE;
     return !entry.primary().equals(self())
         && secondary.following() == null
         && promisedUntilRunning + extra - environment().runningTime() > 0;

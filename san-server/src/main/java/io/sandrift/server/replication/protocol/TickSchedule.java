@@ -19,8 +19,9 @@ import java.util.function.Predicate;
  * nothing <em>rests</em> until it is woken: by a request, a message, a change of its role or entry,
  * or the end of a lease that it relies on.
  *
- * <p>No rest lasts longer than {@link #REST}. That finds what nobody announces, such as a copy that
- * the planner has set aside. A late visit costs no safety, since each answer checks its lease.
+ * <p>No rest lasts longer than {@link #REST}, times the stretch of a lagging server. That finds
+ * what nobody announces, such as a copy that the planner has set aside. A late visit costs no
+ * safety, since each answer checks its lease.
  */
 final class TickSchedule {
 

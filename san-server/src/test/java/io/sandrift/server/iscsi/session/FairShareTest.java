@@ -60,6 +60,15 @@ class FairShareTest {
   }
 
   @Test
+  void aStuckCommandHoldsNoOtherOnceTheLagHasEnded() {
+    share.ended(SLOW);
+
+    stretch = 1;
+
+    assertThat(share.and(null).delayNanos(512)).isZero();
+  }
+
+  @Test
   void theVolumesOwnLimitStillApplies() {
     share.ended(SLOW);
     running = 0;

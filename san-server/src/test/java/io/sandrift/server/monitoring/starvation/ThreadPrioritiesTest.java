@@ -24,17 +24,17 @@ class ThreadPrioritiesTest {
 
   @Test
   void leasesGoFirstAndTheCompilersLastInAThrottledServer() throws IOException {
-    assertThat(lowered(3, "7\n")).isEqualTo(Map.of(9, 15, 10, 15, 11, 5));
+    assertThat(lowered(15, "7\n")).isEqualTo(Map.of(9, 15, 10, 15, 11, 5));
   }
 
   @Test
-  void nothingIsLoweredWithinTheLimit() throws IOException {
-    assertThat(lowered(0, "7\n")).isEmpty();
+  void nothingIsLoweredForAnEarlierOrBriefThrottling() throws IOException {
+    assertThat(lowered(2, "7\n")).isEmpty();
   }
 
   @Test
   void nothingIsLoweredBesideAnotherProgram() throws IOException {
-    assertThat(lowered(3, "7\n20\n")).isEmpty();
+    assertThat(lowered(15, "7\n20\n")).isEmpty();
   }
 
   @Test
@@ -60,7 +60,7 @@ class ThreadPrioritiesTest {
 
   private Map<Integer, Integer> lowered(int throttledPeriods, String processes) throws IOException {
     write("proc/self/cgroup", "0::/server\n");
-    write("sys/fs/cgroup/server/cpu.stat", "nr_throttled " + throttledPeriods + "\n");
+    write("sys/fs/cgroup/server/cpu.stat", "nr_throttled 100\n");
     write("sys/fs/cgroup/server/cgroup.procs", processes);
     write("proc/self/task/8/comm", "peer-replicas-1\n");
     write("proc/self/task/11/comm", "volume-opening-\n");
@@ -68,7 +68,11 @@ class ThreadPrioritiesTest {
     write("proc/self/task/9/comm", "C1 CompilerThre\n");
     write("proc/self/task/10/comm", "C2 CompilerThre\n");
     Map<Integer, Integer> lowered = new HashMap<>();
-    boolean isDone = new ThreadPriorities(root, lowered::put).lowerIfThrottled();
+    ThreadPriorities priorities = new ThreadPriorities(root, lowered::put);
+    assertThat(priorities.lowerIfThrottled(true)).isFalse();
+    write("sys/fs/cgroup/server/cpu.stat", "nr_throttled " + (100 + throttledPeriods) + "\n");
+
+    boolean isDone = priorities.lowerIfThrottled(true);
     assertThat(isDone).isEqualTo(!lowered.isEmpty());
     return lowered;
   }

@@ -73,6 +73,20 @@ class SlowLinkTest {
   }
 
   @Test
+  @Tag("D7")
+  void aStarvedSecondaryWhoseGrantsComeVeryLateKeepsItsCopy() {
+    Scene scene = scene(3, 2);
+    scene.b.stretch = 10;
+
+    for (int seconds = 1; seconds <= 7; seconds++) {
+      scene.b.linkDelay = seconds * World.SECOND;
+      scene.pass(3000);
+    }
+
+    keepsInSync(scene, List.of(scene.a.id, scene.b.id));
+  }
+
+  @Test
   void aLostReleaseIsSentAgain() {
     Scene scene = scene(3, 2);
     AtomicBoolean isLost = new AtomicBoolean();
