@@ -191,13 +191,14 @@ final class OpeningQueue<T> implements AutoCloseable {
     starting.incrementAndGet();
     owner
         .whenStarted(lineage)
-        .whenComplete((started, failure) -> owner.submit(this::startEnded))
+        .whenComplete((started, failure) -> startEnded())
         .exceptionally(FaultHandler::endOfChain);
   }
 
+  /** On any thread, so that the count falls even while the owner's thread hangs. */
   private void startEnded() {
     starting.decrementAndGet();
-    scheduleBatch();
+    owner.submit(this::scheduleBatch);
   }
 
   /**
