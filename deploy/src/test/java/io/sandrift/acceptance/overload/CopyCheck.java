@@ -32,7 +32,7 @@ final class CopyCheck implements AutoCloseable {
   private final Map<VolumeId, PartitionMap> maps = new HashMap<>();
   private final Set<ServerId> excused = new HashSet<>();
   private final Set<ServerId> removed = new HashSet<>();
-  private final Set<ServerId> restarted = new HashSet<>();
+
   private int drops;
 
   CopyCheck(String connectString, Findings findings) {
@@ -63,9 +63,7 @@ final class CopyCheck implements AutoCloseable {
       for (ServerId server : before.entry(number).inSync()) {
         if (isDropped(server, map.entry(number))) {
           drops++;
-          if (!excused.contains(server)
-              && !removed.contains(server)
-              && !followsACrash(before.entry(number), map.entry(number))) {
+          if (!excused.contains(server) && !removed.contains(server)) {
             findings.add(
                 "a copy at " + server + " was dropped",
                 "partition %d of %s: %s".formatted(number, map.volume(), map.entry(number)));
@@ -73,19 +71,6 @@ final class CopyCheck implements AutoCloseable {
         }
       }
     }
-  }
-
-  /**
-   * Copies may differ after their primary was killed, so one must resync. That is the other one if
-   * the primary is back before it was replaced.
-   */
-  private boolean followsACrash(PartitionEntry before, PartitionEntry now) {
-    return restarted.contains(before.primary()) && now.primary().equals(before.primary());
-  }
-
-  /** This server is killed and started again; that counts until {@link #endExcuses}. */
-  synchronized void noteRestart(String server) {
-    restarted.add(new ServerId(server));
   }
 
   /** A copy that has moved to another server isn't dropped. */
@@ -101,7 +86,6 @@ final class CopyCheck implements AutoCloseable {
 
   synchronized void endExcuses() {
     excused.clear();
-    restarted.clear();
   }
 
   /** The copies at this server no longer count as in sync. */

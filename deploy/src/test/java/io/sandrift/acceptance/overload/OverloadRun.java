@@ -92,9 +92,7 @@ final class OverloadRun implements AutoCloseable {
 
     log("the trigger begins");
     harmed.forEach(copies::excuse);
-    if (plan.rebuild() == Rebuild.RESTART) {
-      harmed.forEach(copies::noteRestart);
-    }
+
     hosts.pace(volumes, plan.areHostsBusy() ? Duration.ZERO : LIGHT_PAUSE);
     List<Future<?>> work = startWork();
     Throughput overloaded = Throughput.during(cluster, hosts, trigger::run);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
  *
  * <ul>
  *   <li>No host gets an error or wrong data. No copy is dropped, except at a server that was killed
- *       or paused alone, or where a killed primary returns before it was replaced.
+ *       or paused alone.
  *   <li>All copies are in sync within a minute of the trigger's end, and stay so.
  *   <li>No message blames a part that the test didn't harm.
  * </ul>

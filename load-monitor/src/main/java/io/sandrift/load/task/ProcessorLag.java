@@ -20,9 +20,6 @@ import org.slf4j.LoggerFactory;
 public final class ProcessorLag {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessorLag.class);
 
-  /** The limit of the factor. A server that is later still counts as failed. */
-  public static final int MAX_STRETCH = 10;
-
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
   /** This process's lag. */
@@ -46,6 +43,11 @@ public final class ProcessorLag {
   /** The factor for timeouts: 1 unless this process is short of processor time. */
   public int stretch() {
     return stretch;
+  }
+
+  /** Whether this process is short of processor time. */
+  public boolean isLagging() {
+    return Stretch.isLagging(stretch);
   }
 
   /** Measures the calling thread until it ends. Does nothing on systems without such figures. */

@@ -29,7 +29,7 @@ class DeferralTest {
 
   @Test
   void theFirstRunAfterTheLagTakesPlace() {
-    AtomicInteger stretch = new AtomicInteger(ProcessorLag.MAX_STRETCH);
+    AtomicInteger stretch = new AtomicInteger(Stretch.MAX);
     Deferral deferral = new Deferral(stretch::get);
     assertThat(deferral.isDue()).isFalse();
 
@@ -72,7 +72,7 @@ class DeferralTest {
             1,
             () -> {
               periods.incrementAndGet();
-              return ProcessorLag.MAX_STRETCH;
+              return Stretch.MAX;
             })) {
       start.accept(worker, () -> atFirstRun.complete(periods.get()));
       return atFirstRun.get();

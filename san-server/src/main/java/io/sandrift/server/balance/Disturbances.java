@@ -2,6 +2,7 @@ package io.sandrift.server.balance;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.RunningClock;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.server.net.peer.TimeoutStretch;
 import java.time.Duration;
 
@@ -18,6 +19,7 @@ public interface Disturbances {
   boolean affect(ServerId server);
 
   static Disturbances ofThisProcess(TimeoutStretch stretch) {
-    return server -> stretch.of(server) > 1 || RunningClock.SYSTEM.hasPausedWithin(AFTER_PAUSE);
+    return server ->
+        Stretch.isLagging(stretch.of(server)) || RunningClock.SYSTEM.hasPausedWithin(AFTER_PAUSE);
   }
 }

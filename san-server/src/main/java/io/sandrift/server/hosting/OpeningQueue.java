@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.StillQueuedException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -207,7 +208,9 @@ final class OpeningQueue<T> implements AutoCloseable {
    */
   private List<Opening<T>> takeBatch() {
     int logins =
-        stretch.getAsInt() > 1 ? Math.min(MAX_LOGINS, MAX_STARTING - starting.get()) : MAX_LOGINS;
+        Stretch.isLagging(stretch.getAsInt())
+            ? Math.min(MAX_LOGINS, MAX_STARTING - starting.get())
+            : MAX_LOGINS;
     Map<VolumeId, Opening<T>> batch = new LinkedHashMap<>();
     fill(batch, opening -> !opening.isForLogin(), MAX_BATCH - 1);
     fill(batch, opening -> !startsALineage(opening), MAX_BATCH - 1);

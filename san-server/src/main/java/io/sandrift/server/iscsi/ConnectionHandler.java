@@ -461,7 +461,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             opening,
             server.limits().loginTimeout(),
             left,
-            () -> !environment.isRelayed() && ProcessorLag.SYSTEM.stretch() > 1,
+            () -> !environment.isRelayed() && ProcessorLag.SYSTEM.isLagging(),
             ctx.executor())
         .whenCompleteAsync(
             (opened, failure) -> opened(ctx, completed, identity, target, opened, failure),

@@ -57,7 +57,8 @@ record BalancingStage(
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(
-                new Repartitioner.Local(storage.self(), volumes.data().online(), store),
+                new Repartitioner.Local(
+                    storage.self(), volumes.data().online(), store, storage.runtime()),
                 volumes.catalog(),
                 new PartitionMaps(storage.zookeeper()),
                 new PlanRecords(storage.zookeeper(), clock),

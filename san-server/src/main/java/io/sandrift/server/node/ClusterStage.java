@@ -69,7 +69,10 @@ record ClusterStage(
     PathWatch paths =
         parts.add(
             new PathWatch(
-                storage.self(), storage.zookeeper(), settings.get(ServerSettings.PEER_PINGS)));
+                storage.self(),
+                storage.zookeeper(),
+                settings.get(ServerSettings.PEER_PINGS),
+                storage.runtime()));
     // A host on this machine calls a group portal that is here from that very address.
     Zones zones =
         parts.add(

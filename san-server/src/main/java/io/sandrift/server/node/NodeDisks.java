@@ -80,7 +80,13 @@ final class NodeDisks {
             storage.zookeeper(), storage.self(), CatalogStart.files(storage.directory()));
     this.open = new Disks(storage.self(), storage.disk(), registry);
     this.classes =
-        parts.add(new DiskClasses(storage.self(), cluster::servers, open, cluster.peers().calls()));
+        parts.add(
+            new DiskClasses(
+                storage.self(),
+                cluster::servers,
+                open,
+                cluster.peers().calls(),
+                storage.runtime()));
     parts.<AutoCloseable>add(
         () -> {
           if (service.isDone()) {

@@ -9,6 +9,7 @@ import io.sandrift.load.service.InstanceRating;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
 import io.sandrift.load.service.NodeReport;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.load.view.Expected;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
@@ -38,9 +39,6 @@ import java.util.stream.Collectors;
 final class NodeDistribution implements DistributionEnvironment {
 
   private static final int KNOCK_MILLIS = 1000;
-
-  /** A server with this factor waits for a processor for over 70 % of the time. */
-  private static final int STARVED_STRETCH = 3;
 
   private final ServerId self;
   private final TimeoutStretch stretch;
@@ -115,7 +113,7 @@ final class NodeDistribution implements DistributionEnvironment {
   @Override
   public boolean isStarved(ServerId server) {
     int factor = server.equals(self) ? stretch.own() : stretch.reportedBy(server);
-    return factor >= STARVED_STRETCH && !CalmReadings.ARE_ON;
+    return Stretch.isOverloaded(factor) && !CalmReadings.ARE_ON;
   }
 
   @Override

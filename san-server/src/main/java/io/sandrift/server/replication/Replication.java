@@ -3,6 +3,7 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.net.StillQueuedException;
@@ -217,7 +218,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     if (!isTicking) {
       return;
     }
-    boolean isCostly = context.replicas().awake() > MANY_REPLICAS || messages.stretch().own() > 1;
+    boolean isCostly =
+        context.replicas().awake() > MANY_REPLICAS || Stretch.isLagging(messages.stretch().own());
     loop.after(isCostly ? SLOW_TICK : TICK, this::tick);
     boolean isWell = !store.health().isHung();
     if (isWell != wasWell) {

@@ -5,6 +5,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.RunningClock;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
@@ -85,7 +86,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void answeredAfter(ServerId server, long nanos) {
-    if (stretch(server) == 1) { // otherwise the delay says nothing about the link
+    if (!Stretch.isLagging(stretch(server))) { // otherwise the delay says nothing about the link
       slowCopies.answeredAfter(server, nanos);
     }
     turns.answeredAfter(server, nanos);

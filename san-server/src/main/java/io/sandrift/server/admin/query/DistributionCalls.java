@@ -1,6 +1,6 @@
 package io.sandrift.server.admin.query;
 
-import io.sandrift.load.task.ProcessorLag;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.server.distribution.TransferException;
@@ -17,8 +17,7 @@ public final class DistributionCalls {
    * Only a backstop. The calls behind a question have timeouts of a few seconds, which grow while
    * either server is short of processor time, and this one must not end before them.
    */
-  private static final Duration QUESTION_LIMIT =
-      Duration.ofSeconds(5).multipliedBy(ProcessorLag.MAX_STRETCH);
+  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5).multipliedBy(Stretch.MAX);
 
   private DistributionCalls() {}
 

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.ProcessorLag;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.server.net.peer.TimeoutStretch;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -37,8 +37,7 @@ final class LagReports {
 
   /** Measures at each call, since the first messages after a pause come before any timer. */
   synchronized boolean keepsPausing() {
-    return pauses.staysOut(
-        nanoTime.getAsLong(), paused.getAsLong(), stretch.own() == ProcessorLag.MAX_STRETCH);
+    return pauses.staysOut(nanoTime.getAsLong(), paused.getAsLong(), stretch.own() == Stretch.MAX);
   }
 
   /**
@@ -49,7 +48,7 @@ final class LagReports {
     int own = stretch.own();
     byte[] message = new byte[KEEPS_PAUSING + 1];
     message[0] = (byte) flags;
-    message[STRETCH] = (byte) (own > 1 && keepsPausing() ? 1 : own);
+    message[STRETCH] = (byte) (Stretch.isLagging(own) && keepsPausing() ? 1 : own);
     message[KEEPS_PAUSING] = (byte) (pauses.isUnstable() ? 1 : 0);
     return message;
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi.session;
 
+import io.sandrift.load.task.Stretch;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +45,10 @@ final class FairShare {
    */
   boolean ended(long nanos) {
     boolean wasLimiting = isLimiting();
-    if (nanos > SLOW.toNanos() && stretch.getAsInt() > 1) {
+    if (nanos > SLOW.toNanos() && Stretch.isLagging(stretch.getAsInt())) {
       limit = Math.max(1, Math.min(limit, running.getAsInt()) / 2);
     } else if (wasLimiting) {
-      limit += stretch.getAsInt() > 1 ? 1 / limit : 1;
+      limit += Stretch.isLagging(stretch.getAsInt()) ? 1 / limit : 1;
     }
     return wasLimiting != isLimiting();
   }
@@ -64,7 +65,7 @@ final class FairShare {
     return new Throttle() {
       @Override
       public long delayNanos(long bytes) {
-        if (stretch.getAsInt() > 1 && running.getAsInt() >= (int) limit) {
+        if (Stretch.isLagging(stretch.getAsInt()) && running.getAsInt() >= (int) limit) {
           return POLL_NANOS;
         }
         return volume == null ? 0 : volume.delayNanos(bytes);

@@ -81,7 +81,7 @@ public final class ThreadPriorities {
     thread.every(
         PERIOD,
         () -> {
-          if (priority.lowerIfThrottled(ProcessorLag.SYSTEM.stretch() > 1)) {
+          if (priority.lowerIfThrottled(ProcessorLag.SYSTEM.isLagging())) {
             thread.close();
           }
         });

@@ -8,6 +8,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.io.IOException;
@@ -117,7 +118,7 @@ public final class PathWatch implements AutoCloseable {
   private final ServerId self;
   private final boolean mayPing;
   private final ZnodeTable<PathReport> table;
-  private final Worker thread = Worker.deferrable("paths");
+  private final Worker thread;
   private final Worker waiting = new Worker("paths-zk");
   private final Names names = new Names(InetAddress::getByName);
   private final Map<String, Probe> probes = new HashMap<>();
@@ -136,7 +137,9 @@ public final class PathWatch implements AutoCloseable {
   private volatile PathView view = PathView.NONE;
   private volatile int narrowed;
 
-  public PathWatch(ServerId self, CuratorFramework zookeeper, boolean mayPing) {
+  public PathWatch(
+      ServerId self, CuratorFramework zookeeper, boolean mayPing, ServerRuntime runtime) {
+    this.thread = runtime.deferrableWorker("paths");
     this.mayPing = mayPing;
     this.self = self;
     this.table =

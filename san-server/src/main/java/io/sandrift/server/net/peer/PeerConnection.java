@@ -9,6 +9,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.RunningClock;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
@@ -409,8 +410,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     long now = RunningClock.SYSTEM.getAsLong();
     long silence = now - lastHeardNanos;
     long waited = underWay.longestWait(now);
-    boolean isSuspected = suspectedUntil - now > 0;
     int factor = stretch.of(peer);
+    // A closed connection would cost a starved server all its other copies, too.
+    boolean isSuspected = suspectedUntil - now > 0 && !Stretch.isStarved(factor);
     if (silence > factor * limits.silence().toNanos()
         || (isSuspected && isPingUnderWay && silence > factor * SUSPECT_LIMIT_NANOS)) {
       return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";

@@ -3,6 +3,7 @@ package io.sandrift.server.net.peer;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
+import io.sandrift.load.task.Stretch;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +48,7 @@ public final class TimeoutStretch {
 
   /** Notes the factor that a server has reported. Older versions report 0. */
   public void report(ServerId server, int stretch) {
-    int limited = Math.min(stretch, ProcessorLag.MAX_STRETCH);
+    int limited = Math.min(stretch, Stretch.MAX);
     if (limited <= 1) {
       reports.remove(server);
     } else {
@@ -73,9 +74,8 @@ public final class TimeoutStretch {
 
   /** How many servers are short of processor time, this one included. */
   public long laggingServers() {
-    long now = runningTime.getAsLong();
-    return reports.values().stream().filter(report -> now - report.expiresAt <= 0).count()
-        + (own() > 1 ? 1 : 0);
+    return reports.keySet().stream().map(this::reportedBy).filter(Stretch::isLagging).count()
+        + (Stretch.isLagging(own()) ? 1 : 0);
   }
 
   /** The factor that another server has reported for itself; 1 once that has expired. */
@@ -86,15 +86,7 @@ public final class TimeoutStretch {
 
   /** The factor for the answers of one server. */
   public int of(ServerId server) {
-    if (down.contains(server)) {
-      return 1;
-    }
-    Report report = reports.get(server);
-    if (report != null && runningTime.getAsLong() - report.expiresAt > 0) {
-      reports.remove(server, report);
-      return own();
-    }
-    return report == null ? own() : Math.max(own(), report.stretch);
+    return down.contains(server) ? 1 : Math.max(own(), reportedBy(server));
   }
 
   /** The factor for work that involves any server. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.disks;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -47,13 +48,18 @@ public final class DiskClasses implements AutoCloseable {
   private final Supplier<Collection<ServerId>> members;
   private final Disks disks;
   private final PeerCalls peers;
-  private final Worker thread = Worker.deferrable("disk-classes");
+  private final Worker thread;
 
   /** Empty for a server that didn't answer the last question. */
   private final Map<ServerId, Optional<Free>> heard = new ConcurrentHashMap<>();
 
   public DiskClasses(
-      ServerId self, Supplier<Collection<ServerId>> members, Disks disks, PeerCalls peers) {
+      ServerId self,
+      Supplier<Collection<ServerId>> members,
+      Disks disks,
+      PeerCalls peers,
+      ServerRuntime runtime) {
+    this.thread = runtime.deferrableWorker("disk-classes");
     this.self = self;
     this.members = members;
     this.disks = disks;

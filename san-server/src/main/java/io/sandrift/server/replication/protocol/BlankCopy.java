@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
+import io.sandrift.load.task.Stretch;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +82,7 @@ final class BlankCopy {
    */
   void tick(long now) {
     int stretch = replica.environment().stretch(replica.self());
-    if (stretch > 1 && now - waitingSince > Takeover.FIRST_SETTLING / 4 * stretch) {
+    if (Stretch.isLagging(stretch) && now - waitingSince > Takeover.FIRST_SETTLING / 4 * stretch) {
       takeWaiting().forEach(reply -> reply.accept(Answer.Plain.OPENING));
     }
   }

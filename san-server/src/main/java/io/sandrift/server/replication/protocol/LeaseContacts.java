@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Stretch;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -10,9 +11,6 @@ import java.util.Map;
  * this server. That stops it from serving, but is no reason to remove a member or to take over.
  */
 final class LeaseContacts {
-
-  /** A thread with this stretch waits for a processor for nearly 90 % of the time. */
-  private static final int STARVED_STRETCH = 8;
 
   private record Contact(long process, long at) {}
 
@@ -31,7 +29,7 @@ final class LeaseContacts {
    * @param askedAt in running time
    */
   void granted(ServerRun secondary, long askedAt) {
-    boolean isStarved = environment.stretch(secondary.server()) >= STARVED_STRETCH;
+    boolean isStarved = Stretch.isStarved(environment.stretch(secondary.server()));
     grants.put(
         secondary.server(),
         new Contact(secondary.number(), isStarved ? environment.runningTime() : askedAt));

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Stretch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -71,7 +72,7 @@ final class PeerDelays {
     peer.refuses = !(answer instanceof Answer.Granted);
     int stretch = environment.stretch(server);
     peer.heardUntil = now + 2 * Leases.RENEW * stretch;
-    if (now - askedAt <= PROMPT * stretch) {
+    if (now - askedAt <= PROMPT * stretch || Stretch.isStarved(stretch)) {
       peer.lateInARow = 0;
       promptAt = askedAt - promptAt > 0 ? askedAt : promptAt;
     } else if (isPeriodic && ++peer.lateInARow >= LATE_ANSWERS) {
@@ -87,6 +88,13 @@ final class PeerDelays {
   /** Whether this server may be cut off: nothing that it has asked since got a prompt answer. */
   boolean hearsNobodySince(long time) {
     return canTell() && promptAt - time < 0;
+  }
+
+  /**
+   * The largest stretch of the servers that are asked, any of which may show that the link works.
+   */
+  int stretch() {
+    return peers.keySet().stream().mapToInt(environment::stretch).max().orElse(1);
   }
 
   boolean isLate(ServerId server) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,9 +53,6 @@ public final class Replica {
    */
   private static final long STARTING = Duration.ofSeconds(5).toNanos();
 
-  /** How long a member goes on waiting for a new link while the entry's primary answers. */
-  private static final long LINKING = Duration.ofSeconds(3).toNanos();
-
   private static final long OFFER_AGAIN = Duration.ofMillis(400).toNanos();
 
   private final long openedAt;
@@ -64,6 +62,7 @@ public final class Replica {
   private final TrackedCopy copy;
   private final SecondaryRole secondary;
   private final Candidacy candidacy;
+  private final LinkWait linkWait;
 
   /** Null unless the entry was blank when this replica was opened. */
   private final @Nullable BlankCopy blankCopy;
@@ -77,9 +76,6 @@ public final class Replica {
   /** Until when this server has promised not to take over, whomever it follows now. */
   private long promisedUntil;
 
-  /** The same in running time, which a pause of this server doesn't use up. */
-  private long promisedUntilRunning;
-
   /**
    * Whether the request ids match the data. They do if this process was in sync under the primary
    * that it replaces.
@@ -92,10 +88,6 @@ public final class Replica {
   private boolean isClosed;
   private boolean isOutOfService;
   private long offerAt;
-  private long awaitsLinkUntil;
-
-  /** When this replica was opened, or last saw a primary begin, in running time. */
-  private long linkDueSince;
 
   /** The flushes that wait for this replica as a secondary, the oldest first. */
   private final Queue<Reply> flushes = new ArrayDeque<>(1);
@@ -119,11 +111,11 @@ public final class Replica {
     this.secondary = new SecondaryRole(this, copy);
     this.candidacy = new Candidacy(this, host);
     this.blankCopy = entry.isBlank() ? new BlankCopy(this) : null;
+    this.linkWait = new LinkWait(host.environment());
     this.openedAt = now();
     promiseUntil(now());
     this.offerAt = now();
-    this.awaitsLinkUntil = now();
-    this.linkDueSince = environment().runningTime();
+
     renewals().share(entry, 1);
     if (rules().has(SafetyRule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {
       promise();
@@ -154,14 +146,14 @@ public final class Replica {
     if (flaw != null) {
       goOutOfService(flaw);
     } else if (isOutOfService) {
-      offerLead(now);
+      offerLead(now, server -> {});
     } else if (primaryRole != null) {
       primaryRole.tick(now);
     } else if (takeover != null) {
       takeover.tick(now);
     } else if (blankCopy != null && entry.isBlank()) {
       leadFirst(blankCopy, now);
-    } else if (isAwaitingLink(now) && renewals().delays().isHeard(entry.primary())) {
+    } else if (isAwaitingLink() && renewals().delays().isHeard(entry.primary())) {
       promise(); // Taking over would drop a primary that is only slow to begin.
     } else if (!hasPromised(now - headStartOfOthers())
         && !hasJustHeardPrimary()
@@ -169,7 +161,7 @@ public final class Replica {
         && candidacy.mayLead(now)) {
       // Behind a slow link, resuming again and again would keep a healthy member from the lead.
       if (leftEqual.isEmpty()
-          && stretch() > 1
+          && Stretch.isLagging(stretch())
           && mayResume()
           && !renewals().delays().isMostLate()) {
         resume(); // A plain takeover would drop members that are only late.
@@ -192,7 +184,7 @@ public final class Replica {
     }
     return primaryRole != null
         ? primaryRole.waitsForNothingUntil(time)
-        : awaitsLinkUntil - now() <= 0 && secondary.following() != null;
+        : !linkWait.isLinkExpected(entry.primary()) && secondary.following() != null;
   }
 
   /** A primary's leases, or a secondary's promise. */
@@ -222,12 +214,9 @@ public final class Replica {
     leftEqual = equal;
   }
 
-  private boolean isAwaitingLink(long now) {
-    boolean mayBeLate =
-        secondary.following() == null
-            && stretch() > 1
-            && !environment().hasTimedOut(entry.primary(), linkDueSince, LINKING);
-    return awaitsLinkUntil - now > 0 || mayBeLate;
+  private boolean isAwaitingLink() {
+    return linkWait.isLinkExpected(entry.primary())
+        || (secondary.following() == null && linkWait.isPrimaryLagging(entry.primary(), stretch()));
   }
 
   /**
@@ -235,10 +224,9 @@ public final class Replica {
    * for a pause that the primary has shared.
    */
   private boolean isPrimaryJustLate() {
-    long extra = (Leases.PROMISE + headStartOfOthers()) * stretch() - Leases.PROMISE;
     return !entry.primary().equals(self())
         && secondary.following() == null
-        && promisedUntilRunning + extra - environment().runningTime() > 0;
+        && linkWait.isWithinStretchedPromise(headStartOfOthers(), stretch());
   }
 
   /** The largest {@link ReplicaEnvironment#stretch} of the in-sync set. */
@@ -248,12 +236,6 @@ public final class Replica {
       largest = Math.max(largest, environment().stretch(server));
     }
     return largest;
-  }
-
-  /** Another member is becoming primary, and will open a link. */
-  private void awaitLink() {
-    awaitsLinkUntil = now() + LINKING;
-    linkDueSince = environment().runningTime();
   }
 
   /** Checks the invariants that cost little. Returns the first that is broken, or null. */
@@ -281,12 +263,23 @@ public final class Replica {
   /**
    * Asks the other members in turn to take over, if the entry names this server as the primary.
    * They don't begin by themselves, since this server goes on renewing its leases.
+   *
+   * @param declined is told of a member that isn't taking over
    */
-  void offerLead(long now) {
+  void offerLead(long now, Consumer<ServerId> declined) {
     List<ServerId> set = entry.inSync();
     if (entry.primary().equals(self()) && set.size() > 1 && now - offerAt >= 0) {
       offerAt = now + OFFER_AGAIN;
-      host.release(partition, entry, set.get(1 + Math.floorMod(offers++, set.size() - 1)));
+      ServerId member = set.get(1 + Math.floorMod(offers++, set.size() - 1));
+      host.release(
+          partition,
+          entry,
+          member,
+          answer -> {
+            if (answer != Answer.Plain.DONE) {
+              declined.accept(member);
+            }
+          });
     }
   }
 
@@ -360,9 +353,9 @@ public final class Replica {
     }
     leftEqual = List.of();
     if (!newer.primary().equals(before.primary())) {
-      awaitLink();
+      linkWait.expectLink();
     } else if (secondary.following() == null) {
-      linkDueSince = environment().runningTime();
+      linkWait.restart(newer.primary());
     }
     if (before.isBlank() && !newer.primary().equals(self())) {
       // The first primary needs a moment to open its links. Taking over would drop its copy.
@@ -577,6 +570,10 @@ public final class Replica {
     return isClosed;
   }
 
+  boolean isTakingOver() {
+    return takeover != null;
+  }
+
   boolean mayFollow() {
     return !isClosed && !isOutOfService && primaryRole == null && takeover == null;
   }
@@ -584,7 +581,7 @@ public final class Replica {
   void follow(ServerId primary) {
     // This promise covers the time until the primary asks for its first lease.
     promise();
-    awaitsLinkUntil = now();
+    linkWait.linkOpened();
     become(Role.FOLLOWING, "accepts a link of " + primary);
   }
 
@@ -613,7 +610,7 @@ public final class Replica {
 
   private void promiseUntil(long time) {
     promisedUntil = time;
-    promisedUntilRunning = environment().runningTime() + (time - now());
+    linkWait.promisedFor(time - now());
   }
 
   /** Leaves time to a successor that may have to wait for read leases before it takes over. */
@@ -644,7 +641,7 @@ public final class Replica {
       primaryRole.repair(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
     } else {
       if (message instanceof Message.Settle) {
-        awaitLink();
+        linkWait.expectLink();
       }
       secondary.handle(from, message, reply);
     }

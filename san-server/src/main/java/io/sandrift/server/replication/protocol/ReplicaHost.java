@@ -2,6 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.util.function.Consumer;
 
 /**
  * The state that all replicas in one server process share.
@@ -40,12 +41,11 @@ record ReplicaHost(
   /**
    * Tells a member to take over, whatever link it follows. This server must not lead by the entry.
    */
-  void release(PartitionId partition, PartitionEntry entry, ServerId member) {
+  void release(
+      PartitionId partition, PartitionEntry entry, ServerId member, Consumer<Answer> then) {
     boolean hasReaders = hasReadersBesides(member, partition, entry);
     environment.send(
-        member,
-        new Message.Release(partition, LinkId.NONE, entry, false, hasReaders),
-        answer -> {});
+        member, new Message.Release(partition, LinkId.NONE, entry, false, hasReaders), then);
   }
 
   /** Whether a secondary other than the next primary may hold one. */

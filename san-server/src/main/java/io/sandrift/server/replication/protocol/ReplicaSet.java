@@ -293,7 +293,7 @@ final class ReplicaSet {
     }
     boolean hearsNobody = delays.hearsNobodySince(doubtSince);
     if (delays.isMostLate()
-        || (hearsNobody && replica.now() - doubtSince > DOUBT * replica.stretch())) {
+        || (hearsNobody && replica.now() - doubtSince > DOUBT * delays.stretch())) {
       primaryRole.stepDownFor(silent);
       return true;
     }

@@ -195,7 +195,7 @@ public final class Replicas {
    * @param entry names this server as the primary
    */
   public void release(PartitionId partition, PartitionEntry entry, ServerId member) {
-    host.release(partition, entry, member);
+    host.release(partition, entry, member, answer -> {});
   }
 
   /** See {@link LeaseRenewals#meet}. */

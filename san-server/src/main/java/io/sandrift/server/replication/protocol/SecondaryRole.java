@@ -61,7 +61,7 @@ final class SecondaryRole {
       clear(clear, reply);
     } else if (message instanceof Message.Release release) {
       release(from, release);
-      reply.accept(Answer.Plain.DONE);
+      reply.accept(replica.isTakingOver() ? Answer.Plain.DONE : Answer.Plain.REFUSED);
     } else if (message instanceof Message.Settle settle) {
       settle(settle, reply);
     } else if (message instanceof Message.AskStanding ask) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Stretch;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +54,9 @@ final class Takeover {
 
   /** The members of a blank entry that weren't ready, and are asked again at the next tick. */
   private final List<ServerId> unready = new ArrayList<>(0);
+
+  /** The members that were offered the primary role, and aren't taking over. */
+  private final Set<ServerId> declined = new LinkedHashSet<>();
 
   private final long began;
   private final List<ServerId> replaced;
@@ -238,14 +242,28 @@ final class Takeover {
             && removed.stream().anyMatch(server -> delays.isLate(server) && delays.mayLead(server));
     if (entry.primary().equals(replica.self()) && !entry.isBlank()) {
       // The others have had the time of this server's promise already.
-      boolean waits = isLinkSlow && now - began < HEAD_START_OF_SUCCESSOR;
+      boolean waits =
+          (isLinkSlow && now - began < HEAD_START_OF_SUCCESSOR)
+              || removed.stream().anyMatch(server -> mayBeTakingOver(server, now));
       if (waits) {
-        replica.offerLead(now);
+        replica.offerLead(now, declined::add);
       }
       return waits;
     }
     return now - began < HEAD_START
         && (isLinkSlow || delays.hearsNobodySince(now - Leases.SERVE * replica.stretch()));
+  }
+
+  /**
+   * Whether a member may have failed to replace this restarted primary only for a lack of processor
+   * time. If this server won that race, the member would lose its copy although it hasn't failed.
+   */
+  private boolean mayBeTakingOver(ServerId server, long now) {
+    int stretch = replica.environment().stretch(server);
+    return Stretch.isLagging(stretch)
+        && !declined.contains(server)
+        && replica.renewals().delays().mayLead(server)
+        && now - began < HEAD_START * stretch;
   }
 
   private void change(long now) {

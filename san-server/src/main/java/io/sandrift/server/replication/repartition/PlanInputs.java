@@ -58,7 +58,7 @@ final class PlanInputs implements AutoCloseable {
   private final Repartitioner.Servers cluster;
   private final Duration interval;
   private final PartitionRates rates = new PartitionRates();
-  private final Worker thread = Worker.deferrable("repartition-survey");
+  private final Worker thread;
 
   /**
    * What one server says.
@@ -77,6 +77,7 @@ final class PlanInputs implements AutoCloseable {
    * @param interval between two looks at what passes through this server's partitions
    */
   PlanInputs(Repartitioner.Local local, Repartitioner.Servers servers, Duration interval) {
+    this.thread = local.runtime().deferrableWorker("repartition-survey");
     this.self = local.self();
     this.volumes = local.volumes();
     this.room = local.room();

@@ -4,6 +4,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
@@ -108,7 +109,8 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   private final Worker automatic = new Worker("auto-rebalance");
 
   /** This server, and the data that it holds. */
-  public record Local(ServerId self, HostedLineages volumes, StoreRoom room) {}
+  public record Local(
+      ServerId self, HostedLineages volumes, StoreRoom room, ServerRuntime runtime) {}
 
   /**
    * What is known of all servers, and the way to them.

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ServerRuntime;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,8 @@ class PathWatchTest {
   @Test
   void theNameOfAServerIsLookedUp() {
     NamedPeer around = new NamedPeer();
-    try (PathWatch watch = new PathWatch(new ServerId("a"), ENSEMBLE.client(), true)) {
+    try (PathWatch watch =
+        new PathWatch(new ServerId("a"), ENSEMBLE.client(), true, new ServerRuntime())) {
       watch.start(around, () -> {}).wake();
 
       await()

@@ -87,6 +87,53 @@ class SlowLinkTest {
   }
 
   @Test
+  @Tag("D7")
+  void aStarvedThirdServerIsNoReasonToGiveTheLeadToAHungSecondary() {
+    Scene scene = scene(3, 2);
+    SimulatedServer third = scene.world.servers().get(2);
+    third.stretch = 10;
+    third.linkDelay = 2 * World.SECOND;
+    scene.pass(8000);
+
+    scene.b.pause();
+    scene.pass(2600);
+    scene.b.resume();
+
+    keepsInSync(scene, List.of(scene.a.id));
+  }
+
+  @Test
+  @Tag("D7")
+  void aRestartedPrimaryLetsALaggingSecondaryFinishItsTakeover() {
+    Scene scene = scene(3, 2);
+    scene.writeAtAllBut(scene.b);
+    scene.b.stretch = 10;
+    scene.world.ignoresChangesOf = scene.b;
+
+    scene.a.kill();
+    scene.a.start();
+    scene.pass(1000);
+    long epoch = scene.entry().epoch();
+    scene.pass(5000);
+
+    assertThat(scene.entry().epoch()).isEqualTo(epoch);
+  }
+
+  @Test
+  @Tag("D7")
+  void aRestartedPrimaryDoesNotWaitForALaggingSecondaryThatHasRestartedToo() {
+    Scene scene = scene(3, 2);
+    scene.writeAtAllBut(scene.b);
+    scene.b.stretch = 10;
+
+    List.of(scene.a, scene.b).forEach(SimulatedServer::kill);
+    List.of(scene.a, scene.b).forEach(SimulatedServer::start);
+    scene.pass(4000);
+
+    assertThat(scene.leading(scene.a)).isNotNull();
+  }
+
+  @Test
   void aLostReleaseIsSentAgain() {
     Scene scene = scene(3, 2);
     AtomicBoolean isLost = new AtomicBoolean();

@@ -1,0 +1,31 @@
+package io.sandrift.load.task;
+
+/**
+ * Names the levels of the factor by which a server stretches its timeouts while it is short of
+ * processor time. {@link ProcessorLag} measures the factor.
+ */
+public final class Stretch {
+
+  /** The limit of the factor. A server that is later still counts as failed. */
+  public static final int MAX = 10;
+
+  private Stretch() {}
+
+  /** Whether the server's threads wait for a processor for most of the time. */
+  public static boolean isLagging(int stretch) {
+    return stretch > 1;
+  }
+
+  /** Whether they wait for over 70 % of the time, so that the server should get no more work. */
+  public static boolean isOverloaded(int stretch) {
+    return stretch >= 3;
+  }
+
+  /**
+   * Whether they wait for nearly 90 % of the time. The delay of an answer then says nothing about a
+   * link or a disk.
+   */
+  public static boolean isStarved(int stretch) {
+    return stretch >= 8;
+  }
+}

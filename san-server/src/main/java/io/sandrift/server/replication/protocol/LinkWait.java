@@ -1,0 +1,72 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Stretch;
+import java.time.Duration;
+
+/**
+ * Decides how long a secondary waits for its primary to open a link, before it takes over. A
+ * takeover would drop the copy of a primary that is only late. All times are in {@link
+ * ReplicaEnvironment#runningTime}, so a pause of this server doesn't use them up. Safety doesn't
+ * depend on this wait; it depends on {@link Replica#promise}.
+ */
+final class LinkWait {
+
+  /** How long a primary that answers may take to open a link. */
+  private static final long TIMEOUT = Duration.ofSeconds(3).toNanos();
+
+  private final ReplicaEnvironment environment;
+  private long beganAt;
+  private long promiseEndsAt;
+
+  /** Whether a member is known to be becoming primary. */
+  private boolean isLinkAnnounced;
+
+  LinkWait(ReplicaEnvironment environment) {
+    this.environment = environment;
+    this.beganAt = environment.runningTime();
+  }
+
+  /** Notes that another member is becoming primary, and will open a link. */
+  void expectLink() {
+    isLinkAnnounced = true;
+    beganAt = environment.runningTime();
+  }
+
+  /** Begins the wait again, since the primary has shown that it is working. */
+  void restart(ServerId primary) {
+    isLinkAnnounced = isLinkExpected(primary);
+    beganAt = environment.runningTime();
+  }
+
+  void linkOpened() {
+    isLinkAnnounced = false;
+  }
+
+  void promisedFor(long nanos) {
+    promiseEndsAt = environment.runningTime() + nanos;
+  }
+
+  /**
+   * Whether an announced link is still due. A wait that has ended stays so if the stretch grows.
+   */
+  boolean isLinkExpected(ServerId primary) {
+    isLinkAnnounced = isLinkAnnounced && !environment.hasTimedOut(primary, beganAt, TIMEOUT);
+    return isLinkAnnounced;
+  }
+
+  /** Whether a primary that answers may not have had the processor time to open its link. */
+  boolean isPrimaryLagging(ServerId primary, int stretch) {
+    return Stretch.isLagging(stretch) && !environment.hasTimedOut(primary, beganAt, TIMEOUT);
+  }
+
+  /**
+   * Whether the last promise would still hold, but for pauses here and a lack of processor time.
+   *
+   * @param delay how much longer this replica lets others go first
+   */
+  boolean isWithinStretchedPromise(long delay, int stretch) {
+    long extra = (Leases.PROMISE + delay) * stretch - Leases.PROMISE;
+    return promiseEndsAt + extra - environment.runningTime() > 0;
+  }
+}
