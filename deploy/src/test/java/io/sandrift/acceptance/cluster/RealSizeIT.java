@@ -28,6 +28,9 @@ class RealSizeIT {
   /** Both copies of each block's stripe unit, twice, and the classes of a server that starts. */
   private static final int MOST_MIB_READ = 4 * BLOCKS + 200;
 
+  /** After a crash, each of twelve disks reads its whole write log, to find damage in it. */
+  private static final int MIB_OF_WRITE_LOGS = 12 * 65;
+
   private static final int MOST_MIB_OF_HEAP = 96;
 
   @TempDir Path directory;
@@ -56,9 +59,11 @@ class RealSizeIT {
     List<MatchResult> steps = STEP.matcher(table).results().toList();
     assertThat(steps).as(table).hasSize(STEPS);
     for (MatchResult step : steps) {
+      boolean isCrash =
+          step.group(1).startsWith("kill -9") || step.group(1).startsWith("power cut");
       assertThat(Long.parseLong(step.group(2)))
           .as("MiB read to %s, in%s", step.group(1), table)
-          .isLessThan(MOST_MIB_READ);
+          .isLessThan(MOST_MIB_READ + (isCrash ? MIB_OF_WRITE_LOGS : 0));
       assertThat(Long.parseLong(step.group(3)))
           .as("MiB of heap to %s, in%s", step.group(1), table)
           .isLessThan(MOST_MIB_OF_HEAP);
