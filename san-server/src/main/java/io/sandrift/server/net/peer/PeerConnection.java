@@ -411,13 +411,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     long silence = now - lastHeardNanos;
     long waited = underWay.longestWait(now);
     int factor = stretch.of(peer);
-    // A closed connection would cost a starved server all its other copies, too.
-    boolean isSuspected = suspectedUntil - now > 0 && !Stretch.isStarved(factor);
+    // A closed connection would cost an overloaded server all its other copies, too.
+    long suspectLimit = SUSPECT_LIMIT_NANOS * factor * (Stretch.isOverloaded(factor) ? 3 : 1);
+    // The suspicion lasts for as long as a request from its time is unanswered.
+    boolean isSuspected = suspectedUntil - (now - waited) > 0;
     if (silence > factor * limits.silence().toNanos()
-        || (isSuspected && isPingUnderWay && silence > factor * SUSPECT_LIMIT_NANOS)) {
+        || (isSuspected && isPingUnderWay && silence > suspectLimit)) {
       return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";
     }
-    return isSuspected && waited > factor * SUSPECT_LIMIT_NANOS
+    return isSuspected && waited > suspectLimit
         ? "others have given it up, and a request has waited for "
             + TimeUnit.NANOSECONDS.toMillis(waited)
             + " ms"

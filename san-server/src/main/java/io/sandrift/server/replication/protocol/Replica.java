@@ -146,7 +146,7 @@ public final class Replica {
     if (flaw != null) {
       goOutOfService(flaw);
     } else if (isOutOfService) {
-      offerLead(now, server -> {});
+      offerLead(now);
     } else if (primaryRole != null) {
       primaryRole.tick(now);
     } else if (takeover != null) {
@@ -263,23 +263,21 @@ public final class Replica {
   /**
    * Asks the other members in turn to take over, if the entry names this server as the primary.
    * They don't begin by themselves, since this server goes on renewing its leases.
-   *
-   * @param declined is told of a member that isn't taking over
    */
-  void offerLead(long now, Consumer<ServerId> declined) {
+  void offerLead(long now) {
     List<ServerId> set = entry.inSync();
     if (entry.primary().equals(self()) && set.size() > 1 && now - offerAt >= 0) {
+      offerLeadTo(set.get(1 + Math.floorMod(offers++, set.size() - 1)), now, answer -> {});
+    }
+  }
+
+  /**
+   * Asks one member to take over, unless one was asked a moment ago. It answers DONE if it does.
+   */
+  void offerLeadTo(ServerId member, long now, Consumer<Answer> then) {
+    if (now - offerAt >= 0) {
       offerAt = now + OFFER_AGAIN;
-      ServerId member = set.get(1 + Math.floorMod(offers++, set.size() - 1));
-      host.release(
-          partition,
-          entry,
-          member,
-          answer -> {
-            if (answer != Answer.Plain.DONE) {
-              declined.accept(member);
-            }
-          });
+      host.release(partition, entry, member, then);
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -242,13 +243,16 @@ final class Takeover {
             && removed.stream().anyMatch(server -> delays.isLate(server) && delays.mayLead(server));
     if (entry.primary().equals(replica.self()) && !entry.isBlank()) {
       // The others have had the time of this server's promise already.
-      boolean waits =
-          (isLinkSlow && now - began < HEAD_START_OF_SUCCESSOR)
-              || removed.stream().anyMatch(server -> mayBeTakingOver(server, now));
-      if (waits) {
-        replica.offerLead(now, declined::add);
+      if (isLinkSlow && now - began < HEAD_START_OF_SUCCESSOR) {
+        replica.offerLead(now);
+        return true;
       }
-      return waits;
+      // One at a time: two members that took over at once would refuse each other.
+      Optional<ServerId> successor =
+          removed.stream().filter(server -> mayBeTakingOver(server, now)).findFirst();
+      successor.ifPresent(
+          server -> replica.offerLeadTo(server, now, answer -> offerAnswered(server, answer)));
+      return successor.isPresent();
     }
     return now - began < HEAD_START
         && (isLinkSlow || delays.hearsNobodySince(now - Leases.SERVE * replica.stretch()));
@@ -264,6 +268,12 @@ final class Takeover {
         && !declined.contains(server)
         && replica.renewals().delays().mayLead(server)
         && now - began < HEAD_START * stretch;
+  }
+
+  private void offerAnswered(ServerId server, Answer answer) {
+    if (answer != Answer.Plain.DONE) {
+      declined.add(server);
+    }
   }
 
   private void change(long now) {
