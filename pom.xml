@@ -15,12 +15,18 @@
     </license>
   </licenses>
 
-  <!-- Dependencies point one way: san-server -> volume-manager -> load-monitor, san-server -> san-client, deploy -> all. -->
+  <!-- A module uses only modules above it; docs/architecture.md draws them. -->
   <modules>
     <module>load-monitor</module>
     <module>volume-manager</module>
+    <module>volume-manager/backup</module>
+    <module>volume-manager/dashboard</module>
+    <module>volume-manager/cli</module>
     <module>san-client</module>
     <module>san-server</module>
+    <module>deploy/linux</module>
+    <module>deploy/csi</module>
+    <module>deploy/host-tools</module>
     <module>deploy</module>
   </modules>
 
@@ -117,12 +123,42 @@
       </dependency>
       <dependency>
         <groupId>io.sandrift</groupId>
+        <artifactId>volume-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sandrift</groupId>
+        <artifactId>volume-dashboard</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sandrift</groupId>
+        <artifactId>volume-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sandrift</groupId>
         <artifactId>san-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.sandrift</groupId>
         <artifactId>san-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sandrift</groupId>
+        <artifactId>deploy-linux</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sandrift</groupId>
+        <artifactId>deploy-csi</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sandrift</groupId>
+        <artifactId>deploy-host-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -123,19 +123,19 @@ maven=(
 )
 
 forget_reports() {
-  rm -rf ./*/target/{surefire,failsafe}-reports
+  rm -rf ./{*,*/*}/target/{surefire,failsafe}-reports
   mkdir -p "$logs"
 }
 
 save_reports() { # DIRECTORY
   rm -rf "$1" && mkdir -p "$1"
-  find ./*/target -maxdepth 2 \( -path '*-reports/*.txt' -o -name 'faults-*.txt' \) -exec cp --backup=numbered -t "$1" {} +
+  find ./{*,*/*}/target -maxdepth 2 \( -path '*-reports/*.txt' -o -name 'faults-*.txt' \) -exec cp --backup=numbered -t "$1" {} +
 }
 
 # Names the test classes that take several seeds, and those whose source matches a further pattern.
 seeded_classes() { # [PATTERN]
   grep -rlE --include='*Test.java' --include='*IT.java' \
-    "\bSeeds\.(each|stream)|@Seeded\(|Schedules\.assert${1:+|$1}" ./*/src/test/java |
+    "\bSeeds\.(each|stream)|@Seeded\(|Schedules\.assert${1:+|$1}" ./{*,*/*}/src/test/java |
     sed -E 's,.*/(.*)\.java,\1,' | sort -u
 }
 
@@ -144,7 +144,7 @@ select_classes() { # CLASS...
   local class file sources source unit=None system=None modules=
   for class; do
     file=${class%%#*}
-    sources=$(find ./*/src/test/java -path "*/${file//.//}.java")
+    sources=$(find ./{*,*/*}/src/test/java -path "*/${file//.//}.java")
     [[ $sources && ${class%%#*} =~ (Test|IT)$ ]] || refuse "there is no test class '$class'"
     if [[ ${class%%#*} == *IT ]]; then system+=,$class; else unit+=,$class; fi
     for source in $sources; do modules+=,${source%%/src/*}; done
@@ -187,7 +187,7 @@ failed_classes() { # LOG...
 }
 
 reports_of() { # CLASS SUFFIX
-  find ./*/target -path '*-reports/*' \( -name "*.$1$2" -o -name "*.$1\$*$2" \) -exec cat {} +
+  find ./{*,*/*}/target -path '*-reports/*' \( -name "*.$1$2" -o -name "*.$1\$*$2" \) -exec cat {} +
 }
 
 # Prints a class's failures, and for each seed among them the command that repeats it.
@@ -220,7 +220,7 @@ seeds_in() { # CLASS SUFFIX
 # Fails if Netty's leak detection has found a buffer lost.
 check_leaks() { # LOG
   local leaks
-  leaks=$(grep -rs -A 20 'LEAK: ' "$1" ./*/target/*-reports --exclude='*.xml') || true
+  leaks=$(grep -rs -A 20 'LEAK: ' "$1" ./{*,*/*}/target/*-reports --exclude='*.xml') || true
   [ "$leaks" ] || return 0
   sed -n 1,200p <<<"$leaks"
   echo "buffers were leaked; the reports above say where each was made"

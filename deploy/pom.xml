@@ -8,7 +8,7 @@
   </parent>
   <artifactId>deploy</artifactId>
   <name>Sandrift: deploy</name>
-  <description>The distribution: launcher, demo, benchmarks and whole-system tests</description>
+  <description>The launcher and the distribution, with the demo, benchmarks and whole-system tests</description>
 
   <properties>
     <!-- true: no tar.gz, nor what goes into it; the launcher of the source tree needs neither. -->
@@ -29,26 +29,17 @@
       <groupId>io.sandrift</groupId>
       <artifactId>san-server</artifactId>
     </dependency>
-    <!-- The CSI driver. The lite runtime is a tenth of the full one. -->
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
+      <groupId>io.sandrift</groupId>
+      <artifactId>volume-cli</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
+      <groupId>io.sandrift</groupId>
+      <artifactId>deploy-csi</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf-lite</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-javalite</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
+      <groupId>io.sandrift</groupId>
+      <artifactId>deploy-host-tools</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -74,25 +65,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-          <sourceDirectories>
-            <sourceDirectory>src/main/proto</sourceDirectory>
-          </sourceDirectories>
-          <ignoreProjectDependencies>true</ignoreProjectDependencies>
-          <liteOnly>true</liteOnly>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -73,6 +73,8 @@
                 <include>**/FaultCheck.class</include>
                 <include>junit-platform.properties</include>
                 <include>failed-seeds.txt</include>
+                <include>logback-test.xml</include>
+                <include>io/sandrift/load/Sources.class</include>
                 <include>META-INF/services/*</include>
               </includes>
             </configuration>

@@ -20,6 +20,18 @@
       <artifactId>volume-manager</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.sandrift</groupId>
+      <artifactId>volume-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sandrift</groupId>
+      <artifactId>volume-dashboard</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+    <dependency>
       <!-- Netty prefers it for the TLS between servers. ZooKeeper brings it too, but may stop. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-boringssl-static</artifactId>

@@ -8,33 +8,12 @@
   </parent>
   <artifactId>volume-manager</artifactId>
   <name>Sandrift: volume-manager</name>
-  <description>Volumes: their catalog, striping, partition map and placement, and the commands that administer them</description>
+  <description>The catalog of volumes, their partition maps and placement, and the planner that moves data</description>
 
   <dependencies>
     <dependency>
       <groupId>io.sandrift</groupId>
       <artifactId>load-monitor</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.davidmoten</groupId>
-      <artifactId>aws-lightweight-client-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.airlift</groupId>
-      <artifactId>aircompressor</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.sandrift</groupId>
@@ -47,56 +26,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <!-- Servers show the manual, so that alerts can link to it. It is served as one folder, so a page keeps its address when it moves. -->
-      <resource>
-        <directory>../docs</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-        <includes>
-          <include>*.md</include>
-          <include>*.png</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../docs/evaluate</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-      </resource>
-      <resource>
-        <directory>../docs/tutorials</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-      </resource>
-      <resource>
-        <directory>../docs/tasks</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-      </resource>
-      <resource>
-        <directory>../docs/troubleshooting</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-      </resource>
-      <resource>
-        <directory>../docs/explanations</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-      </resource>
-      <resource>
-        <directory>../docs/reference</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-      </resource>
-      <resource>
-        <directory>../docs/contributing</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-      </resource>
-      <resource>
-        <directory>..</directory>
-        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
-        <includes>
-          <include>CHANGELOG.md</include>
-        </includes>
-      </resource>
-    </resources>
-  </build>
 </project>

@@ -87,6 +87,7 @@ jobs:
           name: test-reports-${{ matrix.level }}
           path: |
             */target/*-reports/
+            */*/target/*-reports/
             target/ci/
 
   # The suite "platforms" has Debian's docker-compose read the file; this is the one that most people have.

@@ -1,4 +1,6 @@
 <configuration>
+  <!-- Other modules get this file with the test kit, and Logback would report that it is there twice. -->
+  <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <!-- Tests show warnings of our own only; ZooKeeper says a lot when servers come and go. -->
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>

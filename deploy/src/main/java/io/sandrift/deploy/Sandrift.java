@@ -1,8 +1,6 @@
 package io.sandrift.deploy;
 
 import io.sandrift.deploy.client.ClientCommand;
-import io.sandrift.deploy.copy.command.VolumeExportCommand;
-import io.sandrift.deploy.copy.command.VolumeImportCommand;
 import io.sandrift.deploy.csi.CsiCommand;
 import io.sandrift.deploy.demo.DemoCommand;
 import io.sandrift.deploy.disks.DiskCommands;
@@ -10,10 +8,12 @@ import io.sandrift.deploy.help.CompletionCommand;
 import io.sandrift.deploy.help.SharedHelp;
 import io.sandrift.deploy.help.WrongCommandLine;
 import io.sandrift.deploy.host.HostCommand;
+import io.sandrift.deploy.images.command.VolumeExportCommand;
+import io.sandrift.deploy.images.command.VolumeImportCommand;
 import io.sandrift.deploy.machine.MachineCommands;
+import io.sandrift.deploy.server.ServerCommand;
 import io.sandrift.deploy.simulation.SimulateCommand;
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.server.node.ServerCommand;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.access.AccessCommand;

@@ -2,6 +2,7 @@ package io.sandrift.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Sources;
 import io.sandrift.load.ensemble.ZnodeTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,14 +11,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Facts that have one place in the product's sources, and no copy elsewhere. */
 class DeclaredOnceTest {
   private static final Path PROJECT = Path.of("..");
-  private static final List<String> MODULES =
-      List.of("load-monitor", "volume-manager", "san-client", "san-server", "deploy");
 
   @Test
   void onlyTheEnumSpellsTheTreesInZooKeeper() throws IOException {
@@ -62,13 +60,9 @@ class DeclaredOnceTest {
   private static List<String> sourcesWith(String regex) throws IOException {
     Pattern pattern = Pattern.compile(regex);
     List<String> names = new ArrayList<>();
-    for (String module : MODULES) {
-      try (Stream<Path> files = Files.walk(PROJECT.resolve(module).resolve("src/main/java"))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          if (pattern.matcher(Files.readString(file)).find()) {
-            names.add(file.getFileName().toString());
-          }
-        }
+    for (Path file : Sources.main()) {
+      if (pattern.matcher(Files.readString(file)).find()) {
+        names.add(file.getFileName().toString());
       }
     }
     return names;

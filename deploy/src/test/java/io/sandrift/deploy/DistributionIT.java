@@ -91,7 +91,7 @@ class DistributionIT {
   void theNoticesCoverEveryLibrary() throws Exception {
     List<String> libraries =
         Stream.of(home.resolve("lib").toFile().list())
-            .filter(name -> name.matches("(?!san-|deploy-|load-monitor|volume-manager).*\\.jar"))
+            .filter(name -> name.matches("(?!san-|deploy-|load-monitor|volume-).*\\.jar"))
             .map(name -> name.replace("-linux.jar", ".jar"))
             .toList();
 

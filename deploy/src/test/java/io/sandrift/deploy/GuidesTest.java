@@ -2,6 +2,7 @@ package io.sandrift.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Sources;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.Setting;
 import io.sandrift.server.settings.SettingsException;
@@ -200,12 +201,8 @@ class GuidesTest {
   @Test
   void everyClassThatADecisionNamesExists() throws IOException {
     Set<String> classes = new HashSet<>();
-    for (String module :
-        List.of("load-monitor", "volume-manager", "san-client", "san-server", "deploy")) {
-      try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src"))) {
-        files.forEach(file -> classes.add(file.getFileName().toString().replace(".java", "")));
-      }
-    }
+    Stream.concat(Sources.main().stream(), Sources.tests().stream())
+        .forEach(file -> classes.add(file.getFileName().toString().replace(".java", "")));
     for (Path page : pages().filter(page -> page.getParent().endsWith("decisions")).toList()) {
       assertThat(CLASS.matcher(Files.readString(page)).results().map(found -> found.group(1)))
           .as(page.toString())

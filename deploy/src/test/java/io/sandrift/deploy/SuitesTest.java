@@ -3,13 +3,13 @@ package io.sandrift.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Sources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,23 +71,13 @@ class SuitesTest {
   }
 
   private static List<String> classesWithTests() throws Exception {
-    try (Stream<Path> modules = Files.list(Path.of(".."))) {
-      List<String> classes = new ArrayList<>();
-      for (Path root :
-          modules
-              .map(module -> module.resolve("src/test/java"))
-              .filter(Files::isDirectory)
-              .toList()) {
-        try (Stream<Path> files = Files.walk(root)) {
-          for (Path file : files.filter(Files::isRegularFile).toList()) {
-            String source = Files.readString(file);
-            if (TEST_METHOD.matcher(source).find() && !source.contains("\npublic @interface ")) {
-              classes.add(root.relativize(file).toString().replace(".java", "").replace('/', '.'));
-            }
-          }
-        }
+    List<String> classes = new ArrayList<>();
+    for (Path file : Sources.tests()) {
+      String source = Files.readString(file);
+      if (TEST_METHOD.matcher(source).find() && !source.contains("\npublic @interface ")) {
+        classes.add(file.toString().replaceAll(".*/src/test/java/|\\.java$", "").replace('/', '.'));
       }
-      return classes;
     }
+    return classes;
   }
 }

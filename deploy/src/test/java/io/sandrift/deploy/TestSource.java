@@ -1,11 +1,11 @@
 package io.sandrift.deploy;
 
+import io.sandrift.load.Sources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A test source file of any module.
@@ -15,23 +15,8 @@ import java.util.stream.Stream;
  */
 record TestSource(String type, String text) {
 
-  private static final List<String> MODULES =
-      List.of("load-monitor", "volume-manager", "san-client", "san-server", "deploy");
-
   static List<TestSource> all() {
-    return MODULES.stream().flatMap(TestSource::of).toList();
-  }
-
-  private static Stream<TestSource> of(String module) {
-    try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "test", "java"))) {
-      return files
-          .filter(file -> file.toString().endsWith(".java"))
-          .map(TestSource::read)
-          .toList()
-          .stream();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Sources.tests().stream().map(TestSource::read).toList();
   }
 
   private static TestSource read(Path file) {

@@ -2,6 +2,7 @@ package io.sandrift.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,14 +10,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the table of threads in docs/architecture.md against the names in the sources. */
 class ThreadTableTest {
-
-  private static final List<String> MODULES =
-      List.of("san-server", "load-monitor", "volume-manager");
 
   /** A call that names a thread. A name that is completed at run time ends with a hyphen. */
   private static final Pattern NAMING =
@@ -46,17 +43,15 @@ class ThreadTableTest {
 
   private static Set<String> namesInTheSources() throws IOException {
     Set<String> names = new TreeSet<>();
-    for (String module : MODULES) {
-      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
-        for (Path file : files.filter(ThreadTableTest::isOfAServer).toList()) {
-          NAMING.matcher(Files.readString(file)).results().forEach(at -> names.add(at.group(1)));
-        }
+    for (Path file : Sources.main()) {
+      if (isOfAServer(file)) {
+        NAMING.matcher(Files.readString(file)).results().forEach(at -> names.add(at.group(1)));
       }
     }
     return names;
   }
 
   private static boolean isOfAServer(Path file) {
-    return file.toString().endsWith(".java") && !file.toString().contains("/volume/cli/");
+    return file.toString().matches(".*/io/sandrift/(server|load|volume(?!/cli/)|deploy/server)/.*");
   }
 }

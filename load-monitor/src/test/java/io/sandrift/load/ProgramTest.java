@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,16 +27,10 @@ class ProgramTest {
 
   @Test
   void noTestGoesAroundThePathByNamingAProgramsDirectory() throws IOException {
-    try (Stream<Path> modules = Files.list(Path.of(".."))) {
-      for (Path tests : modules.map(module -> module.resolve("src/test/java")).toList()) {
-        try (Stream<Path> files = Files.exists(tests) ? Files.walk(tests) : Stream.empty()) {
-          for (Path source : files.filter(Files::isRegularFile).toList()) {
-            assertThat(Files.readAllLines(source))
-                .as("%s; use Program instead", source)
-                .noneMatch(line -> line.matches(".*\"(/usr)?(/local)?/s?bin/.*"));
-          }
-        }
-      }
+    for (Path source : Sources.tests()) {
+      assertThat(Files.readAllLines(source))
+          .as("%s; use Program instead", source)
+          .noneMatch(line -> line.matches(".*\"(/usr)?(/local)?/s?bin/.*"));
     }
   }
 

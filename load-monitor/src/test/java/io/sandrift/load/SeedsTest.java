@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -33,14 +31,7 @@ class SeedsTest {
   @Test
   void eachFailedSeedNamesATestThatTriesIt() throws IOException {
     Map<String, Path> sources = new HashMap<>();
-    try (Stream<Path> modules = Files.list(Path.of(".."))) {
-      for (Path tests :
-          modules.map(each -> each.resolve("src/test/java")).filter(Files::isDirectory).toList()) {
-        try (Stream<Path> files = Files.walk(tests)) {
-          files.forEach(file -> sources.put(file.getFileName().toString(), file));
-        }
-      }
-    }
+    Sources.tests().forEach(file -> sources.put(file.getFileName().toString(), file));
 
     for (Seeds.Failed line : Seeds.failed()) {
       assertThat(sources.get(line.test() + ".java"))

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
-import io.sandrift.deploy.copy.TransferWindow;
+import io.sandrift.deploy.images.TransferWindow;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;

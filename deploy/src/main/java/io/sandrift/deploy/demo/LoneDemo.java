@@ -1,9 +1,9 @@
 package io.sandrift.deploy.demo;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.deploy.server.ServerProcess;
 import io.sandrift.load.membership.Member;
 import io.sandrift.server.node.Running;
-import io.sandrift.server.node.ServerProcess;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CacheMode;

@@ -2,7 +2,7 @@ package io.sandrift.deploy.help;
 
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.Nearest;
+import io.sandrift.volume.text.Nearest;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;

@@ -17,7 +17,8 @@ import io.sandrift.server.node.member.JoinToken;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.LocalServer;
+import io.sandrift.volume.cli.LocalServerLookup;
+import io.sandrift.volume.files.LocalServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -245,11 +246,11 @@ class JoinIT {
   /** Asks for a pass to copy the volume, or renews the one of that name. Returns its name. */
   private static String pass(LoopbackMachine machine, String initiator) {
     ObjectNode request = Json.MAPPER.createObjectNode();
-    return new LocalServer(
-            "https://" + machine.address + ":8480",
-            machine.cluster.resolve("authority.pem").toString(),
-            machine.cluster.resolve("admin-token").toString())
-        .connect()
+    return LocalServerLookup.connect(
+            new LocalServer(
+                "https://" + machine.address + ":8480",
+                machine.cluster.resolve("authority.pem").toString(),
+                machine.cluster.resolve("admin-token").toString()))
         .post(
             "/v1/volumes/db/access/pass",
             initiator.isEmpty() ? request : request.put("initiator", initiator))

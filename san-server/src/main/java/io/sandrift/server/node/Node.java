@@ -112,7 +112,7 @@ public final class Node implements AutoCloseable {
   /**
    * Whether the start waits for ZooKeeper or the catalog's recovery, or was stopped while it did.
    */
-  boolean isWaiting() {
+  public boolean isWaiting() {
     return isAwaitingRecovery || zookeeperWait.isOn();
   }
 

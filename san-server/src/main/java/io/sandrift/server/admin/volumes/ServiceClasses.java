@@ -2,7 +2,7 @@ package io.sandrift.server.admin.volumes;
 
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
-import io.sandrift.volume.cli.Nearest;
+import io.sandrift.volume.text.Nearest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.Setting;
 import io.sandrift.server.settings.SettingsReader;
-import io.sandrift.volume.cli.LocalServer;
+import io.sandrift.volume.files.LocalServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

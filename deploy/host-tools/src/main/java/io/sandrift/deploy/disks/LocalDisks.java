@@ -1,0 +1,314 @@
+package io.sandrift.deploy.disks;
+
+import io.sandrift.deploy.devices.BootDisk;
+import io.sandrift.deploy.devices.BootFiles;
+import io.sandrift.deploy.devices.Device;
+import io.sandrift.deploy.devices.DeviceScan;
+import io.sandrift.deploy.devices.DiskLook;
+import io.sandrift.deploy.devices.DiskLook.Sight;
+import io.sandrift.deploy.devices.DiskMounts;
+import io.sandrift.deploy.devices.Tools;
+import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.ServerData;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.server.disks.DiskLabel;
+import io.sandrift.server.disks.PlainDisks;
+import io.sandrift.server.node.member.DiskKeys;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsException;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.disk.ServerDisks;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
+
+/** This machine's formatted disks and their keys, while one command runs. */
+final class LocalDisks {
+  private static final Duration SHARE_LIMIT = Duration.ofSeconds(30);
+
+  final LocalMachine machine;
+  final Tools tools = new Tools(new LocalHost());
+  final BootFiles files;
+  final DeviceScan scan;
+  final DiskMounts mounts;
+  final DiskLook look;
+
+  LocalDisks(LocalMachine machine) throws IOException {
+    this.machine = machine;
+    this.files =
+        new BootFiles(
+            Path.of("/etc"),
+            Path.of(machine.options.reader().peek(ServerSettings.STORE_DISKS))
+                .toAbsolutePath()
+                .normalize());
+    this.scan = new DeviceScan(tools, files);
+    this.mounts = new DiskMounts(tools, files);
+    this.look = new DiskLook(tools, files);
+  }
+
+  static boolean isRoot() {
+    return "root".equals(System.getProperty("user.name"));
+  }
+
+  static void requireRoot() {
+    if (!isRoot()) {
+      throw new CommandFailure(
+          ExitCode.DENIED, "devices and their keys need root; run this as root, on their machine");
+    }
+  }
+
+  private NodeSettings settings() throws IOException, SetupException, SettingsException {
+    Optional<MachineState> state = machine.directory.state();
+    return state.isPresent()
+        ? machine.options.settings(state.get())
+        : machine.options.reader().conclude();
+  }
+
+  Optional<ServerData> data() throws IOException, SetupException, SettingsException {
+    return ServerData.find(settings());
+  }
+
+  /**
+   * This machine's server.
+   *
+   * @param meant the server that the user has named; null for the one at {@code --admin}
+   */
+  ServerDisks server(AdminMixin admin, @Nullable String meant)
+      throws IOException, SetupException, SettingsException {
+    String name =
+        meant != null ? meant : admin.connect().get("/v1/cluster").path("answeredBy").asText();
+    if (!runs(name)) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "server %s has no data on this machine; run this on its own machine, with --config if its settings are elsewhere"
+              .formatted(name));
+    }
+    // --admin may lead to another cluster, which has a server of the same name.
+    Optional<MachineState> state = machine.directory.state();
+    return new ServerDisks(
+        state.isPresent() ? machine.adminClient(state.get()) : admin.connect(), name);
+  }
+
+  boolean runs(String server) throws IOException, SetupException, SettingsException {
+    return data().filter(own -> own.name().equals(server)).isPresent();
+  }
+
+  /** The mount points of a server's disks, and those that their names stand for. */
+  Set<Path> takenBy(ServerDisks server) {
+    return server.list().values().stream()
+        .flatMap(disk -> Stream.of(disk.path("path"), disk.path("name")))
+        .map(each -> files.root().resolve(each.asText()))
+        .collect(Collectors.toSet());
+  }
+
+  void handOver(BootDisk disk) throws IOException, SetupException, SettingsException {
+    mounts.handOver(disk, ServerData.directory(settings()));
+  }
+
+  boolean allowsPlain(FormatOptions options) {
+    return options.refusesEncryption() && DiskKeys.exist(machine.directory);
+  }
+
+  boolean isDataDirectoryPlain() throws IOException, SetupException, SettingsException {
+    return PlainDisks.hold(ServerData.directory(settings()));
+  }
+
+  /**
+   * Leaves out what a machine without data may not take for its own: on a shared shelf it also sees
+   * other machines' disks, and a second mount would destroy their data.
+   *
+   * @param isOwn whether no other machine can be meant to have a disk
+   */
+  private List<Device> unclaimed(
+      List<Device> devices,
+      List<String> keys,
+      Predicate<DiskLabel> isWanted,
+      Predicate<Sight> isOwn)
+      throws IOException {
+    List<Device> free = new ArrayList<>(devices);
+    Map<Device, Sight> wanted = new LinkedHashMap<>();
+    for (Device device : devices) {
+      if (files.disks().stream().noneMatch(known -> known.isOn(device))) {
+        try {
+          Sight sight = look.at(device, keys);
+          if (!sight.isSetAside() && sight.label().filter(isWanted).isPresent()) {
+            wanted.put(device, sight);
+          }
+        } catch (IOException e) {
+          leave(device, String.valueOf(e.getMessage()));
+          free.remove(device);
+        }
+      }
+    }
+    Map<Device, String> claimed = claimed(wanted, isOwn);
+    claimed.forEach(this::leave);
+    free.removeAll(claimed.keySet());
+    return free;
+  }
+
+  /** Why labelled disks are left alone. A server's disks are taken or left together. */
+  static Map<Device, String> claimed(Map<Device, Sight> sights, Predicate<Sight> isOwn) {
+    Map<String, Map<Device, Sight>> servers = new TreeMap<>();
+    sights.forEach(
+        (device, sight) ->
+            servers
+                .computeIfAbsent(
+                    sight.label().orElseThrow().server().value(), any -> new LinkedHashMap<>())
+                .put(device, sight));
+    Map<Device, String> reasons = new LinkedHashMap<>();
+    List<String> takers = new ArrayList<>();
+    servers.forEach(
+        (server, its) -> {
+          List<Sight> doubted =
+              its.entrySet().stream()
+                  .filter(each -> each.getKey().mayBeShared())
+                  .map(Map.Entry::getValue)
+                  .filter(isOwn.negate())
+                  .toList();
+          if (doubted.isEmpty()) {
+            takers.add(server);
+            return;
+          }
+          String why =
+              "another machine may have the disks of server %s; if that server's machine is off for good, or is this one, run 'sandrift disk mount %s%s'"
+                  .formatted(
+                      server,
+                      its.keySet().stream().map(Device::path).collect(Collectors.joining(" ")),
+                      doubted.stream().allMatch(Sight::isClean) ? "" : " --force");
+          its.keySet().forEach(device -> reasons.put(device, why));
+        });
+    if (takers.size() > 1) {
+      String why =
+          "there are disks of the servers %s; name this machine's with 'sandrift disk mount DEVICE'"
+              .formatted(Words.listed(takers));
+      sights.keySet().forEach(device -> reasons.putIfAbsent(device, why));
+    }
+    return reasons;
+  }
+
+  private void leave(Device device, String why) {
+    machine.tell(Visible.line(device + " is left alone: " + why + "."));
+  }
+
+  /** Mounts those of the devices that are wanted, and says why it leaves the others. */
+  List<BootDisk> adopt(
+      List<Device> devices,
+      List<String> moreKeys,
+      Predicate<DiskLabel> isWanted,
+      Predicate<Sight> isOwn,
+      boolean isForced)
+      throws IOException, SetupException, SettingsException {
+    List<BootDisk> adopted = new ArrayList<>();
+    // Labels don't prove whose machine this is: an earlier run may have mounted another's disk.
+    boolean isServer = Files.exists(ServerData.directory(settings()).resolve("server.json"));
+    for (Device device :
+        isServer ? devices : unclaimed(devices, keys(moreKeys), isWanted.and(fitsData()), isOwn)) {
+      try {
+        BootDisk disk = mounts.adopt(device, keys(moreKeys), isWanted.and(fitsData()), isForced);
+        handOver(disk);
+        adopted.add(disk);
+        machine.tell(Visible.line(device + " is mounted at " + disk.mount() + "."));
+      } catch (IOException e) {
+        leave(device, String.valueOf(e.getMessage()));
+      }
+    }
+    return adopted;
+  }
+
+  private Predicate<DiskLabel> fitsData() throws IOException, SetupException, SettingsException {
+    Optional<ServerData> own = data();
+    return label -> own.isEmpty() || own.get().dataId().equals(label.dataId().toString());
+  }
+
+  /** These keys, and then all that this machine has. */
+  List<String> keys(List<String> first) throws IOException {
+    return Stream.of(first, DiskKeys.stored(machine.directory), files.keys())
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Gives the cluster this machine's keys, and waits until another machine has stored them.
+   *
+   * @param needsOne whether to make a key if there is none
+   * @return the key for new disks, if there is any
+   */
+  Optional<String> shareKeys(List<String> given, boolean needsOne)
+      throws IOException, SetupException {
+    List<String> own = keys(given);
+    if (machine.directory.state().isEmpty()) {
+      if (needsOne && own.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            "only a cluster of 'sandrift cluster init' keeps keys; make one with 'openssl rand -hex 32', keep a copy elsewhere, and give it with --key-file");
+      }
+      return own.stream().findFirst();
+    }
+    MachineState state = machine.requireMember();
+    long end = System.nanoTime() + SHARE_LIMIT.toNanos();
+    try (CuratorFramework client = machine.connect(state)) {
+      List<Machine> all = LocalMachine.require(new RosterZnodes(client)).roster().machines();
+      while (true) {
+        DiskKeys shared = DiskKeys.share(client, own, needsOne);
+        if (shared.keys().isEmpty()
+            || all.stream().filter(each -> shared.holders().contains(each.number())).count()
+                >= Math.min(2, all.size())) {
+          if (!given.isEmpty()) {
+            DiskKeys.noteSaved(machine.directory, given);
+          }
+          return Stream.concat(given.stream(), shared.keys().stream()).findFirst();
+        }
+        if (System.nanoTime() - end > 0) {
+          throw new CommandFailure(
+              ExitCode.CONFLICT,
+              "too few machines have stored the disks' key; start the others, or restart them after an upgrade, then repeat");
+        }
+        LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
+      }
+    }
+  }
+
+  /** Must precede the addition of disks that were formatted earlier, maybe for another cluster. */
+  void shareKeysOf(List<Path> paths) throws IOException, SetupException {
+    List<Path> wanted = paths.stream().map(path -> path.toAbsolutePath().normalize()).toList();
+    if (files.disks().stream()
+        .anyMatch(disk -> disk.isEncrypted() && wanted.contains(disk.mount()))) {
+      shareKeys(List.of(), false);
+    }
+  }
+
+  /** Unmounts a disk for good, if Sandrift has formatted it, and the server no longer lists it. */
+  boolean release(ServerDisks server, Path mount) throws IOException {
+    for (BootDisk disk : files.disks()) {
+      if (disk.mount().equals(mount) && !server.mounts().contains(mount)) {
+        mounts.release(disk);
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,31 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.sandrift</groupId>
+    <artifactId>sandrift</artifactId>
+    <version>0.6.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>deploy-linux</artifactId>
+  <name>Sandrift: deploy-linux</name>
+  <description>Runs a Linux host's own programs: open-iscsi, multipath, mkfs and mount</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.sandrift</groupId>
+      <artifactId>san-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sandrift</groupId>
+      <artifactId>volume-manager</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sandrift</groupId>
+      <artifactId>load-monitor</artifactId>
+      <type>test-jar</type>
+    </dependency>
+  </dependencies>
+</project>

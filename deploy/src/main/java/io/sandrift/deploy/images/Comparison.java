@@ -1,0 +1,65 @@
+package io.sandrift.deploy.images;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes nothing, and fails at the first byte that a disk or an image doesn't have already. Where
+ * zeros are expected, it reads only what the endpoint has allocated.
+ */
+final class Comparison implements Sink {
+
+  private final Endpoint endpoint;
+
+  /** Held back, so that neighbours cost one question to the endpoint. */
+  private Chunk zeros = Chunk.zeros(0, 0);
+
+  Comparison(Endpoint endpoint) {
+    this.endpoint = endpoint;
+  }
+
+  @Override
+  public void put(Chunk chunk) throws IOException {
+    if (chunk.isLost()) {
+      return;
+    }
+    if (!chunk.isZero() || chunk.offset() != zeros.end()) {
+      settle();
+    }
+    if (chunk.isZero()) {
+      zeros = Chunk.zeros(chunk.offset() - zeros.length(), zeros.length() + chunk.length());
+    } else {
+      compare(Ranges.of(new Range(chunk.offset(), chunk.length(), false)), chunk.data());
+    }
+  }
+
+  @Override
+  public void settle() throws IOException {
+    if (zeros.length() > 0) {
+      compare(endpoint.rangesFrom(zeros.offset()).before(zeros.end()), null);
+      zeros = Chunk.zeros(0, 0);
+    }
+  }
+
+  /**
+   * @param data of one chunk; null for zeros
+   */
+  private void compare(Ranges ranges, @Nullable ByteBuffer data) throws IOException {
+    Source found = new EndpointSource(endpoint, ranges);
+    for (Chunk part = found.next(); part != null; part = found.next()) {
+      ByteBuffer read = part.data();
+      int difference =
+          read == null
+              ? -1
+              : Objects.requireNonNullElse(data, Chunk.zeroBytes(part.length())).mismatch(read);
+      if (difference >= 0) {
+        throw new IOException(
+            "the copy differs from the source from byte "
+                + (part.offset() + difference)
+                + " on; was one of them written meanwhile?");
+      }
+    }
+  }
+}

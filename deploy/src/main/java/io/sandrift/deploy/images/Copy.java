@@ -1,0 +1,106 @@
+package io.sandrift.deploy.images;
+
+import io.sandrift.volume.catalog.ByteSize;
+import java.io.IOException;
+import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
+
+/** Moves chunks from a source to a sink: finds the zeros, keeps the rate, tells the progress. */
+public final class Copy {
+
+  /** How many requests each side has under way. */
+  public static final int DEPTH = 8;
+
+  /** For a total that nobody knows beforehand. */
+  public static final long UNKNOWN = -1;
+
+  private final long bytesPerSecond;
+  private final PrintWriter err;
+
+  /**
+   * @param bytesPerSecond of what is read; 0 for no limit
+   */
+  public Copy(long bytesPerSecond, PrintWriter err) {
+    this.bytesPerSecond = bytesPerSecond;
+    this.err = err;
+  }
+
+  /** Copies all that the source has, which is {@code totalBytes} with its zeros. */
+  public void run(Source source, Sink sink, long totalBytes) throws IOException {
+    move(source, sink, totalBytes, null);
+  }
+
+  /**
+   * Copies what an earlier run has left, and notes now and then how much is durable. Nothing is
+   * noted beyond a damaged range, so that the run which ends the copy lists them all.
+   */
+  public void resume(Endpoint from, Endpoint to, Checkpoint checkpoint, Damage damage)
+      throws IOException {
+    long begin = checkpoint.done();
+    if (begin > 0) {
+      err.println(new ByteSize(begin).exact() + " were copied by an earlier run; going on there.");
+      err.flush();
+    }
+    move(
+        new EndpointSource(from, from.rangesFrom(begin), damage),
+        EndpointSink.replacing(to),
+        from.sizeBytes() - begin,
+        checkpoint);
+    if (damage.ranges().isEmpty()) {
+      checkpoint.write(from.sizeBytes());
+    }
+  }
+
+  /** Compares what the source gives with what the endpoint has, zeros too. */
+  public void verify(Source source, Endpoint endpoint, long totalBytes) throws IOException {
+    scan(source, new Comparison(endpoint), new Progress(err, "verified", totalBytes));
+  }
+
+  /** Reads a source to its end, so that it runs its own integrity checks. */
+  public void check(Source source, long totalBytes) throws IOException {
+    scan(source, chunk -> {}, new Progress(err, "checked", totalBytes));
+  }
+
+  private static void scan(Source source, Sink sink, Progress progress) throws IOException {
+    long done = 0;
+    for (Chunk chunk = source.next(); chunk != null; chunk = source.next()) {
+      sink.put(chunk);
+      done += chunk.length();
+      progress.at(done);
+    }
+    sink.settle();
+    progress.end(done);
+  }
+
+  private void move(Source source, Sink sink, long totalBytes, @Nullable Checkpoint checkpoint)
+      throws IOException {
+    Progress progress = new Progress(err, "copied", totalBytes);
+    Pace pace = new Pace(bytesPerSecond);
+    long done = 0;
+    long read = 0;
+    long data = 0;
+    long noted = 0;
+    boolean isIntact = true;
+    for (Chunk chunk = source.next(); chunk != null; chunk = source.next()) {
+      for (Chunk run : chunk.thinned()) {
+        sink.put(run);
+        data += run.dataBytes();
+      }
+      done += chunk.length();
+      read += chunk.dataBytes();
+      isIntact &= !chunk.isLost();
+      if (checkpoint != null && isIntact && read - noted >= checkpoint.stepBytes()) {
+        sink.settle();
+        checkpoint.write(chunk.end());
+        noted = read;
+      }
+      progress.at(done);
+      pace.at(read);
+    }
+    sink.settle();
+    progress.end(done);
+    err.println(
+        new ByteSize(data) + " of them were data" + (data < done ? ", the rest zeros." : "."));
+    err.flush();
+  }
+}

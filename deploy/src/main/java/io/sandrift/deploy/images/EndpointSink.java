@@ -1,0 +1,51 @@
+package io.sandrift.deploy.images;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Writes to a disk or an image, a few requests at once. */
+public final class EndpointSink implements Sink {
+
+  private final Endpoint endpoint;
+  private final TransferWindow writes = new TransferWindow(Copy.DEPTH, buffer -> {});
+  private boolean mustClear;
+  private boolean isCleared;
+
+  private EndpointSink(Endpoint endpoint, boolean mustClear) {
+    this.endpoint = endpoint;
+    this.mustClear = mustClear;
+  }
+
+  /** Replaces all from the first chunk on. Nothing is touched before that has come. */
+  public static Sink replacing(Endpoint endpoint) {
+    return new EndpointSink(endpoint, true);
+  }
+
+  /** Leaves what lies between the chunks as it is. */
+  public static Sink updating(Endpoint endpoint) {
+    return new EndpointSink(endpoint, false);
+  }
+
+  @Override
+  public void put(Chunk chunk) throws IOException {
+    if (mustClear) {
+      mustClear = false;
+      isCleared = endpoint.clearFrom(chunk.offset());
+    }
+    ByteBuffer data = chunk.data();
+    if (data != null) {
+      writes.add(endpoint.write(chunk.offset(), data), data);
+    } else if (!isCleared) {
+      int step = endpoint.mostZeroBytes();
+      for (long at = chunk.offset(); at < chunk.end(); at += step) {
+        writes.add(endpoint.zero(at, (int) Math.min(step, chunk.end() - at)), Chunk.zeroBytes(0));
+      }
+    }
+  }
+
+  @Override
+  public void settle() throws IOException {
+    writes.drain();
+    endpoint.flush();
+  }
+}

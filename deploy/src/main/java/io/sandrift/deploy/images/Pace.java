@@ -1,0 +1,30 @@
+package io.sandrift.deploy.images;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Holds a copy back to a rate. Used by one thread. */
+final class Pace {
+
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final long bytesPerSecond;
+  private final long began = System.nanoTime();
+
+  /**
+   * @param bytesPerSecond 0 for no limit
+   */
+  Pace(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** Waits until the rate limit allows this number of bytes. */
+  void at(long copied) {
+    if (bytesPerSecond > 0) {
+      long due = began + (long) (copied * 1e9 / bytesPerSecond) - System.nanoTime();
+      if (due > 0) {
+        LockSupport.parkNanos(Math.min(due, LONGEST_PAUSE_NANOS));
+      }
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package io.sandrift.deploy.images;
+
+import java.io.IOException;
+
+/** Takes what a {@link Source} gives. */
+public interface Sink {
+
+  /** May return before the chunk is written. */
+  void put(Chunk chunk) throws IOException;
+
+  /** Waits until all so far is written, and durable where it can be. */
+  default void settle() throws IOException {}
+}

@@ -1,0 +1,153 @@
+package io.sandrift.deploy.images.command;
+
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.deploy.images.Checkpoint;
+import io.sandrift.deploy.images.Copy;
+import io.sandrift.deploy.images.Disk;
+import io.sandrift.deploy.images.Endpoint;
+import io.sandrift.deploy.images.EndpointSink;
+import io.sandrift.deploy.images.Image;
+import io.sandrift.deploy.images.StreamSource;
+import io.sandrift.deploy.images.format.FirstBytes;
+import io.sandrift.deploy.images.format.SectorSize;
+import io.sandrift.deploy.images.format.VirtualDisk;
+import io.sandrift.volume.catalog.ByteSize;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+
+/** Copies a raw image, or a disk of another target, onto a volume. */
+final class ImageImport {
+
+  private final CopyJob job;
+  private final ImportMark mark;
+  private final boolean overwrite;
+  private final boolean isLiteral;
+
+  /**
+   * @param isLiteral whether to take the bytes as they are, whatever they look like
+   */
+  ImageImport(CopyJob job, ImportMark mark, boolean overwrite, boolean isLiteral) {
+    this.job = job;
+    this.mark = mark;
+    this.overwrite = overwrite;
+    this.isLiteral = isLiteral;
+  }
+
+  void fromDisk(String text) throws IOException {
+    DeviceUrl url = job.url(text);
+    BlockDevice ours = job.openVolume();
+    BlockDevice theirs = job.openDisk(url);
+    ImageCopy.requireSameSectors(job, theirs.blockBytes(), ours.blockBytes(), isLiteral);
+    copy(new Disk(theirs, false), url + " " + theirs.info().serial(), ours);
+  }
+
+  void from(ImportSource source) throws IOException {
+    BlockDevice ours = job.openVolume();
+    requireSameSectors(SectorSize.ofRawImage(FirstBytes.peek(source.content())), ours);
+    if (!source.isPlainFile()) {
+      fromStream(source, new Disk(ours, true));
+      return;
+    }
+    Path file = source.place().file();
+    try (Image image = new Image(file)) {
+      boolean isVhd = !isLiteral && VirtualDisk.isFixedVhd(file);
+      copy(isVhd ? image.withoutLast(VirtualDisk.VHD_FOOTER_BYTES) : image, nameOf(source), ours);
+    }
+  }
+
+  /** Imports the raw image that was made of a virtual machine's disk file. */
+  void fromConverted(ImportSource source, Path raw) throws IOException {
+    BlockDevice ours = job.openVolume();
+    requireSameSectors(SectorSize.ofGuestDisk(FirstBytes.of(raw)), ours);
+    try (Image image = new Image(raw)) {
+      // Nothing tells one pipe from the next, so its copy goes by the temporary file's name.
+      copy(image, source.isPipe() ? raw.toString() : nameOf(source) + " converted", ours);
+    }
+  }
+
+  /** Before long preparations, refuses a volume that is missing or must not be replaced. */
+  void refuseEarly() {
+    if (!mark.wasIncomplete()) {
+      requireConsent();
+    }
+  }
+
+  void requireRoom(long sizeBytes) {
+    if (job.volume().givenUrl().isEmpty()) {
+      job.volume()
+          .state()
+          .ifPresent(
+              volume -> ImageCopy.requireFit(sizeBytes, volume.sizeBytes(), volume.blockBytes()));
+    }
+  }
+
+  private void requireSameSectors(OptionalInt sectorBytes, BlockDevice ours) {
+    sectorBytes.ifPresent(
+        bytes -> ImageCopy.requireSameSectors(job, bytes, ours.blockBytes(), isLiteral));
+  }
+
+  /** Another image of the same name is no continuation of this one. */
+  private static String nameOf(ImportSource source) throws IOException {
+    Path file = source.place().file();
+    return file + " " + Files.getLastModifiedTime(file);
+  }
+
+  private void fromStream(ImportSource source, Disk ours) throws IOException {
+    requireConsent();
+    long sizeBytes = source.isPipe() ? Copy.UNKNOWN : check(source, ours);
+    StreamSource image = new StreamSource(source.content(), ours, !isLiteral);
+    job.copy()
+        .run(
+            image,
+            mark.beginAtFirstChunk(
+                source.name(), "repeat with --overwrite", EndpointSink.replacing(ours)),
+            sizeBytes);
+    long rest = ours.sizeBytes() - image.bytesRead();
+    if (rest > 0) {
+      job.tell(
+          "The image ended there; the volume's other " + new ByteSize(rest) + " are zeros now.");
+    }
+    if (job.options().isVerify()) {
+      try (BufferedInputStream again = source.again()) {
+        job.copy().verify(new StreamSource(again, ours, !isLiteral), ours, sizeBytes);
+      }
+    }
+    mark.end();
+  }
+
+  /** Unpacks a file once without writing, to learn that it is whole and fits. Returns its size. */
+  private long check(ImportSource source, Disk ours) throws IOException {
+    try (BufferedInputStream again = source.again()) {
+      StreamSource image = new StreamSource(again, ours, !isLiteral);
+      job.copy().check(image, Copy.UNKNOWN);
+      return image.bytesRead();
+    }
+  }
+
+  /**
+   * @param name what the checkpoint and the mark know the source by
+   */
+  private void copy(Endpoint source, String name, BlockDevice device) throws IOException {
+    Disk ours = new Disk(device, true);
+    Checkpoint checkpoint =
+        job.options().checkpoint(name, job.identityOf(device), source.sizeBytes());
+    if (!job.options().goesOnFrom(checkpoint) || !mark.mayGoOn(name)) {
+      requireConsent();
+      checkpoint.delete();
+    }
+    ImageCopy.requireFit(source.sizeBytes(), ours.sizeBytes(), ours.blockBytes());
+    mark.begin(name, "repeat with --overwrite");
+    ImageCopy.run(job, source, ours, checkpoint, mark::onFailureAdvise);
+    mark.end();
+  }
+
+  private void requireConsent() {
+    if (job.volume().hasData() && !overwrite) {
+      throw job.refusalToReplaceData();
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.sandrift.deploy.images.command;
+
+import io.sandrift.deploy.images.Chunk;
+import io.sandrift.deploy.images.Sink;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.VolumeImports;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a volume marked as incomplete, and closed to hosts, from the first write of an import to
+ * its end. It also keeps up to date what a failure says of the volume.
+ */
+final class ImportMark {
+
+  private final CopyJob job;
+  private final VolumeImports imports;
+
+  /** False if no admin API is asked. */
+  private final boolean isKept;
+
+  /** What an earlier import that didn't end was reading; null if there was none. */
+  private final @Nullable String earlierSource;
+
+  /** The server's id of this run's mark. */
+  private @Nullable String id;
+
+  private boolean hasBegun;
+  private boolean isDamaged;
+
+  private ImportMark(CopyJob job, boolean isKept, @Nullable String earlierSource) {
+    this.job = job;
+    this.imports = job.volume().imports();
+    this.isKept = isKept;
+    this.earlierSource = earlierSource;
+  }
+
+  /** For a run that was told where the volume is, and asks no server. */
+  static ImportMark none(CopyJob job) {
+    return new ImportMark(job, false, null);
+  }
+
+  /** Looks for the mark of an earlier import, and gets this run let in despite it. */
+  static ImportMark find(CopyJob job) {
+    Optional<String> earlier = job.volume().imports().incomplete();
+    if (earlier.isPresent()) {
+      job.onFailureSay(
+          "nothing was written, and volume '%s' is still incomplete from an earlier import"
+              .formatted(job.volume().name()));
+      job.volume().imports().admit(job.initiatorName());
+    }
+    return new ImportMark(job, true, earlier.orElse(null));
+  }
+
+  /** Has {@link #begin} mark the volume as damaged. */
+  void passDamageOn() {
+    isDamaged = true;
+  }
+
+  boolean wasIncomplete() {
+    return earlierSource != null;
+  }
+
+  /**
+   * Whether the volume is still as an earlier run from this source has left it, for all we know.
+   */
+  boolean mayGoOn(String source) {
+    return !isKept || VolumeImports.shortened(source).equals(earlierSource) || !imports.areMarked();
+  }
+
+  /**
+   * To be called before the first write.
+   *
+   * @param advice what the user should do if the import fails from now on
+   */
+  void begin(String source, String advice) {
+    if (hasBegun) {
+      return;
+    }
+    if (isKept) {
+      setMark(source);
+    }
+    hasBegun = true;
+    onFailureAdvise(advice);
+  }
+
+  private void setMark(String source) {
+    try {
+      id = imports.begin(source, job.initiatorName(), isDamaged).orElse(null);
+      if (id == null) {
+        job.tell("Warning: this server is too old to keep hosts out during the import.");
+      }
+    } catch (CommandFailure e) {
+      if (e.exitCode() != ExitCode.DENIED) {
+        throw e;
+      }
+      // The access list, not the role, decides who may write a volume.
+      job.tell("Warning: only an operator's import keeps hosts out, and can be resumed.");
+    }
+  }
+
+  /** A sink that calls {@link #begin} when there is something to write. */
+  Sink beginAtFirstChunk(String source, String advice, Sink sink) {
+    return new Sink() {
+      @Override
+      public void put(Chunk chunk) throws IOException {
+        begin(source, advice);
+        sink.put(chunk);
+      }
+
+      @Override
+      public void settle() throws IOException {
+        // An increment without changes ends an earlier mark too.
+        begin(source, advice);
+        sink.settle();
+      }
+    };
+  }
+
+  void onFailureAdvise(String advice) {
+    job.onFailureSay(
+        "volume '%s' is restored in part%s; %s"
+            .formatted(job.volume().name(), id == null ? "" : ", and closed to hosts", advice));
+  }
+
+  /** To be called when all is written and durable. */
+  void end() {
+    String own = id;
+    if (own != null) {
+      job.onFailureSay(
+          "all is written, but the volume may still be closed to hosts; see 'sandrift volume show %s'"
+              .formatted(job.volume().name()));
+      imports.end(own);
+    }
+    job.onFailureSay("the volume is restored");
+  }
+}

@@ -1,0 +1,206 @@
+package io.sandrift.deploy.images.command;
+
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.deploy.images.Disk;
+import io.sandrift.deploy.images.EndpointSink;
+import io.sandrift.deploy.images.Sink;
+import io.sandrift.deploy.images.export.ExportHeader;
+import io.sandrift.deploy.images.export.ExportReader;
+import io.sandrift.deploy.images.export.SnapshotIdentity;
+import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.VolumeAddress;
+import io.sandrift.volume.cli.VolumeSnapshots;
+import io.sandrift.volume.cli.VolumeSnapshots.Snapshot;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/** Restores an export, and leaves a snapshot by which the next increment finds its base. */
+final class SnapshotImport {
+
+  private final CopyJob job;
+  private final VolumeAddress volume;
+  private final ImportSource source;
+  private final boolean overwrite;
+
+  SnapshotImport(CopyJob job, ImportSource source, boolean overwrite) {
+    this.job = job;
+    this.volume = job.volume();
+    this.source = source;
+    this.overwrite = overwrite;
+  }
+
+  void check() throws IOException {
+    ExportReader export = reader(source.content());
+    job.tell(export.header() + ".");
+    job.copy().check(export, export.header().coveredBytes());
+    if (!job.damage().ranges().isEmpty()) {
+      job.damage().report().forEach(job::tell);
+      throw new IOException(
+          "the export is damaged; an import with --skip-damaged restores the rest");
+    }
+    job.tell(
+        job.damage().isSkipped()
+            ? "All its data can be restored with --skip-damaged."
+            : "It is complete, and all its checksums are right.");
+  }
+
+  void run() throws IOException {
+    volume.givenUrl().map(job::url).ifPresent(this::requireOwnTarget);
+    ImportMark mark = ImportMark.find(job);
+    ExportReader export = reader(source.content());
+    ExportHeader header = export.header();
+    job.tell(header + ".");
+    if (header.isDamaged()) {
+      mark.passDamageOn();
+    }
+    if (!source.isPipe()) {
+      // The check may take hours: refuse first what can be, and look again afterwards.
+      requireSuitable(header);
+      try (InputStream again = source.again()) {
+        job.copy().check(reader(again), header.coveredBytes());
+      }
+    }
+    requireSuitable(header);
+    SnapshotIdentity base = header.base();
+    String remedy =
+        base == null
+            ? "repeat with --overwrite"
+            : "repeat after 'sandrift snapshot rollback " + requireAt(base) + "'";
+    String name = "the export of " + header.snapshot();
+    if (volume.state().isEmpty()) {
+      volume.create(header.sizeBytes(), header.blockBytes());
+      job.tell("Created volume '" + volume.name() + "'.");
+      job.onFailureSay("volume '" + volume.name() + "' was created, and is empty");
+      mark.begin(name, remedy);
+    }
+    Disk disk = openLargeEnough(header);
+    Sink sink = base == null ? EndpointSink.replacing(disk) : EndpointSink.updating(disk);
+    job.copy().run(export, mark.beginAtFirstChunk(name, remedy, sink), header.coveredBytes());
+    if (job.options().isVerify()) {
+      try (InputStream again = source.again()) {
+        job.copy().verify(reader(again), disk, header.coveredBytes());
+      }
+    }
+    finish(mark, header.snapshot().restoredTo(volume.name()));
+  }
+
+  private ExportReader reader(InputStream in) throws IOException {
+    return new ExportReader(in, job.damage());
+  }
+
+  /**
+   * Hosts stay out until the snapshot is taken. If that fails, the volume is whole all the same.
+   */
+  private void finish(ImportMark mark, SnapshotName snapshot) {
+    try {
+      takeAnew(snapshot);
+    } catch (CommandFailure e) {
+      mark.end();
+      job.onFailureSay("the volume is restored, but lacks the snapshot that an increment needs");
+      throw e;
+    }
+    mark.end();
+    job.tell("Restored. The next increment needs the snapshot " + snapshot + ".");
+  }
+
+  /** The checks and the snapshot go by the volume's name, so the data must go there too. */
+  private void requireOwnTarget(DeviceUrl url) {
+    IscsiName own = new IscsiName(volume.targetName());
+    if (!url.target().equals(own)) {
+      throw refusal(
+          ExitCode.USAGE,
+          "is the target %s, and --volume-url names %s; correct it, or leave it out"
+              .formatted(own, url.target()));
+    }
+  }
+
+  private void requireSuitable(ExportHeader header) {
+    SnapshotIdentity base = header.base();
+    VolumeAddress.State state = volume.state().orElse(null);
+    if (state == null) {
+      if (base != null) {
+        throw refusal(ExitCode.NOT_FOUND, "doesn't exist; import the full export first");
+      }
+      return;
+    }
+    if (state.blockBytes() != header.blockBytes()) {
+      throw refusal(
+          ExitCode.CONFLICT,
+          "has blocks of %d bytes, and the export of %d; import to a new volume"
+              .formatted(state.blockBytes(), header.blockBytes()));
+    }
+    if (state.sessions() > 0) {
+      throw refusal(
+          ExitCode.CONFLICT,
+          "is in use; log its initiators out, which 'sandrift session list' shows");
+    }
+    if (base != null) {
+      snapshotsOf(base);
+    } else if (!overwrite && state.hasData()) {
+      throw job.refusalToReplaceData();
+    }
+  }
+
+  /** The volume's snapshots that are the base itself or restored from it; at least one. */
+  private List<SnapshotName> snapshotsOf(SnapshotIdentity base) {
+    List<SnapshotName> found =
+        volume.snapshots().of(volume.name()).stream()
+            .filter(base::matches)
+            .map(Snapshot::name)
+            .toList();
+    if (found.isEmpty()) {
+      throw refusal(
+          ExitCode.CONFLICT,
+          "has no snapshot of the export's base, " + base + "; import the export of that first");
+    }
+    return found;
+  }
+
+  /** The snapshot of the base since which nothing was written to the volume. */
+  private SnapshotName requireAt(SnapshotIdentity base) throws IOException {
+    List<SnapshotName> candidates = snapshotsOf(base);
+    for (SnapshotName candidate : candidates) {
+      if (job.changesSince(candidate).isEmpty()) {
+        return candidate;
+      }
+    }
+    throw refusal(
+        ExitCode.CONFLICT,
+        "has changed since the export's base; go back there with 'sandrift snapshot rollback "
+            + candidates.get(0)
+            + "'");
+  }
+
+  private Disk openLargeEnough(ExportHeader header) throws IOException {
+    if (volume.state().filter(state -> state.sizeBytes() < header.sizeBytes()).isPresent()) {
+      volume.grow(header.sizeBytes());
+      job.tell("Grew volume '" + volume.name() + "' to " + new ByteSize(header.sizeBytes()) + ".");
+    }
+    BlockDevice device = job.openVolume(header.sizeBytes());
+    if (volume.state().filter(now -> now.serial().equals(device.info().serial())).isEmpty()) {
+      throw refusal(
+          ExitCode.USAGE,
+          "is not the disk at its URL; do --admin and --volume-url name the same cluster?");
+    }
+    return new Disk(device, true);
+  }
+
+  private void takeAnew(SnapshotName name) {
+    VolumeSnapshots snapshots = volume.snapshots();
+    // One of an earlier restore has the same bytes, but all written since counts as changed.
+    if (snapshots.of(volume.name()).stream().anyMatch(each -> each.name().equals(name))) {
+      snapshots.delete(name);
+    }
+    snapshots.take(name);
+  }
+
+  private CommandFailure refusal(int exitCode, String what) {
+    return new CommandFailure(exitCode, "volume '" + volume.name() + "' " + what);
+  }
+}

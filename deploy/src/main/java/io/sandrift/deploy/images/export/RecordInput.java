@@ -1,0 +1,177 @@
+package io.sandrift.deploy.images.export;
+
+import io.sandrift.deploy.images.Chunk;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes of an export as fields that each end with a sum, and ways to go on after a wrong sum.
+ */
+final class RecordInput {
+
+  /** The input has ended within a field. */
+  static final class Truncated extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Truncated(long length) {
+      super("the export is truncated: it breaks off after " + length + " bytes");
+    }
+  }
+
+  private static final int SUM_BYTES = Integer.BYTES;
+  private static final int SUMMED_HEAD_BYTES = ExportFormat.HEAD_BYTES + SUM_BYTES;
+  private static final int LONGEST_RECORD = SUMMED_HEAD_BYTES + Chunk.MAX_DATA_BYTES + SUM_BYTES;
+
+  /**
+   * The longest field in which a flipped bit is corrected. The longer a field is, the likelier it
+   * is that other damage looks like one flipped bit: one in 500,000 at this length.
+   */
+  private static final int CORRECTED_BYTES = 1024;
+
+  private final BufferedInputStream in;
+  private long position;
+  private int sum;
+
+  RecordInput(InputStream in) {
+    this.in = new BufferedInputStream(in);
+  }
+
+  long position() {
+    return position;
+  }
+
+  boolean isAtEnd() throws IOException {
+    return peek(1).length == 0;
+  }
+
+  /** The next bytes, fewer at the end; they stay unread. */
+  byte[] peek(int length) throws IOException {
+    in.mark(length);
+    byte[] bytes = in.readNBytes(length);
+    in.reset();
+    return bytes;
+  }
+
+  /**
+   * Reads a field and its sum. Later fields are checked against the stored sum, even if it is
+   * wrong.
+   *
+   * @param corrects whether to make up for a flipped bit where that is certain enough
+   * @return null if the sum is wrong
+   */
+  byte @Nullable [] read(int length, boolean corrects) throws IOException {
+    byte[] field = new byte[length + SUM_BYTES];
+    int got = in.readNBytes(field, 0, field.length);
+    position += got;
+    if (got < field.length) {
+      throw new Truncated(position);
+    }
+    boolean isRight =
+        isRight(sum, field, 0, length)
+            || (corrects && (correctOneBit(field) || correctSum(field, length)));
+    sum = ByteBuffer.wrap(field).getInt(length);
+    return isRight ? Arrays.copyOf(field, length) : null;
+  }
+
+  private static boolean isRight(int before, byte[] bytes, int offset, int length) {
+    return RunningSum.extend(before, bytes, offset, length)
+        == ByteBuffer.wrap(bytes).getInt(offset + length);
+  }
+
+  private boolean correctOneBit(byte[] field) {
+    for (int bit = 0; field.length <= CORRECTED_BYTES && bit < field.length * Byte.SIZE; bit++) {
+      flip(field, bit);
+      if (isRight(sum, field, 0, field.length - SUM_BYTES)) {
+        return true;
+      }
+      flip(field, bit);
+    }
+    return false;
+  }
+
+  private static void flip(byte[] bytes, int bit) {
+    bytes[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+  }
+
+  /** If the next head fits the sum of the bytes as they are, only the stored sum was damaged. */
+  private boolean correctSum(byte[] field, int length) throws IOException {
+    int computed = RunningSum.extend(sum, field, 0, length);
+    byte[] next = peek(SUMMED_HEAD_BYTES);
+    if (next.length < SUMMED_HEAD_BYTES || !isRight(computed, next, 0, ExportFormat.HEAD_BYTES)) {
+      return false;
+    }
+    ByteBuffer.wrap(field).putInt(length, computed);
+    return true;
+  }
+
+  /**
+   * Moves to the next head that is certainly one.
+   *
+   * <p>A volume can hold exports itself, whose heads have right sums too. But they lie within a
+   * payload, so a chain of heads that is longer than any record can't be theirs.
+   *
+   * @throws Truncated if there is none
+   */
+  void skipToNextRecord() throws IOException {
+    int windowBytes = 4 * LONGEST_RECORD;
+    while (true) {
+      byte[] rest = peek(windowBytes);
+      ByteBuffer window = ByteBuffer.allocate(SUM_BYTES + rest.length).putInt(sum).put(rest);
+      boolean isLast = rest.length < windowBytes;
+      int searched = isLast ? rest.length : LONGEST_RECORD;
+      int at = 0;
+      while (at < searched && !beginsChain(window, SUM_BYTES + at, isLast)) {
+        at++;
+      }
+      in.skipNBytes(at);
+      position += at;
+      sum = window.getInt(at);
+      if (at < searched) {
+        return;
+      }
+      if (isLast) {
+        throw new Truncated(position);
+      }
+    }
+  }
+
+  private static boolean beginsChain(ByteBuffer window, int first, boolean isLast) {
+    int at = first;
+    while (isHead(window, at)) {
+      int kind = window.getInt(at);
+      if (kind == ExportFormat.END) {
+        return isLast && at + SUMMED_HEAD_BYTES == window.limit();
+      }
+      if (at - first > LONGEST_RECORD) {
+        return true;
+      }
+      at += SUMMED_HEAD_BYTES + (kind == ExportFormat.DATA ? lengthAt(window, at) + SUM_BYTES : 0);
+    }
+    return false;
+  }
+
+  private static boolean isHead(ByteBuffer window, int at) {
+    if (at + SUMMED_HEAD_BYTES > window.limit()) {
+      return false;
+    }
+    int kind = window.getInt(at);
+    return kind >= ExportFormat.DATA
+        && kind <= ExportFormat.LOST
+        && (kind != ExportFormat.DATA || lengthAt(window, at) > 0)
+        && isRight(
+            window.getInt(at - SUM_BYTES),
+            window.array(),
+            window.arrayOffset() + at,
+            ExportFormat.HEAD_BYTES);
+  }
+
+  /** The length of a payload; 0 if none can have it. */
+  private static int lengthAt(ByteBuffer window, int head) {
+    long length = window.getLong(head + Integer.BYTES + Long.BYTES);
+    return length > 0 && length <= Chunk.MAX_DATA_BYTES ? (int) length : 0;
+  }
+}

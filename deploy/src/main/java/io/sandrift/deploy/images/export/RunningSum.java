@@ -1,0 +1,34 @@
+package io.sandrift.deploy.images.export;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.zip.CRC32C;
+
+/** A CRC32C that goes on from any earlier value, as a reader must after damaged bytes. */
+final class RunningSum {
+
+  /** Castagnoli's polynomial, reflected. */
+  private static final int POLYNOMIAL = 0x82f63b78;
+
+  private RunningSum() {}
+
+  /** The sum of all bytes that gave {@code sum}, followed by these. The sum of no bytes is 0. */
+  static int extend(int sum, byte[] bytes, int offset, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytesThatGive(sum));
+    crc.update(bytes, offset, length);
+    return (int) crc.getValue();
+  }
+
+  /** Java's CRC can't be set. Running its register backwards finds four bytes that set it. */
+  private static byte[] bytesThatGive(int sum) {
+    int register = ~sum;
+    for (int bit = 0; bit < Integer.SIZE; bit++) {
+      register = register < 0 ? ((register ^ POLYNOMIAL) << 1) | 1 : register << 1;
+    }
+    return ByteBuffer.allocate(Integer.BYTES)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putInt(~register)
+        .array();
+  }
+}

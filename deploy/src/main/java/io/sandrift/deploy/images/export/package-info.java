@@ -1,0 +1,10 @@
+/**
+ * The file that {@code volume export --snapshot} writes, and how it names its snapshots.
+ *
+ * <p>Called by export and import, on their main thread. Knows streams, and neither files nor
+ * servers. Imports copy, and volume-manager's names.
+ */
+@NullMarked
+package io.sandrift.deploy.images.export;
+
+import org.jspecify.annotations.NullMarked;

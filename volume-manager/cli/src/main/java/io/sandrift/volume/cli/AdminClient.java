@@ -1,0 +1,352 @@
+package io.sandrift.volume.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.text.Visible;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls one server's admin API, and turns its refusals into failures with an exit code.
+ *
+ * <p>Uses java.net's old HTTP client. The newer client takes 100 ms to load, and its selector
+ * thread delays the end of the process by another 300 ms, which together would be most of a
+ * command's time.
+ */
+public final class AdminClient {
+
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+
+  private static final int MAX_ANSWER_BYTES = 64 << 20;
+
+  /** How many elements of a long list are requested at once; the most that a server returns. */
+  static final int PART = 5000;
+
+  /** The cause of a failure, if a server has answered with an error. */
+  public static final class Refused extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final int status;
+    private final String type;
+
+    Refused(int status, String type) {
+      super(status + " " + type);
+      this.status = status;
+      this.type = type;
+    }
+
+    public int status() {
+      return status;
+    }
+
+    /** The last part of the problem's type, such as {@code volume-differs}. */
+    public String type() {
+      return type;
+    }
+  }
+
+  static final String USUAL_ADDRESS = "127.0.0.1:8480";
+
+  private final URI server;
+  private final @Nullable String token;
+  private final @Nullable SSLSocketFactory tls;
+  private final Duration answerLimit;
+
+  private AdminClient(
+      URI server, @Nullable String token, @Nullable SSLSocketFactory tls, Duration answerLimit) {
+    this.answerLimit = answerLimit;
+    this.server = server;
+    this.token = token;
+    this.tls = tls;
+  }
+
+  /**
+   * Creates a client for the server that the user named.
+   *
+   * @param address {@code HOST:PORT}, {@code http://HOST:PORT} or {@code https://HOST:PORT}, also
+   *     with the {@code /v1} that servers print after it
+   * @param token the user's token, or null
+   * @param authorityFile the certificate of the authority to trust; null for Java's default
+   *     authorities
+   * @throws CommandFailure {@link ExitCode#USAGE} if the address is invalid, or the file can't be
+   *     used
+   */
+  static AdminClient at(String address, @Nullable String token, @Nullable String authorityFile) {
+    try {
+      String typed = address.strip();
+      URI uri = URI.create(typed.contains("://") ? typed : "http://" + typed);
+      boolean plain = uri.getPath() == null || uri.getPath().matches("/?(v1/?)?");
+      boolean isTls = "https".equals(uri.getScheme());
+      if (uri.getHost() != null
+          && (isTls || "http".equals(uri.getScheme()))
+          && plain
+          && uri.getPort() > 0) {
+        return new AdminClient(
+            // Drop a user and password that the URL has for a browser, because messages show the
+            // address.
+            URI.create(uri.getScheme() + "://" + uri.getHost() + ":" + uri.getPort()),
+            token,
+            isTls && authorityFile != null ? AdminTls.trusting(authorityFile) : null,
+            ANSWER_LIMIT);
+      }
+    } catch (IllegalArgumentException e) {
+      // Reported below, like any other address that can't be used.
+    }
+    throw new CommandFailure(
+        ExitCode.USAGE,
+        "admin address '"
+            + address.replaceFirst("(//|^).*@", "$1")
+            + "' is no HOST:PORT, http://HOST:PORT or https://HOST:PORT, such as"
+            + " 127.0.0.1:8480");
+  }
+
+  /** A client for an address that a token has named, with its own trust. */
+  public static AdminClient trusting(String address, String token, SSLSocketFactory tls) {
+    return new AdminClient(at(address, token, null).server, token, tls, ANSWER_LIMIT);
+  }
+
+  /** Returns a client that gives up on an answer after this time. */
+  public AdminClient waiting(Duration limit) {
+    return new AdminClient(server, token, tls, limit);
+  }
+
+  @Override
+  public String toString() {
+    return server.toString();
+  }
+
+  public JsonNode get(String path) {
+    return exchange("GET", path, null).body();
+  }
+
+  /**
+   * A whole list, however many parts the server gives it in.
+   *
+   * @param path of the list, perhaps with a query
+   * @param field the list's name in the answer
+   * @return the answer as if it had come in one part
+   */
+  public JsonNode list(String path, String field) {
+    String part = path + (path.indexOf('?') < 0 ? "?" : "&") + "limit=" + PART;
+    JsonNode whole = get(part);
+    JsonNode next = whole.path("next");
+    while (next.isTextual() && whole.path(field) instanceof ArrayNode elements) {
+      JsonNode more = get(part + "&after=" + ApiPaths.encoded(next.asText()));
+      more.path(field).forEach(elements::add);
+      next = more.path("next");
+    }
+    return whole instanceof ObjectNode answer ? answer.without("next") : whole;
+  }
+
+  /** Fetches a ZIP file. */
+  public byte[] download(String path) {
+    return exchange("GET", path, null).bytes();
+  }
+
+  public JsonNode post(String path, JsonNode body) {
+    return exchange("POST", path, body).body();
+  }
+
+  /**
+   * Starts an operation that continues after the answer.
+   *
+   * @return the path of the operation to watch
+   */
+  public String begin(String path, JsonNode body) {
+    String operation = exchange("POST", path, body).location();
+    if (operation == null) {
+      throw new CommandFailure(ExitCode.FAILURE, server + " names no operation");
+    }
+    return operation;
+  }
+
+  public JsonNode put(String path, JsonNode body) {
+    return exchange("PUT", path, body).body();
+  }
+
+  /**
+   * Unlike {@link #put}, which Java silently repeats after a broken connection. Java drops the
+   * server's words if the answer is 401.
+   */
+  public JsonNode putOnce(String path, JsonNode body) {
+    return exchange("PUT", path, body, true).body();
+  }
+
+  public JsonNode delete(String path) {
+    return exchange("DELETE", path, null).body();
+  }
+
+  /**
+   * A server's answer.
+   *
+   * @param location the path of the created resource or started operation; null if there is none
+   */
+  private record Answer(JsonNode body, byte[] bytes, @Nullable String location) {}
+
+  private Answer exchange(String method, String path, @Nullable JsonNode body) {
+    return exchange(method, path, body, false);
+  }
+
+  private Answer exchange(String method, String path, @Nullable JsonNode body, boolean isOnce) {
+    try {
+      HttpURLConnection connection =
+          (HttpURLConnection) server.resolve(path).toURL().openConnection();
+      if (tls != null && connection instanceof HttpsURLConnection secure) {
+        secure.setSSLSocketFactory(tls);
+      }
+      if (token != null) {
+        connection.setRequestProperty("Authorization", "Bearer " + token);
+      }
+      connection.setRequestMethod(method);
+      connection.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
+      connection.setReadTimeout((int) answerLimit.toMillis());
+      connection.setInstanceFollowRedirects(false);
+      connection.setRequestProperty("Accept", "application/json, application/problem+json");
+      if (body != null) {
+        connection.setRequestProperty("Content-Type", "application/json");
+        connection.setDoOutput(true);
+        byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
+        if (isOnce) {
+          connection.setFixedLengthStreamingMode(bytes.length);
+        }
+        try (OutputStream out = connection.getOutputStream()) {
+          out.write(bytes);
+        }
+      }
+      int status = connection.getResponseCode();
+      byte[] answer =
+          read(status < 400 ? connection.getInputStream() : connection.getErrorStream());
+      if (status < 200 || status >= 300) {
+        throw refused(status, answer);
+      }
+      return new Answer(
+          answer.length == 0 || "application/zip".equals(connection.getContentType())
+              ? MissingNode.getInstance()
+              : Json.MAPPER.readTree(answer),
+          answer,
+          connection.getHeaderField("Location"));
+    } catch (SSLException e) {
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          "no TLS connection to " + server + " (" + AdminTls.told(e) + ")",
+          e);
+    } catch (IOException e) {
+      if (server.getScheme().equals("http")
+          && !(e instanceof ConnectException)
+          && AdminTls.isSpokenAt(server)) {
+        throw new CommandFailure(
+            ExitCode.UNREACHABLE,
+            "the server at "
+                + server.getAuthority()
+                + " speaks TLS; use https://"
+                + server.getAuthority(),
+            e);
+      }
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          "no Sandrift server answers at " + server + " (" + reason(e) + "); " + adviceOnSilence(),
+          e);
+    }
+  }
+
+  /**
+   * Whether this is the server that {@code cluster init} or {@code join} has set up on this
+   * machine.
+   */
+  public boolean isOfThisMachine() {
+    return LocalServerLookup.find()
+        .filter(local -> local.address().equals(server.toString()))
+        .isPresent();
+  }
+
+  private String adviceOnSilence() {
+    if (isOfThisMachine()) {
+      return "this machine's server is stopped or still starting; see 'systemctl status sandrift-server', or run the command on another server";
+    }
+    if (USUAL_ADDRESS.equals(server.getAuthority()) && LocalServerLookup.isHidden()) {
+      return "only root can look up this machine's server, so repeat the command with sudo, or give --admin, --admin-ca and your --token-file";
+    }
+    return (server.getScheme().equals("https")
+                || (USUAL_ADDRESS.equals(server.getAuthority()) && LocalServerLookup.isInstalled())
+            ? "see 'systemctl status sandrift-server' there"
+            : "start one with 'sandrift demo' or 'sandrift server'")
+        + ", or give a running server's admin address with --admin or SANDRIFT_ADMIN";
+  }
+
+  private static byte[] read(@Nullable InputStream stream) throws IOException {
+    if (stream == null) {
+      return new byte[0];
+    }
+    try (stream) {
+      return stream.readNBytes(MAX_ANSWER_BYTES);
+    }
+  }
+
+  private static String reason(IOException failure) {
+    if (failure instanceof SocketTimeoutException) {
+      return "no answer in time";
+    }
+    return failure instanceof ConnectException
+        ? "connection refused"
+        : String.valueOf(failure.getMessage());
+  }
+
+  private CommandFailure refused(int status, byte[] answer) {
+    JsonNode problem;
+    try {
+      problem = Json.MAPPER.readTree(answer);
+    } catch (IOException e) {
+      problem = MissingNode.getInstance();
+    }
+    String detail = problem.path("detail").asText("");
+    if (detail.isEmpty()) {
+      detail = server + " answered HTTP " + status + "; is it a Sandrift server's admin address?";
+    }
+    String type = problem.path("type").asText().replaceFirst(".*:", "");
+    int code =
+        switch (status) {
+          case 404 -> ExitCode.NOT_FOUND;
+          // CONFLICT means that something exists already or is in use.
+          case 409 -> type.equals("catalog-refused") ? ExitCode.FAILURE : ExitCode.CONFLICT;
+          case 401, 403, 429 -> ExitCode.DENIED;
+          case 400, 422 -> ExitCode.USAGE;
+          default -> ExitCode.FAILURE;
+        };
+    // The message may quote names or text from other users.
+    return new CommandFailure(code, Visible.line(detail), new Refused(status, type));
+  }
+
+  /** A further query parameter; nothing for an empty value. */
+  public static String parameter(String name, String value) {
+    return value.isEmpty() ? "" : "&" + name + "=" + ApiPaths.encoded(value);
+  }
+
+  /** The result of requests; empty if the server lacks what they name. */
+  static <T> Optional<T> ifFound(Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.sandrift.volume.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.text.Nearest;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Warns of a service class that no volume has: a mistyped one takes settings like any other. */
+public final class UnusedClass {
+  private UnusedClass() {}
+
+  public static void tell(String name, AdminClient client, PrintWriter err) {
+    JsonNode counts = client.get("/v1/policies").path("volumeCounts");
+    if (!counts.isObject() || counts.has(name)) {
+      return;
+    }
+    List<String> used = new ArrayList<>();
+    counts.fieldNames().forEachRemaining(used::add);
+    err.printf(
+        "No volume is of class '%s' yet; %s'sandrift volume create NAME --size 10GiB --service-class %s' makes one.%n",
+        name,
+        Nearest.to(name, used).map(near -> "did you mean '" + near + "'? Otherwise ").orElse(""),
+        name);
+    err.flush();
+  }
+}
