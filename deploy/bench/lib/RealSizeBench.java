@@ -34,7 +34,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The steps of {@code real-size}. Server one has ZooKeeper; server two has the accidents.
+ * The steps of {@code real-size}. Server one has ZooKeeper; the faults are injected on server two.
  *
  * <p>Arguments: LAUNCHER DIRECTORY TIB BLOCKS VOLUMES SNAPSHOTS SCALE...
  */

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   0.0 s  a host of every tenth volume begins to wait for the lost primary
- *   1.0 s  primaries take the lost server out of their sets
- *   1.5 s  the promises to it end, and its secondaries take over
+ *   1.0 s  primaries remove the lost server from their in-sync sets
+ *   1.5 s  the read leases granted to it expire, and its secondaries take over
  * </pre>
  */
 final class SimulatedLoss {

@@ -56,7 +56,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.state.ConnectionState;
 
 /**
- * What a server has towards ZooKeeper, made of the real classes: membership and its lease, gossip,
+ * Simulates a server's use of ZooKeeper, with the real classes for membership and its lease, gossip,
  * logins, partition maps. It has no data, and other servers answer at once. It is in this package
  * to reach the classes of logins.
  */

@@ -31,7 +31,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift monitor}: the control process of a node, in the foreground. */
+/**
+ * {@code sandrift monitor}: runs a machine's load monitor in the foreground. The servers on that machine report their load to it, and it publishes the machine's load in ZooKeeper.
+ */
 @Command(
     name = "monitor",
     description = {

@@ -54,7 +54,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
-/** The root command. */
+/**
+ * The entry point of the {@code sandrift} program, and the root of its tree of commands.
+ */
 @Command(
     name = "sandrift",
     description = "A storage area network made of ordinary servers.",
@@ -72,7 +74,7 @@ public final class Sandrift {
   public static void main(String[] arguments) {
     // Files and arguments must not get another language's digits or rules of case.
     Locale.setDefault(Locale.US);
-    // Under a name of its own: a library on the class path brings a logback.xml along.
+    // The file has a special name, because a library on the class path contains a logback.xml.
     if (System.getProperty("logback.configurationFile") == null) {
       System.setProperty("logback.configurationFile", "sandrift-logging.xml");
     }
@@ -82,7 +84,7 @@ public final class Sandrift {
             .execute(arguments));
   }
 
-  /** Enough of the command line for this first word. Building all takes most of a second. */
+  /** Builds only the part of the command tree that this first word needs. Building the whole tree takes most of a second. */
   public static CommandLine commandLineFor(String command, Map<String, String> environment) {
     return groups(environment).stream()
         .flatMap(group -> group.commands().stream())

@@ -34,7 +34,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift client bench}. */
+/**
+ * {@code sandrift client bench}: measures the throughput and latency of an iSCSI device.
+ */
 @Command(
     name = "bench",
     description =
@@ -87,7 +89,7 @@ final class BenchCommand implements Runnable {
       names = "--queue-depth",
       paramLabel = "N",
       defaultValue = "32",
-      description = "Accesses under way at once, 1 to 1024 (default ${DEFAULT-VALUE}).")
+      description = "Accesses in flight at once, 1 to 1024 (default ${DEFAULT-VALUE}).")
   private int queueDepth = 32;
 
   @Option(
@@ -102,7 +104,7 @@ final class BenchCommand implements Runnable {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Do the same for N seconds before, 0 to 3600, so that neither side's start is measured"
+          "Warm up for N seconds, 0 to 3600, before the measurement begins"
               + " (default ${DEFAULT-VALUE}).")
   private int warmUp;
 
@@ -112,7 +114,7 @@ final class BenchCommand implements Runnable {
       defaultValue = "0",
       description =
           "Begin N accesses a second, and count each one's latency from when it was due (default:"
-              + " as many as there can be).")
+              + " as many as possible).")
   private int rate;
 
   @Option(

@@ -2,7 +2,9 @@ package io.sandrift.deploy.client;
 
 import picocli.CommandLine.Command;
 
-/** {@code sandrift client}. */
+/**
+ * {@code sandrift client}: the parent of the commands that use an iSCSI device through the Java initiator, without mounting it.
+ */
 @Command(
     name = "client",
     description = "Use a volume, or any iSCSI disk, from this machine without mounting it.",

@@ -16,10 +16,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift client info}. */
+/**
+ * {@code sandrift client info}: prints a device's identity and size, and the session's negotiated parameters.
+ */
 @Command(
     name = "info",
-    description = "Show what a device is, and on what terms the session talks to it.",
+    description = "Show a device's identity and size, and the session's negotiated parameters.",
     exitCodeList = {ClientExit.FAILURE_LINE, ClientExit.UNREACHABLE_LINE},
     footer = {"  sandrift client info iscsi://127.0.0.1:3260/iqn.2026-11.io.sandrift:demo/0"})
 final class InfoCommand implements Runnable {

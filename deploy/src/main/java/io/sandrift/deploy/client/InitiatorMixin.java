@@ -22,7 +22,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that say how the initiator behaves. */
+/**
+ * The command-line options that configure the iSCSI initiator: engine, initiator name, CHAP, digests and timeout. Also opens devices with those options.
+ */
 public final class InitiatorMixin {
 
   /** The initiator implementation to use. */

@@ -20,10 +20,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift client ls}. */
+/**
+ * {@code sandrift client ls}: lists a portal's targets by iSCSI discovery.
+ */
 @Command(
     name = "ls",
-    description = "List the targets that a portal tells of (iSCSI discovery).",
+    description = "List the targets that a portal offers (iSCSI discovery).",
     exitCodeList = {ClientExit.FAILURE_LINE, ClientExit.UNREACHABLE_LINE},
     footer = {
       "  sandrift client ls 127.0.0.1:3260",

@@ -26,7 +26,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift client read}. */
+/**
+ * {@code sandrift client read}: copies a byte range of an iSCSI device to a file or to standard output.
+ */
 @Command(
     name = "read",
     description = "Copy a part of a device, or all of it, to a file or to standard output.",

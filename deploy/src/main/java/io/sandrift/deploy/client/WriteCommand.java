@@ -23,7 +23,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift client write}. */
+/**
+ * {@code sandrift client write}: copies a file or standard input to an iSCSI device.
+ */
 @Command(
     name = "write",
     description = {
@@ -60,7 +62,7 @@ final class WriteCommand implements Runnable {
 
   @Option(
       names = "--no-flush",
-      description = "Leave it to the device when the data become durable.")
+      description = "Don't flush the device's cache at the end.")
   private boolean noFlush;
 
   @Mixin private InitiatorMixin how = new InitiatorMixin();

@@ -11,8 +11,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a copy has got, in a file, so that it can go on after it was cut off. One file for each
- * pair of ends, in the user's state directory.
+ * Records the progress of a volume import or export in a file, so that an interrupted copy can resume. There is one file for each pair of source and destination, by default in the user's state directory.
  */
 public final class Checkpoint {
 
@@ -34,10 +33,10 @@ public final class Checkpoint {
    * The checkpoint of a copy.
    *
    * @param directory where to keep it; null for the user's state directory
-   * @param from names the source, and what it is
+   * @param from the source's name and identity
    * @param to names the destination likewise
    * @param bytes how much is copied in all
-   * @param stepBytes after how much data it is written anew
+   * @param stepBytes the amount of data between two updates of the file
    */
   public static Checkpoint of(
       @Nullable Path directory, String from, String to, long bytes, long stepBytes) {
@@ -68,7 +67,7 @@ public final class Checkpoint {
               && node.path("bytes").asLong(-1) == bytes;
       return isThis ? Math.max(0, Math.min(bytes, node.path("done").asLong())) : 0;
     } catch (IOException e) {
-      // Unreadable is as good as none: the copy begins anew.
+      // Treat an unreadable checkpoint as missing: the copy starts from the beginning.
       return 0;
     }
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a volume on its way.
+ * A byte range of a volume that is being copied. It holds data, stands for zeros, or marks a range that could not be read.
  *
  * @param data on the heap, from position 0, and never changed; null for zeros, of any length
  * @param isLost whether the source couldn't give these bytes; zeros stand in for them
@@ -49,7 +49,7 @@ public record Chunk(long offset, long length, @Nullable ByteBuffer data, boolean
     return data == null ? 0 : length;
   }
 
-  /** The same bytes, with the zeros among the data as chunks of their own. */
+  /** Splits this chunk into runs of data and runs of zeros. */
   List<Chunk> thinned() {
     if (data == null) {
       return List.of(this);

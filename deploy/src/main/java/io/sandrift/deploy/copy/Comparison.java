@@ -6,14 +6,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes nothing, and fails at the first byte that a disk or an image doesn't have already. Where
- * zeros are expected, it reads only what the endpoint has allocated.
+ * A sink that verifies a copy: it compares each chunk with the contents of a disk or an image, and fails at the first difference. It writes nothing. Where zeros are expected, it reads only the ranges that the endpoint has allocated.
  */
 final class Comparison implements Sink {
 
   private final Endpoint endpoint;
 
-  /** Held back, so that neighbours cost one question to the endpoint. */
+  /** Adjacent ranges of zeros are merged here, so that they need only one allocation query. */
   private Chunk zeros = Chunk.zeros(0, 0);
 
   Comparison(Endpoint endpoint) {

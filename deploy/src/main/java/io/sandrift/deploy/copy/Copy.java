@@ -5,13 +5,15 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Moves chunks from a source to a sink: finds the zeros, keeps the rate, tells the progress. */
+/**
+ * Copies the contents of a volume from a {@link Source} to a {@link Sink}. It detects zeros, applies the rate limit, and prints the progress.
+ */
 public final class Copy {
 
-  /** How many requests each side has under way. */
+  /** The number of requests that each side keeps in flight. */
   public static final int DEPTH = 8;
 
-  /** For a total that nobody knows beforehand. */
+  /** Stands for a total size that is not known in advance. */
   public static final long UNKNOWN = -1;
 
   private final long bytesPerSecond;
@@ -30,15 +32,12 @@ public final class Copy {
     move(source, sink, totalBytes, null);
   }
 
-  /**
-   * Copies what an earlier run has left, and notes now and then how much is durable. Nothing is
-   * noted beyond a damaged range, so that the run which ends the copy lists them all.
-   */
+  /** Copies from the checkpoint to the end, and updates the checkpoint periodically. The checkpoint never passes a damaged range, so that the run which finishes the copy lists all such ranges. */
   public void resume(Endpoint from, Endpoint to, Checkpoint checkpoint, Damage damage)
       throws IOException {
     long begin = checkpoint.done();
     if (begin > 0) {
-      err.println(new ByteSize(begin).exact() + " were copied by an earlier run; going on there.");
+      err.println(new ByteSize(begin).exact() + " were copied by an earlier run; resuming from there.");
       err.flush();
     }
     move(

@@ -9,16 +9,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides whether a copy goes on past ranges that its source can't give, and lists those. A range
- * that several passes meet is listed once. Used by one thread.
+ * Tracks the ranges that a copy cannot read from its source, and decides whether they are skipped ({@code --skip-damaged}) or fail the copy. A range that is found in several passes is listed once. Used by one thread.
  */
 public final class Damage {
 
-  private static final String ADVICE = "; add --skip-damaged to go on with the rest";
+  private static final String ADVICE = "; add --skip-damaged to continue with the rest";
 
   private final boolean isSkipped;
 
-  /** The ends of the ranges, by their offsets. No two touch. */
+  /** Maps each range's start to its end. Adjacent ranges are merged. */
   private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
   private Damage(boolean isSkipped) {
@@ -39,7 +38,7 @@ public final class Damage {
   }
 
   /**
-   * Reports damage that a source can go on past.
+   * Reports damage that the source is able to skip.
    *
    * @throws IOException with the cause, unless damage is skipped
    */
@@ -49,7 +48,7 @@ public final class Damage {
     }
   }
 
-  /** As {@link #found}, for damage that costs a range of the volume. */
+  /** Like {@link #found}, and also records the range of the volume that is lost. */
   public void lost(long offset, long length, String cause) throws IOException {
     found(cause);
     long begin = offset;

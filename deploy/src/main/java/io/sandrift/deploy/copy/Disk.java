@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A disk over iSCSI. */
+/**
+ * An iSCSI device as the source or destination of a copy.
+ */
 public final class Disk implements Endpoint {
 
   /**

@@ -5,14 +5,14 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One side of a copy: a device, or a file. Used by one thread; requests may be under way at once.
+ * A device or file with random access that is the source or destination of a copy. Used by one thread, which may have several requests in flight.
  */
 public interface Endpoint extends AutoCloseable {
 
-  /** How long it is; a file that is being made is as long as was said. */
+  /** The size in bytes. For a file that is being written, this is its final size. */
   long sizeBytes();
 
-  /** What offsets and lengths are multiples of. */
+  /** The block size. All offsets and lengths are multiples of it. */
   int blockBytes();
 
   CompletableFuture<Void> read(long offset, ByteBuffer into);
@@ -26,7 +26,7 @@ public interface Endpoint extends AutoCloseable {
    */
   boolean clearFrom(long offset) throws IOException;
 
-  /** All from {@code offset} on, telling what is known to be zeros without reading it. */
+  /** Returns all ranges from {@code offset} to the end, and marks those that are known to be zeros. */
   default Ranges rangesFrom(long offset) {
     return Ranges.of(new Range(offset, sizeBytes() - offset, false));
   }

@@ -3,7 +3,9 @@ package io.sandrift.deploy.copy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes to a disk or an image, a few requests at once. */
+/**
+ * Writes chunks to a disk or an image file, with several requests in flight.
+ */
 public final class EndpointSink implements Sink {
 
   private final Endpoint endpoint;
@@ -16,7 +18,7 @@ public final class EndpointSink implements Sink {
     this.mustClear = mustClear;
   }
 
-  /** Replaces all from the first chunk on. Nothing is touched before that has come. */
+  /** Returns a sink that replaces everything from the first chunk's offset to the end. It changes nothing before that chunk arrives. */
   public static Sink replacing(Endpoint endpoint) {
     return new EndpointSink(endpoint, true);
   }

@@ -10,8 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads ranges of a disk or an image, a few ahead. After a medium error it halves the range until
- * it has found the blocks that can't be read.
+ * Reads ranges of a disk or an image file as chunks, with read-ahead. After a medium error, it bisects the range to find the unreadable blocks.
  */
 public final class EndpointSource implements Source {
 
@@ -24,10 +23,10 @@ public final class EndpointSource implements Source {
   private final @Nullable Damage damage;
   private final ArrayDeque<Read> ahead = new ArrayDeque<>();
 
-  /** What is left of a read that failed; it comes before those ahead. */
+  /** The parts of a failed read. They are returned before the chunks that were read ahead. */
   private final ArrayDeque<Chunk> salvaged = new ArrayDeque<>();
 
-  /** One that fails at the first block that can't be read. */
+  /** Creates a source that fails at the first unreadable block. */
   public EndpointSource(Endpoint endpoint, Ranges ranges) {
     this(endpoint, ranges, null);
   }

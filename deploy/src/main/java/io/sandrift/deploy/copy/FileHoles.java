@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Finds the holes of a sparse file with lseek(2). Where that can't be had, a file has none. */
+/**
+ * Finds the holes of a sparse file with lseek(2). Where that is not supported, it reports the whole file as data.
+ */
 final class FileHoles implements AutoCloseable {
 
   private static final int NONE = -1;
@@ -16,7 +18,7 @@ final class FileHoles implements AutoCloseable {
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
 
-  /** Of SEEK_DATA: only a hole follows. */
+  /** The error of SEEK_DATA when the rest of the file is a hole. */
   private static final int ENXIO = 6;
 
   /** Ranges are rounded to this, so that they are whole blocks of any disk. */
@@ -44,7 +46,7 @@ final class FileHoles implements AutoCloseable {
         descriptor = Loaded.C.open(file.toString(), O_RDONLY);
       }
     } catch (LastErrorException | LinkageError e) {
-      // Reading the holes is slower, and as right.
+      // The holes are then read like data, which is slower but correct.
     }
   }
 

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 
-/** A file, with holes where the other side has zeros. */
+/**
+ * A raw image file as the source or destination of a copy. Zeros are stored as holes.
+ */
 public final class Image implements Endpoint {
 
   private final FileHoles holes;
@@ -20,7 +22,7 @@ public final class Image implements Endpoint {
   /** Opens a file to be read. */
   public Image(Path file) throws IOException {
     if (Files.isDirectory(file)) {
-      // It has a size, and could be opened.
+      // Without this check, a directory would open, and report a size.
       throw new FileSystemException(file.toString(), null, "it is a directory");
     }
     this.channel = FileChannel.open(file, StandardOpenOption.READ);
@@ -105,7 +107,7 @@ public final class Image implements Endpoint {
     }
     channel.truncate(offset);
     if (offset < sizeBytes) {
-      // A last byte, so that the file has its length however it ends.
+      // Write the last byte, so that the file has its full length even if it ends with zeros.
       channel.write(ByteBuffer.allocate(1), sizeBytes - 1);
     }
     return true;

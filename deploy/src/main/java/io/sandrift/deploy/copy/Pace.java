@@ -3,7 +3,9 @@ package io.sandrift.deploy.copy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Holds a copy back to a rate. Used by one thread. */
+/**
+ * Limits a copy to a number of bytes per second, by pausing the calling thread. Used by one thread.
+ */
 final class Pace {
 
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -5,8 +5,7 @@ import io.sandrift.volume.cli.Terminal;
 import java.io.PrintWriter;
 
 /**
- * Tells how far a transfer has got: on a terminal in one line that changes, elsewhere in a line now
- * and then. Used by one thread.
+ * Prints the progress of a transfer. On a terminal it updates a single line; otherwise it prints a new line every ten seconds. Used by one thread.
  */
 public final class Progress {
 
@@ -31,7 +30,7 @@ public final class Progress {
     this.isTerminal = Terminal.console().isPresent();
   }
 
-  /** So many bytes are done. */
+  /** Reports the total number of bytes transferred so far. */
   public void at(long done) {
     long now = System.nanoTime();
     if (now - lastShown >= (isTerminal ? TERMINAL_STEP_NANOS : LOG_STEP_NANOS)) {

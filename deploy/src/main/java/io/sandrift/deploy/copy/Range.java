@@ -1,7 +1,7 @@
 package io.sandrift.deploy.copy;
 
 /**
- * Bytes of a volume.
+ * A byte range of a volume.
  *
  * @param isZero whether they are known to be zeros, and needn't be read
  */

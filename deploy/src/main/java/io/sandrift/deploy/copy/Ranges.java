@@ -5,7 +5,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is to be copied, ascending. Fetched a page at a time, since there may be millions. */
+/**
+ * Iterates over the byte ranges to copy, in ascending order. It fetches them a page at a time, since there may be millions.
+ */
 public final class Ranges {
 
   /** Some ranges, perhaps none, and the offset of the next page. */
@@ -32,7 +34,7 @@ public final class Ranges {
     return new Ranges(only.offset(), only.end(), at -> new Page(List.of(only), only.end()));
   }
 
-  /** The same up to an earlier end; only before any range is taken. */
+  /** Returns these ranges, cut off at an earlier end. Call this only before any range has been taken. */
   Ranges before(long earlierEnd) {
     return new Ranges(nextPage, Math.min(end, earlierEnd), pages);
   }
@@ -49,7 +51,7 @@ public final class Ranges {
     return fetched.isEmpty();
   }
 
-  /** The next range, of zeros or of at most so much data; null after the last. */
+  /** Returns the next range, or null after the last. A range of data is limited to the given length; a range of zeros is not. */
   @Nullable Range next(int mostDataBytes) throws IOException {
     if (isEmpty()) {
       return null;

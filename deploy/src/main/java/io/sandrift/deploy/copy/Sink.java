@@ -2,7 +2,9 @@ package io.sandrift.deploy.copy;
 
 import java.io.IOException;
 
-/** Takes what a {@link Source} gives. */
+/**
+ * The receiving side of a copy. It consumes the chunks that a {@link Source} produces.
+ */
 public interface Sink {
 
   /** May return before the chunk is written. */

@@ -3,7 +3,9 @@ package io.sandrift.deploy.copy;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a volume's content, or what has changed of it: ascending, and nothing twice. */
+/**
+ * The sending side of a copy. It produces a volume's contents, or only its changes, as chunks in ascending order that don't overlap.
+ */
 public interface Source {
 
   /** Null after the last. */

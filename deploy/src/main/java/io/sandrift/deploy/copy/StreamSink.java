@@ -5,7 +5,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
-/** A raw image into a pipe, which has to be given the zeros, too. */
+/**
+ * Writes a raw image to a pipe. A pipe has no holes, so zeros are written too.
+ */
 public final class StreamSink implements Sink {
 
   private final OutputStream out;

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A raw image from a pipe, whose length nobody knows before its end. */
+/**
+ * Reads a raw image from a stream whose length is not known in advance, such as a pipe.
+ */
 public final class StreamSource implements Source {
 
   private final BufferedInputStream in;
@@ -15,7 +17,7 @@ public final class StreamSource implements Source {
   private long done;
 
   /**
-   * @param destination what it has to fit
+   * @param destination the disk that the image must fit on
    * @param dropsVhdFooter whether it may turn out to be a fixed VHD
    */
   public StreamSource(BufferedInputStream in, Endpoint destination, boolean dropsVhdFooter) {

@@ -7,8 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A few requests under way at once, ended in the order in which they were begun. Used by one
- * thread.
+ * Keeps a limited number of asynchronous requests in flight, and handles their results in the order of submission. Used by one thread.
  */
 public final class TransferWindow {
 

@@ -21,7 +21,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift csi check}. */
+/**
+ * {@code sandrift csi check}: checks the CSI controller's addresses and token, or the programs that a node needs.
+ */
 @Command(
     name = "check",
     description =

@@ -23,7 +23,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift csi controller}. */
+/**
+ * {@code sandrift csi controller}: runs the controller plugin of the CSI driver.
+ */
 @Command(
     name = "controller",
     description =

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the dashboard and commands one address that survives the loss of any server. Forwards each
- * connection to a server that answers, on two threads.
+ * A TCP proxy that gives the demo's dashboard and admin API one address that survives the loss of any server. It forwards each connection to a server that answers, using two threads per connection.
  */
 final class AdminForwarder implements AutoCloseable {
 

@@ -23,7 +23,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A demo's requests to one server's admin API. All methods block. */
+/**
+ * The demo's HTTP client for one server's admin API. All methods block.
+ */
 record AdminRequests(HostPort admin) {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
@@ -70,7 +72,7 @@ record AdminRequests(HostPort admin) {
     send("POST", "/v1/disks/" + server + "/data-dir/drain", "{}");
   }
 
-  /** Whether this server has heard of about the same capacity from each of so many servers. */
+  /** Whether this server has load reports from at least that many servers, all with about the same capacity. */
   boolean knowsEqualCapacities(int servers) throws IOException {
     LongSummaryStatistics bytes = new LongSummaryStatistics();
     for (JsonNode server : get("/v1/load").path("servers")) {
@@ -121,7 +123,7 @@ record AdminRequests(HostPort admin) {
     return strains;
   }
 
-  /** All that keeps the dashboard from saying that all is well. */
+  /** Returns all problems and warnings that the dashboard shows. */
   List<String> troubles() throws IOException {
     List<String> troubles = strains();
     JsonNode cluster = get("/v1/cluster");

@@ -28,13 +28,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A demo of several servers: starts them, prints the banner, and plays scenes. */
+/**
+ * Runs a demo with several servers: starts them, prints the banner, and plays the scripted scenarios ({@link Scene}).
+ */
 final class ClusterDemo implements VolumeListener {
 
   private static final Duration DRAIN_LIMIT = Duration.ofMinutes(2);
   private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(5);
 
-  /** The load of a processor from which a failure may be the machine's. */
+  /** The load average per processor at which a failure may be caused by an overloaded machine. */
   private static final int OVERLOAD = 4;
 
   /**
@@ -69,7 +71,7 @@ final class ClusterDemo implements VolumeListener {
   private volatile @Nullable SlowDiskShow show;
   private volatile boolean isStopping;
 
-  /** Whether a signal is no failure: the demo is ready, and owes no result. */
+  /** Whether a signal ends the demo with exit code 0: the demo is ready, and no scene's result is pending. */
   private volatile boolean mayStop;
 
   private ClusterDemo(
@@ -97,7 +99,7 @@ final class ClusterDemo implements VolumeListener {
         new DemoCluster(directory, LocalZooKeeper.start(directory.withZooKeeper()), javaOptions);
   }
 
-  /** Runs until the process ends, or until the scene does if that is wished. */
+  /** Runs until the process ends, or until the scene does if {@code --exit} was given. */
   static void run(String version, DemoDirectory directory, Wishes wishes, PrintWriter out)
       throws IOException, InterruptedException, SetupException {
     if (!wishes.admin().resolve().getAddress().isLoopbackAddress()) {
@@ -140,10 +142,7 @@ final class ClusterDemo implements VolumeListener {
     tell(step + " ...");
   }
 
-  /**
-   * Only at a server's first start, so that a disk which the user has taken away stays away.
-   * Returns whether it added any.
-   */
+  /** Adds two disks to each server, but only at its first start, so that a disk which the user has removed stays removed. Returns whether it added any. */
   private boolean addDisks() throws IOException {
     boolean hasAdded = false;
     List<HostPort> admins = cluster.admins();
@@ -162,7 +161,7 @@ final class ClusterDemo implements VolumeListener {
     return hasAdded;
   }
 
-  /** An older demo's data move to the new disks, and the user is about to kill servers. */
+  /** Waits until an older demo's data have moved to the new disks, because the user is about to kill servers. */
   private void awaitDrains() throws IOException, InterruptedException {
     tell("Waiting for the data to move to new disks.");
     if (!Patience.within(DRAIN_LIMIT, new AdminRequests(admin)::hasEndedDrains)
@@ -174,7 +173,7 @@ final class ClusterDemo implements VolumeListener {
   private void prepareVolume() throws IOException, InterruptedException {
     VolumeName name = wishes.volume().name();
     if (cluster.catalog().find(name).isEmpty()) {
-      // Placement goes by announced space, and would slight the server whose disks came last.
+      // Placement uses the reported capacities, and would put too little on the server whose disks were added last.
       for (HostPort server : cluster.admins()) {
         Patience.within(
             ANNOUNCEMENT_LIMIT,

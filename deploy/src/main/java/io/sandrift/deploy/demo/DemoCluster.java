@@ -25,8 +25,7 @@ import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * ZooKeeper in this process, and the servers as its children, so that any of them can be killed.
- * Started by the command's thread, closed by any.
+ * The processes of a demo cluster. ZooKeeper runs in this process, and each server is a child process, so that any server can be killed. Started by the command's thread; any thread may close it.
  */
 final class DemoCluster implements AutoCloseable {
 

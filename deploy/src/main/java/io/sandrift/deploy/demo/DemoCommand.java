@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     name = "demo",
     description = {
       "Start ZooKeeper and three servers on this machine, make a volume with two copies,"
-          + " and print how to mount it. Kill any server: the volume goes on, and the server is"
+          + " and print how to mount it. Kill any server: the volume keeps working, and the server is"
           + " started again.",
       "",
       "The cluster is idle until you choose a scene, with an option or on the dashboard.",

@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 /**
- * Where a demo keeps everything: for each server a data directory and a log. One demo at a time.
+ * The demo's working directory, with a data directory and a log for each server. A lock file admits one demo at a time.
  */
 final class DemoDirectory implements AutoCloseable {
 

@@ -74,13 +74,13 @@ final class DemoServer {
     return process;
   }
 
-  /** Ends the process as {@code kill -9} does, and returns it. It is to stay away so long. */
+  /** Kills the process as {@code kill -9} does, and returns it. It will be restarted after the given delay. */
   synchronized Process kill(Duration away) {
     absence = away;
     return process.destroyForcibly();
   }
 
-  /** How long it stays away, now that it has exited. */
+  /** Returns the delay before the exited process is restarted. */
   synchronized Duration takeAbsence(Duration usual) {
     Duration away = Objects.requireNonNullElse(absence, usual);
     absence = null;
@@ -114,7 +114,7 @@ final class DemoServer {
     if (advice.find() && !isOver.holds()) {
       tell.accept(
           id
-              + " waits, because ZooKeeper's catalog is lost or older than the data. The demo goes on once you have run this in another terminal:\n  "
+              + " waits, because ZooKeeper's catalog is lost or older than the data. The demo continues once you have run this in another terminal:\n  "
               + advice.group());
       isInTime = Patience.within(Duration.ofNanos(Long.MAX_VALUE), isOver);
     }

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What hosts got in each round since a disk turned slow, against what they got before. */
+/**
+ * Records the hosts' I/O rate in each interval after the demo has slowed a disk down, and compares it with the rate before.
+ */
 final class HostRates {
 
   private static final double GOOD_SHARE = 0.8;

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The end of a cluster's banner: what the user can try. */
+/**
+ * Builds the last part of the demo's banner, which suggests commands for the user to try.
+ */
 record Invitation(
     ClusterDemo.Wishes wishes, DemoCluster cluster, Path data, HostPort group, HostPort admin) {
 

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Tells a scene in the terminal, and in the file that the dashboard shows. Safe for all threads.
+ * Prints the steps of a demo scenario to the terminal, and writes them to the file that the dashboard shows. Safe for all threads.
  */
 final class Narrator {
 

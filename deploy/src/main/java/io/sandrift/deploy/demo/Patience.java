@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Waits for conditions that depend on other processes. */
+/**
+ * Polls a condition, or retries an operation, until a timeout. The demo uses it to wait for other processes.
+ */
 final class Patience {
 
   /** On a busy machine, servers that have just started may be too slow for a login. */
@@ -23,7 +25,7 @@ final class Patience {
 
   private Patience() {}
 
-  /** Repeats an attempt until it succeeds, or fails after the limit. */
+  /** Repeats an attempt until it succeeds, or fails after the timeout. */
   static <T> T retry(Duration limit, Attempt<T> attempt) throws IOException, InterruptedException {
     long began = System.nanoTime();
     while (true) {

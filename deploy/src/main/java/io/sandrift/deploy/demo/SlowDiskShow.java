@@ -24,8 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts work on a volume of their own, and then one disk turns slow. Prints what the hosts get,
- * what the planner does about it, and a conclusion.
+ * The scenario of {@code sandrift demo --slow-disk}. Simulated hosts use a scratch volume, and then one disk is slowed down. It prints the hosts' I/O rate, the planner's decisions, and a summary.
  */
 final class SlowDiskShow implements AutoCloseable {
   static final VolumeName VOLUME = new VolumeName("slow-disk-scratch");
@@ -37,7 +36,7 @@ final class SlowDiskShow implements AutoCloseable {
   private static final Duration ROUND = Duration.ofSeconds(4);
   private static final int MOST_HEALTHY_ROUNDS = 10;
 
-  /** The conclusion comes so many rounds after the planner's last work, if hosts have recovered. */
+  /** If the hosts have recovered, the summary is printed this many intervals after the planner's last action. */
   private static final int LEAST_QUIET_ROUNDS = 3;
 
   private static final int MOST_QUIET_ROUNDS = 15;
@@ -71,7 +70,7 @@ final class SlowDiskShow implements AutoCloseable {
   }
 
   /**
-   * Returns after the summary. The hosts go on, and the disk stays slow.
+   * Returns after the summary. The hosts keep working, and the disk stays slow.
    *
    * @throws IOException if a host fails, or the hosts don't recover
    */
@@ -84,14 +83,14 @@ final class SlowDiskShow implements AutoCloseable {
     Files.writeString(marker, "");
     narrator.say("Disk server-2:d1 is slow now: it does ten accesses a second.");
     narrator.detail(
-        "To look at it, and to mend it:\n  sandrift balance status --admin %s\n  rm %s"
+        "To look at it, and to fix it:\n  sandrift balance status --admin %s\n  rm %s"
             .formatted(admin.admin(), ShellCommand.of(List.of(marker.toString()))));
     follow(rates);
     narrator.next();
     for (String line : rates.conclusion().lines().toList()) {
       narrator.say("%s", line);
     }
-    narrator.say("The disk is %s.", Files.exists(marker) ? "still slow" : "mended");
+    narrator.say("The disk is %s.", Files.exists(marker) ? "still slow" : "fast again");
     if (!rates.haveRecovered()) {
       throw new IOException("the hosts haven't recovered");
     }

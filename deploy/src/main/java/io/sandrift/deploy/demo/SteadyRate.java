@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.OptionalLong;
 
-/** Waits until three rounds in a row have about the same rate. For one thread. */
+/**
+ * Detects when a measured I/O rate has stabilised: three intervals in a row have about the same rate. Used by one thread.
+ */
 final class SteadyRate {
 
   private static final int STEADY_ROUNDS = 3;

@@ -16,12 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Hosts crowd on one server, Sandrift moves them, a server is killed, and a summary says what the
- * hosts measured. Runs on the command's thread.
+ * The scenario of {@code sandrift demo --story}. All hosts log in at one server, Sandrift rebalances their sessions, a server is killed, and a summary prints what the hosts measured. Runs on the command's thread.
  *
- * <p>The demo's servers share one machine, where a move gains nothing. So each gets a simulated
- * link, which is just enough for its share of the hosts. The rates are low, so that a busy machine
- * doesn't decide them.
+ * <p>The demo's servers share one machine, where moving a session gains nothing. So each server gets a simulated network link that is just fast enough for its share of the hosts. The rates are low, so that a busy machine doesn't limit them.
  */
 final class Story {
 
@@ -35,7 +32,7 @@ final class Story {
   private static final int MOST_HOSTS = HOSTS_PER_SERVER * DemoCommand.MOST_SERVERS;
   private static final int LINK_MBITS = 10;
 
-  /** Few are quickly made. With a prime number, each host's blocks fall into different ones. */
+  /** A small number of partitions is created quickly. With a prime number, each host's blocks fall into different partitions. */
   private static final int PARTITIONS = 11;
 
   private static final String CROWDING =
@@ -176,14 +173,14 @@ final class Story {
     Process killed = victim.kill(ABSENCE);
     long killedNanos = System.nanoTime();
     await(
-        "the hosts to go on",
+        "the hosts to continue",
         () ->
             hosts.areServedSince(killedNanos + GLANCE.toNanos())
                 && (hosts.portals().stream().noneMatch(itsPortals::contains)
                     || !victim.process().equals(killed)));
     showPlaces();
     double pause = notePause("at the kill");
-    narrator.say("Its hosts go on elsewhere. The longest pause was %.1f s.", pause);
+    narrator.say("Its hosts continue elsewhere. The longest pause was %.1f s.", pause);
     await(victim.id() + " to return", () -> cluster.isBack(victim, killed));
     await("the copies to catch up", () -> cluster.isRedundant(VOLUME));
     narrator.say(
@@ -191,7 +188,7 @@ final class Story {
         victim.id(), secondsSince(killedNanos));
     return String.format(
         Locale.ROOT,
-        "%s; its %d hosts went on elsewhere within %.1f s",
+        "%s; its %d hosts continued elsewhere within %.1f s",
         victim.id(),
         itsHosts,
         pause);
@@ -240,7 +237,7 @@ final class Story {
         });
   }
 
-  /** At every server, so that none goes by the old one. */
+  /** Sets the policy through every server, so that none still uses the old one. */
   private void setPolicy(String json) throws IOException {
     for (HostPort server : cluster.admins()) {
       new AdminRequests(server).setPolicy(VOLUME.value(), json);

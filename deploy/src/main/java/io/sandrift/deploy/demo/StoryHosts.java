@@ -16,7 +16,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** The story's hosts, each with a session and a thread, and what they get. For one thread. */
+/**
+ * Runs the simulated hosts of the demo's load-balancing scenario, each with its own session and thread, and measures their throughput. Used by one thread.
+ */
 final class StoryHosts implements AutoCloseable {
 
   final VerifyingHost.Tally tally = new VerifyingHost.Tally();

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A host that asks for a steady rate, and compares each block that it reads with what it wrote. One
+ * A simulated host for the demo, which issues I/O at a steady rate, and compares each block that it reads with what it wrote. One
  * thread calls {@link #work}; any may call the rest.
  */
 final class VerifyingHost {

@@ -25,8 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the system disk knows of the other disks: their lines in fstab and crypttab, and, in {@code
- * sandrift/disks}, their keys and which of them are being formatted.
+ * Reads and writes the files on the system disk that describe Sandrift's data disks. These are the entries in fstab and crypttab, and, in {@code /etc/sandrift/disks}, the LUKS keys and the marker files of unfinished formatting.
  *
  * @param root the setting {@code store.disks}
  */
@@ -44,7 +43,7 @@ public record BootFiles(Path etc, Path root) {
               .formatted(BootDisk.PREFIX, BootDisk.UUID_FORM));
   private static final String UNFINISHED = ".unfinished";
 
-  /** How long bytes without a signature count as those of a run that was cut off. */
+  /** How long data without a signature are attributed to an interrupted formatting run. */
   private static final Duration NOTE_LIFE = Duration.ofHours(1);
 
   public List<BootDisk> disks() throws IOException {
@@ -130,7 +129,7 @@ public record BootFiles(Path etc, Path root) {
     return List.copyOf(keys);
   }
 
-  /** Written before a device is touched, and deleted before it is mounted. */
+  /** Writes the marker of unfinished formatting. It is written before the device is changed, and deleted before it is mounted. */
   void noteBegun(BootDisk disk, Device device) throws IOException {
     DurableFiles.replace(
         directory().resolve(disk.uuid() + UNFINISHED),
@@ -143,7 +142,7 @@ public record BootFiles(Path etc, Path root) {
     }
   }
 
-  /** The UUID that a run was giving a device when it was cut off, if it holds nothing else. */
+  /** Returns the UUID that an interrupted run was giving this device, if the device holds nothing else. */
   public Optional<String> unfinished(Device device) throws IOException {
     for (Path file : DiskLabel.mountsBelow(directory())) {
       String name = String.valueOf(file.getFileName());

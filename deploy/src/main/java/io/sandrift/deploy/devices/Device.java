@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A block device, as it was found.
+ * The result of scanning one block device: its identity, its contents, and whether it is in use.
  *
  * @param mayBeShared whether a second machine can be attached to it, as to a SAS or virtual disk
  * @param parts the devices within it, such as its partitions

@@ -12,8 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Formats a device, and has it mounted. A run that is cut off leaves either a note that the device
- * is unfinished, or a whole file system with its line in fstab.
+ * Formats a block device with XFS, optionally on LUKS, and mounts it. An interrupted run leaves either a marker that the device is unfinished, or a complete file system with its entry in fstab.
  */
 public record DeviceFormatter(Tools tools, BootFiles files) {
   /** mkfs discards the whole device, which takes some SSDs many minutes. */

@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Which devices may be formatted. Changes nothing.
+ * Decides which block devices may be formatted, which are kept, and which are skipped. Changes nothing.
  *
  * @param kept those that an earlier run has finished
- * @param skipped says why each of the others isn't among "all"
+ * @param skipped the reason why each of the other devices is left out of {@code --disks all}
  */
 public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List<String> skipped) {
   public static final DevicePlan NONE = new DevicePlan(List.of(), Map.of(), List.of());

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads whose disk a device is, and writes nothing to it: another machine may have it mounted. A
- * mount that is merely read-only would replay the file system's log.
+ * Reads the Sandrift disk label from a block device, to find out which server it belongs to. It writes nothing to the device, because another machine may have it mounted. It mounts with {@code norecovery}, since a plain read-only mount would replay the file system's log.
  */
 public record DiskLook(Tools tools, BootFiles files) {
   private static final String MAPPING = BootDisk.PREFIX + "look";
@@ -31,7 +30,7 @@ public record DiskLook(Tools tools, BootFiles files) {
       Optional<DiskLabel> label, boolean isSetAside, boolean isClean, Optional<String> dataOf) {}
 
   /**
-   * At a device that Sandrift has formatted.
+   * Reads the label of a device that Sandrift has formatted.
    *
    * @throws IOException if it can't be read; says why
    */
@@ -42,7 +41,7 @@ public record DiskLook(Tools tools, BootFiles files) {
         keys);
   }
 
-  /** At each XFS, ext4 and LUKS of Sandrift's on a device and its parts, if it can be read. */
+  /** Reads each XFS, ext4 and Sandrift LUKS file system on a device and its partitions. An unreadable one is returned as unlabelled and not clean. */
   public List<Sight> atAll(Device device, List<String> keys) {
     List<Sight> sights = new ArrayList<>();
     // LUKS has two headers.
@@ -137,7 +136,7 @@ public record DiskLook(Tools tools, BootFiles files) {
     return Optional.empty();
   }
 
-  /** Undoes a look that was cut off, which would leave its device in use. */
+  /** Removes the mount and mapping of an interrupted read, which would keep its device in use. */
   public void tidy() throws IOException {
     if (Files.exists(mount())) {
       try (Closeable alone = files.lock()) {

@@ -47,7 +47,7 @@ public record DiskMounts(Tools tools, BootFiles files) {
     }
   }
 
-  /** Gives a disk to the owner of a directory, who may have another number after a reinstall. */
+  /** Changes the owner of a disk's files to the owner of a directory, whose uid may differ after a reinstall. */
   public void handOver(BootDisk disk, Path model) throws IOException {
     if (Files.exists(model) && !Files.getOwner(model).equals(Files.getOwner(disk.mount()))) {
       tools.run("chown", "-R", "--reference=" + model, disk.mount().toString());
@@ -63,7 +63,7 @@ public record DiskMounts(Tools tools, BootFiles files) {
   /**
    * Mounts a disk that an earlier system has formatted, now and at each boot.
    *
-   * @param isForced whether to take it also if only its log can have a label
+   * @param isForced whether to accept a disk that wasn't unmounted cleanly and shows no label, which may still be in its log
    * @throws IOException if it is left alone; says why
    */
   public BootDisk adopt(

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A file of lines such as {@code /etc/fstab}. A change is atomic, and keeps all other lines. */
+/**
+ * Edits a line-based system file such as {@code /etc/fstab}. Each change is atomic, and keeps all other lines.
+ */
 public record SystemTable(Path file) {
   /** The lines, without comments. */
   public List<String> entries() throws IOException {

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs the system's programs for disks. */
+/**
+ * Runs the system programs that manage disks, such as mkfs.xfs, cryptsetup and mount, and checks that they are installed.
+ */
 public record Tools(Host host) {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -26,7 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The three steps from devices to disks of this machine's server: choose, format and add. */
+/**
+ * Turns block devices into disks of this machine's server, in three steps: choose the devices, format them, and add them to the server.
+ */
 final class DeviceAddition {
   static final String ALL = "all";
 
@@ -111,7 +113,7 @@ final class DeviceAddition {
   }
 
   private String checkedContents(Device device, @Nullable WipeCheck cluster) throws IOException {
-    // Without --wipe, it has only what a run that was cut off has written.
+    // Without --wipe, it has only what an interrupted run has written.
     if (!options.wipes || disks.files.unfinished(device).isPresent()) {
       return device.contents();
     }
@@ -127,10 +129,10 @@ final class DeviceAddition {
     }
     tell("This erases:");
     losses.forEach(loss -> tell("  " + loss));
-    options.consent.require(() -> "Go on?", ExitCode.CONFLICT);
+    options.consent.require(() -> "Continue?", ExitCode.CONFLICT);
   }
 
-  /** The key is safe before the first disk depends on it. */
+  /** Formats the chosen devices. The key is stored in the cluster before the first disk is encrypted with it. */
   void format(Set<Path> taken) throws IOException, SetupException, SettingsException {
     if (plan.toFormat().isEmpty()) {
       return;

@@ -17,13 +17,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift disk add}. */
+/**
+ * {@code sandrift disk add}: formats devices and adds them to a server, or adds file systems that are already mounted.
+ */
 @Command(
     name = "add",
     description = {
       "Give a server more disks, and use them at once.",
       "",
-      "A device is formatted, and mounted now and at each boot. That needs root on its machine, and can be repeated after it was cut off."
+      "A device is formatted, and mounted now and at each boot. That needs root on its machine, and can be repeated after an interruption."
     },
     exitCodeList = {
       "3:there is no such server or disk",

@@ -20,7 +20,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift disk mount}. */
+/**
+ * {@code sandrift disk mount}: finds, unlocks and mounts the disks that Sandrift has formatted earlier.
+ */
 @Command(
     name = "mount",
     description = {

@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code --disks} and its companions, and the steps that they add to init and join. */
+/**
+ * The option {@code --disks} of {@code cluster init} and {@code cluster join}, with its related options. Also implements the disk steps of those commands.
+ */
 public final class DiskOptions {
   @Option(
       names = "--disks",
@@ -47,7 +49,7 @@ public final class DiskOptions {
   }
 
   /**
-   * Mounts the disks of a reinstalled machine, which then tell its name.
+   * Mounts the existing disks of a reinstalled machine. Their labels then give the server's name.
    *
    * @param name as the user has given it
    */
@@ -106,7 +108,7 @@ public final class DiskOptions {
     }
   }
 
-  /** The options with which a machine becomes like this one. */
+  /** Returns the options that give a joining machine the same disk setup as this one. */
   public static String suggested(LocalMachine local) throws IOException {
     if (DiskKeys.exist(local.directory)) {
       return " --disks all --encrypt";

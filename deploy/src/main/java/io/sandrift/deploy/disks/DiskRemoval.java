@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Has a server give up a disk, and unmounts it if it is this machine's.
+ * Removes a disk from its server through the admin API, and unmounts it if it is on this machine.
  *
  * @param disk SERVER:DISK
  */

@@ -11,12 +11,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift disk remove}. */
+/**
+ * {@code sandrift disk remove}: drains a disk or declares it lost, and removes it from its server.
+ */
 @Command(
     name = "remove",
     description = {
       "Drain a working disk, erase it, and forget it. On its own machine, also unmount it, if Sandrift has formatted it.",
-      "The copies on a missing, hung or failed disk are given up, and rebuilt at once."
+      "The copies on a missing, hung or failed disk are declared lost, and rebuilt at once."
     },
     exitCodeList = {
       "3:there is no such server or disk",
@@ -32,10 +34,10 @@ final class DiskRemoveCommand implements Runnable {
 
   @Option(
       names = "--accept-loss",
-      description = "Give up a dead disk even if it has the only copy of some data.")
+      description = "Remove a dead disk even if it has the only copy of some data.")
   private boolean acceptsLoss;
 
-  @Option(names = "--no-wait", description = "Return at once; the server goes on.")
+  @Option(names = "--no-wait", description = "Return at once; the server continues.")
   private boolean isDetached;
 
   @Mixin private Consent.AtTerminal consent = new Consent.AtTerminal();

@@ -25,13 +25,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift disk replace}. */
+/**
+ * {@code sandrift disk replace}: adds a new device to a server, and then removes an old disk.
+ */
 @Command(
     name = "replace",
     description = {
       "Format and add a device, then remove and unmount a disk, whether it works or is dead.",
       "",
-      "Needs root on the disk's machine. Can be repeated after it was cut off."
+      "Needs root on the disk's machine. Can be repeated after an interruption."
     },
     exitCodeList = {"3:there is no such disk", "4:a step was refused; the message says why"},
     footer = {"  sandrift disk replace c:d2 /dev/sdd"})
@@ -54,7 +56,7 @@ final class DiskReplaceCommand implements Runnable {
 
   @Option(
       names = "--accept-loss",
-      description = "Give up a dead disk even if it has the only copy of some data.")
+      description = "Remove a dead disk even if it has the only copy of some data.")
   private boolean acceptsLoss;
 
   @Mixin private FormatOptions format = new FormatOptions();

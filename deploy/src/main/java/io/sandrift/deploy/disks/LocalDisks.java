@@ -45,7 +45,9 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
-/** This machine's formatted disks and their keys, while one command runs. */
+/**
+ * Gives a command access to this machine's Sandrift disks and their encryption keys. It mounts existing disks that belong to this machine, and shares the keys with the cluster.
+ */
 final class LocalDisks {
   private static final Duration SHARE_LIMIT = Duration.ofSeconds(30);
 
@@ -137,8 +139,7 @@ final class LocalDisks {
   }
 
   /**
-   * Leaves out what a machine without data may not take for its own: on a shared shelf it also sees
-   * other machines' disks, and a second mount would destroy their data.
+   * Filters out the disks that a machine without server data must not mount. On a shared disk shelf it also sees other machines' disks, and a second mount would destroy their data.
    *
    * @param isOwn whether no other machine can be meant to have a disk
    */

@@ -19,8 +19,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Refuses to erase a device that the cluster may need. It goes by the disk's label, and where none
- * can be read, by the serial number. Changes nothing.
+ * Refuses to erase a device whose data the cluster may still need. It identifies the device by its disk label, or by its serial number if no label can be read. Changes nothing.
  *
  * @param self this machine's server
  * @param listed the disks of all servers
@@ -168,7 +167,7 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
         its.running()
             ? "run 'sandrift disk remove %s:%s'".formatted(server, disk.name())
             : "run 'sandrift server remove %s'".formatted(server);
-    return "It belongs in the machine of server %s, where 'sandrift disk mount' brings it back; to give it up, first %s"
+    return "It belongs in the machine of server %s, where 'sandrift disk mount' brings it back; to abandon it, first %s"
         .formatted(server, its.removed() ? "recover or delete those volumes" : otherwise);
   }
 

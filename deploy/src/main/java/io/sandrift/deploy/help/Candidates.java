@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The values that may end a command line: the choices that its help names, or the cluster's names.
+ * Computes shell completions for the last word of a command line. They are the choices that the option's help lists, or names from the cluster, such as volumes and servers.
  */
 @Command
 final class Candidates {

@@ -10,7 +10,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift completion}. */
+/**
+ * {@code sandrift completion}: prints the completion script for bash or zsh, and answers that script's requests for values.
+ */
 @Command(
     name = "completion",
     description = "Print a script that completes commands, options and their values in a shell.",

@@ -10,8 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Accepts an option by the name that its description gives as "Formerly --name". As a second name
- * of the option, it would appear in the synopsis and in completion.
+ * Accepts the old name of a renamed option, which it finds in the option's description as "Formerly --name". An ordinary alias would appear in the synopsis and in shell completion.
  */
 final class FormerNames implements IParameterPreprocessor {
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * What every command's help has: {@code --help}, the headings, and the usual exit codes. A command
+ * Adds the common parts to every command's help: {@code --help}, the headings, and the usual exit codes. A command
  * declares only its description, its examples as {@code footer}, and the exit codes that differ.
  */
 public final class SharedHelp {

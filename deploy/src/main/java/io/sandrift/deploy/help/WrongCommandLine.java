@@ -164,7 +164,7 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
         .reduce((left, right) -> left + " or " + right);
   }
 
-  /** The option whose dashes were forgotten, or whose name before this value. */
+  /** Suggests an option whose dashes were forgotten, or whose name is missing before this value. */
   private static Optional<String> optionFor(CommandSpec command, String word) {
     if (command.optionsMap().containsKey("--" + word.split("=", 2)[0])) {
       return Optional.of("--" + word);

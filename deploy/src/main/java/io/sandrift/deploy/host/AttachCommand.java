@@ -21,7 +21,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift host attach}. */
+/**
+ * {@code sandrift host attach}: gives this machine access to a volume, logs in, optionally formats and mounts it, and repeats that at each boot.
+ */
 @Command(
     name = "attach",
     description = {
@@ -215,7 +217,7 @@ final class AttachCommand extends HostVolumeCommand {
     return allowed;
   }
 
-  /** A refused token leaves no file, which would make later commands ask as the host. */
+  /** Redeems a one-time token. If it is refused, the attachment file is deleted, since it would make later commands authenticate as the host. */
   private JsonNode spend(HostToken token, HostVolume volume, Attachment attachment)
       throws IOException {
     ClusterVolume cluster = ClusterVolume.asHost(volume.name, token.cluster(), token.bearer());
@@ -283,7 +285,7 @@ final class AttachCommand extends HostVolumeCommand {
                 .row("Attached", volume.name + " to this machine, with CHAP")
                 .row(
                     "Known as",
-                    attachment.host() + ": its name, and a random end for each attachment")
+                    attachment.host() + ": its name, and a random suffix for each attachment")
                 .row("Device", attachment.device())
                 .row("Portals", String.join(", ", disk.portals()))
                 .row("Mounted at", point.isEmpty() ? "-" : point)

@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Brings one volume back at each boot, by a unit that logs in and a line in fstab that waits for
- * it. open-iscsi's own login would give up on a cluster that starts later than the host.
+ * Manages the systemd unit and the fstab entry that reattach one volume at each boot. The unit logs in, and the fstab entry waits for it. open-iscsi's automatic login isn't used, because it stops retrying if the cluster starts later than the host.
  */
 final class BootEntries {
 
@@ -104,7 +103,7 @@ final class BootEntries {
     }
   }
 
-  /** Only the boot asks for the lines of fstab, so a later start of the unit must do that. */
+  /** Starts the mount. systemd mounts fstab entries only at boot, so a later start of the unit must request that itself. */
   void mountLater(String point) throws IOException {
     if (!point.isEmpty()
         && fstab.entries().stream()

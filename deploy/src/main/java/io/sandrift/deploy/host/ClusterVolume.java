@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** One volume's attachments, at the admin API. */
+/**
+ * Reads, creates and deletes one volume's attachments through the admin API.
+ */
 final class ClusterVolume {
 
   private final List<AdminClient> servers;
@@ -46,7 +48,7 @@ final class ClusterVolume {
         true);
   }
 
-  /** A host learns that only with its attachment. */
+  /** Always false with a host's credentials, because a host learns this only from its attachment. */
   boolean isKnownToBeMultipath() {
     return !isAsHost && ask(server -> server.get(path)).path("multipath").asBoolean();
   }
@@ -77,7 +79,7 @@ final class ClusterVolume {
     return ask(server -> server.put(path + "/attachments/" + attachment.host(), request));
   }
 
-  /** Attaches with a token that works once, so that a hidden repeat would look like a refusal. */
+  /** Attaches with a one-time token. The request is not retried automatically, because the retry would be refused. */
   JsonNode spendToken(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
     JsonNode request = request(attachment, isExclusive, isReadOnly);
     try {

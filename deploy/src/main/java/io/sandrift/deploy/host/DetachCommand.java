@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift host detach}. */
+/**
+ * {@code sandrift host detach}: unmounts a volume, logs out, and deletes the attachment in the cluster.
+ */
 @Command(
     name = "detach",
     description =
@@ -30,7 +32,7 @@ final class DetachCommand extends HostVolumeCommand {
   @Option(
       names = "--force",
       description =
-          "Do without the cluster, which then keeps the attachment. Writes that still wait for a server are lost.")
+          "Don't contact the cluster, which then keeps the attachment. Writes that still wait for a server are lost.")
   private boolean isForced;
 
   @Mixin private AdminMixin shared = new AdminMixin();

@@ -9,7 +9,9 @@ import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code sandrift host}. */
+/**
+ * {@code sandrift host}: the parent of the commands that attach volumes to this machine and detach them.
+ */
 @Command(
     name = "host",
     description = "Attach volumes to this Linux machine, and detach them.",

@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** The programs and settings that all volumes of a host need. */
+/**
+ * Checks the programs and writes the settings, such as multipath's, that a host needs for any attached volume.
+ */
 final class HostSetup {
 
   private static final Duration LIMIT = Duration.ofSeconds(45);
@@ -55,7 +57,7 @@ final class HostSetup {
             + host.read("/sys/class/dmi/id/product_uuid").orElse("").toLowerCase(Locale.ROOT));
   }
 
-  /** Has a single path retry while the data's servers are away. Linux before 5.10 can't. */
+  /** Makes the kernel retry a single path's commands indefinitely while the servers with the data are down. This needs Linux 5.10. */
   void retryWithoutLimit(HostDisks.Disk disk) throws IOException {
     String directory = "/sys/class/block/" + disk.device() + "/device/scsi_disk";
     for (String unit : host.list(directory)) {

@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** One volume's sessions and mount on this host. Every step may be repeated. */
+/**
+ * Manages one volume's iSCSI sessions and mount on this host. Every step is idempotent.
+ */
 final class HostVolume {
 
   private static final FileSystems.Advice ADVICE =
@@ -39,7 +41,7 @@ final class HostVolume {
   private final Mounts mounts;
   private final FileSystems fileSystems;
 
-  /** Unlike those of a CSI driver, which would take the sessions for its own. */
+  /** The iface name. It differs from the CSI driver's names, or that driver would treat the sessions as its own. */
   private final String key;
 
   HostVolume(String name, Host host, HostDisks disks, Path root) {
@@ -59,7 +61,7 @@ final class HostVolume {
     return name.contains(":");
   }
 
-  /** A snapshot may have expired by then. */
+  /** Whether the volume is reattached at boot. A snapshot is not, since it may have expired by then. */
   boolean returnsAtBoot() {
     return !isSnapshot() && boot.isPossible();
   }

@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Parameters;
 
-/** A command about one volume of this host. Gives its failures their exit codes. */
+/**
+ * The base class of the {@code sandrift host} commands. It parses the volume name or token, and maps failures to exit codes.
+ */
 abstract class HostVolumeCommand implements Runnable {
 
   @Parameters(

@@ -12,7 +12,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A published snapshot admits its volume's hosts, so it is used with the volume's attachment. */
+/**
+ * Publishes a snapshot so that this host can attach it, and unpublishes it afterwards. A published snapshot admits the hosts of its volume, so the host logs in with that volume's attachment.
+ */
 final class SnapshotAccess {
 
   private SnapshotAccess() {}

@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes, mounts and grows file systems. It formats only what the target calls blank. */
+/**
+ * Creates, mounts and grows the file systems on attached volumes. It formats a volume only if the target reports that no block is allocated.
+ */
 public final class FileSystems {
 
   public static final Set<String> TYPES = Set.of("ext4", "xfs");
@@ -66,7 +68,7 @@ public final class FileSystems {
   private final Advice advice;
 
   /**
-   * @param marks a directory that outlives the process
+   * @param marks a persistent directory for the marker files of unfinished mkfs runs
    */
   public FileSystems(Host host, String marks, Advice advice) {
     this.host = host;
@@ -212,10 +214,7 @@ public final class FileSystems {
     }
   }
 
-  /**
-   * The mark lets the same attachment repeat an interrupted mkfs. It is durably gone before the
-   * first mount, so it never allows formatting over a workload's data.
-   */
+  /** Runs mkfs. A marker file lets the same attachment repeat an interrupted run. The marker is removed durably before the first mount, so it never allows formatting over a workload's data. */
   private void format(HostDisks.Disk disk, String type) {
     String directory = marks + "/" + disk.key();
     host.run("mkdir", "-p", "--", directory + "/" + ShortHash.of(disk.initiator()));

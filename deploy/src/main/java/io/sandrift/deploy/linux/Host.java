@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The machine whose disks and mounts are managed. All access to it goes through here. Failures are
- * {@link HostFailure}s.
+ * Runs programs and reads files on the Linux machine whose disks and mounts are managed. All access to that machine goes through this interface. Failures are {@link HostFailure}s.
  */
 public interface Host {
 
-  /** The end of a program. */
+  /** The exit code and output of a program. */
   record Result(int exitCode, String output, String errors) {
 
     /** Returns the output of a program that has succeeded. */
@@ -36,10 +35,10 @@ public interface Host {
     }
   }
 
-  /** Runs a program, in a container one of its image, and gives it up after the limit. */
+  /** Runs a program, and kills it after the timeout. In a container, the program comes from the container's image. */
   Result run(Duration limit, List<String> command);
 
-  /** Runs the machine's own client of one of its daemons, where that daemon runs. */
+  /** Runs the machine's own client of a daemon, such as iscsiadm for iscsid, in that daemon's namespaces. */
   Result runBeside(String daemon, Duration limit, List<String> command);
 
   /** The directory that is the root for one of the machine's daemons. */

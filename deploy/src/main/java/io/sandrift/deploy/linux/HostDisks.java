@@ -3,7 +3,9 @@ package io.sandrift.deploy.linux;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes volumes appear as block devices of the node. Every method may be repeated. */
+/**
+ * Connects Sandrift volumes as block devices of a Linux host, and disconnects them. Every method is idempotent.
+ */
 public interface HostDisks {
 
   /**
@@ -40,10 +42,10 @@ public interface HostDisks {
    */
   Disk connect(String key, Login login, String secret);
 
-  /** Keeps what earlier versions have left on the machine from disturbing other storage. */
+  /** Repairs the records of earlier versions, so that they don't disturb the machine's other iSCSI storage. */
   default void mend() {}
 
-  /** Says which disk an earlier version has connected under this key, since it noted none. */
+  /** Records which disk an earlier version has connected under this key, since that version didn't record it. */
   default void claim(String key, Login login) {}
 
   Optional<Disk> find(String key);

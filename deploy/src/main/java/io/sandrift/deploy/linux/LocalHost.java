@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The machine that the driver runs on, perhaps in a container that shares its processes. */
+/**
+ * The {@link Host} that this process runs on. The process runs either directly on the machine, or in a container that shares the machine's PID namespace.
+ */
 public final class LocalHost implements Host {
 
   private static final List<String> PROGRAM_DIRECTORIES =
@@ -25,7 +27,7 @@ public final class LocalHost implements Host {
 
   private final boolean isInContainer;
 
-  /** Every look at a disk asks for iscsid's root, and a node has thousands of processes. */
+  /** Caches the daemon's pid: every disk lookup needs iscsid's root directory, and a node has thousands of processes. */
   private volatile String lastAsked = "1";
 
   /** As the CSI driver sees it, from its container. */

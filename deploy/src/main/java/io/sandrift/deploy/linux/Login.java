@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a host logs in with, except its secret.
+ * The parameters with which a host logs in to a volume over iSCSI, except for the CHAP secret.
  *
  * @param portals in the order in which they are tried
  * @param chapUser empty without CHAP

@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The node's mounts. They are read from the kernel's table, because looking at a dead disk's mount
- * point can hang.
+ * Lists, creates and removes the machine's mounts. It reads them from the kernel's mount table, because accessing the mount point of a dead disk can hang.
  */
 public final class Mounts {
 

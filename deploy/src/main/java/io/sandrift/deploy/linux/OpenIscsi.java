@@ -12,9 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Disks by the kernel's initiator, through the node's own iscsiadm and multipathd. Each volume has
- * an iface of its own, which carries its attachment's initiator name. Nothing is discovered,
- * nothing logs in at boot, and the sessions and records of other storage are left alone.
+ * Connects volumes with the kernel's iSCSI initiator, by running the machine's own iscsiadm and multipathd. Each volume has its own iface, which holds the initiator name of its attachment. It runs no discovery, sets up no automatic login at boot, and leaves the sessions and records of other storage alone.
  */
 public final class OpenIscsi implements HostDisks {
 

@@ -3,7 +3,7 @@ package io.sandrift.deploy.linux;
 import java.util.List;
 
 /**
- * Read-only loop devices on top of writable disks. Linux lets a device be written through a
+ * Manages read-only loop devices on top of writable disks. Linux lets a device be written through a
  * read-only bind mount, so such a mount alone doesn't protect a raw disk. Callers work on one disk
  * at a time.
  */

@@ -2,7 +2,9 @@ package io.sandrift.deploy.linux;
 
 import io.sandrift.volume.text.Hashes;
 
-/** Stands for any text in the names of files, ifaces and volumes, so it must never change. */
+/**
+ * Hashes any text to 20 hexadecimal digits, for use in the names of files, ifaces and volumes. Those names are stored, so the function must never change.
+ */
 public final class ShortHash {
 
   private static final int BYTES = 10;

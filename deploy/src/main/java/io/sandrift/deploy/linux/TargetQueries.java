@@ -14,7 +14,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Asks the target itself, by a session of the driver's own. */
+/**
+ * Queries an iSCSI target through a short session of the Java initiator: whether a volume is blank, what its serial number is, and whether this host is fenced.
+ */
 public final class TargetQueries {
 
   /** What the target's answers say about a disk's attachment. */

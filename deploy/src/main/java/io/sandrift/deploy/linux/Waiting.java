@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for the kernel and its daemons, which work in the background. */
+/**
+ * Polls a condition for up to 30 seconds, to wait for asynchronous work of the kernel and its daemons.
+ */
 public final class Waiting {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -55,7 +55,9 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** This machine while one command changes it, and the steps that the commands share. */
+/**
+ * The context of a command that sets up or changes this machine: its settings, keys and services. It also implements the steps that such commands share, such as starting ZooKeeper and the server.
+ */
 public final class LocalMachine {
 
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
@@ -229,9 +231,7 @@ public final class LocalMachine {
     }
   }
 
-  /**
-   * Gives the server's user the number that it has in the cluster, or else says what that costs.
-   */
+  /** Gives the server's user the uid that it has on the other machines, or prints a warning if that fails. */
   public void adoptUid(int uid, NodeSettings settings) {
     try {
       services.changeUid(
@@ -250,7 +250,7 @@ public final class LocalMachine {
     }
   }
 
-  /** Starts the member, and waits until it has caught up and has the role that it is to have. */
+  /** Starts this machine's ZooKeeper member, and waits until it has caught up and has its planned role. */
   public EnsembleState startMember(MachineState state) throws IOException, SetupException {
     tell("Starting ZooKeeper.");
     services.start(Service.ZOOKEEPER);
@@ -330,13 +330,13 @@ public final class LocalMachine {
       if (round % 10 == 0 && services.hasEnded(service)) {
         throw new CommandFailure(
             ExitCode.FAILURE,
-            "'%s' has ended; mend the cause, then repeat. %s"
+            "'%s' has ended; fix the cause, then repeat. %s"
                 .formatted(name, services.log(service)));
       }
       if (now - start > START_LIMIT.toNanos()) {
         throw new CommandFailure(
             ExitCode.FAILURE,
-            "'%s' isn't ready%s; mend the cause, then repeat. %s"
+            "'%s' isn't ready%s; fix the cause, then repeat. %s"
                 .formatted(name, trouble, services.log(service)));
       }
       if (now - told > NEWS_PAUSE.toNanos()) {

@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The server whose data this machine holds. */
+/**
+ * Identifies the server whose data are stored on this machine.
+ */
 public record ServerData(String name, String dataId) {
 
   /** Changes nothing. Returns empty if no server has stored anything here. */

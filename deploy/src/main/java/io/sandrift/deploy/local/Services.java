@@ -8,7 +8,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Starts and stops the machine's two processes. */
+/**
+ * Starts and stops a machine's two Sandrift processes: its ZooKeeper member and its server.
+ */
 public interface Services {
 
   /** The name is that of the command, and of the unit without {@code sandrift-}. */

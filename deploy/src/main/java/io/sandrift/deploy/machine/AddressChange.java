@@ -30,10 +30,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 
-/** Takes this machine from one set of addresses to another. The state is saved last. */
+/**
+ * Changes this machine's IP addresses: checks the new ones, updates the ZooKeeper ensemble, and restarts the local processes. The machine's state file is saved after the other files.
+ */
 record AddressChange(
     LocalMachine local, MachineState before, MachineState wanted, AddressMoves moves) {
-  /** Several times the session of a member that has stopped. */
+  /** Several times the session timeout of a stopped ZooKeeper member. */
   private static final Duration GONE_LIMIT = Duration.ofSeconds(45);
 
   /**
@@ -216,7 +218,7 @@ record AddressChange(
         && ensemble.spareVoters() == 0;
   }
 
-  /** A clone must not take the place of its original. */
+  /** Waits until ZooKeeper no longer shows this machine as running, so that a clone cannot take the place of its original. */
   private void awaitGone(RosterZnodes znodes) {
     long end = System.nanoTime() + GONE_LIMIT.toNanos();
     while (true) {

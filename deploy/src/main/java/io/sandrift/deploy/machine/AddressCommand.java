@@ -29,13 +29,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift cluster address}. */
+/**
+ * {@code sandrift cluster address}: shows or changes this machine's addresses and the cluster's shared addresses.
+ */
 @Command(
     name = "address",
     description = {
       "Show or change this machine's addresses, and those that the cluster shares.",
       "",
-      "A change restarts ZooKeeper and the server here, and keeps all data. Give the system the new address first. Needs root. Can be repeated after it was cut off."
+      "A change restarts ZooKeeper and the server here, and keeps all data. Give the system the new address first. Needs root. Can be repeated after an interruption."
     },
     exitCodeList = {
       "4:the address is taken, a setting overrides it, or the other machines can't be told",
@@ -101,7 +103,7 @@ final class AddressCommand implements Runnable {
     if (address != null) {
       String own = PlaceOptions.own(address);
       pairs.put(self.address(), own);
-      // After an interrupted change, the machine's seat may have another address.
+      // After an interrupted change, the machine's entry in the ensemble may have another address.
       local.directory.seats().stream()
           .filter(seat -> seat.number() == self.number())
           .forEach(seat -> pairs.put(seat.address(), own));

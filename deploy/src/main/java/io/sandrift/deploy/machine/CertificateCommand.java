@@ -30,7 +30,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift cluster certificate}. */
+/**
+ * {@code sandrift cluster certificate}: installs or removes the administrator's own TLS certificate for the dashboard and the admin API.
+ */
 @Command(
     name = "certificate",
     description = {

@@ -16,9 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The data of a single server's embedded ZooKeeper, on their way to the first member. They are
- * renamed, copied, and deleted only when the member runs. A file takes their place, so that no
- * version starts the embedded ZooKeeper again.
+ * Migrates the data of a standalone server's embedded ZooKeeper to the first member of a new ensemble. The data are renamed and copied, and are deleted only once the member runs. A plain file replaces their directory, so that no version starts the embedded ZooKeeper again.
  */
 record EmbeddedData(Path dataDir) {
 

@@ -17,7 +17,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 
-/** Makes this machine the only member of a new ensemble, with a new authority. */
+/**
+ * Bootstraps a cluster: creates a certificate authority, and makes this machine the only member of a new ZooKeeper ensemble.
+ */
 final class Founding {
 
   private Founding() {}

@@ -34,13 +34,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift cluster init}. */
+/**
+ * {@code sandrift cluster init}: makes this machine the first of a new cluster.
+ */
 @Command(
     name = "init",
     description = {
       "Make this machine the first of a new cluster: make keys, and start ZooKeeper and the server.",
       "",
-      "A single server keeps its volumes, and is restarted once. Needs root. Can be repeated after it was cut off."
+      "A single server keeps its volumes, and is restarted once. Needs root. Can be repeated after an interruption."
     },
     exitCodeList = {
       "4:the machine is set up in another way, or a port is in use",

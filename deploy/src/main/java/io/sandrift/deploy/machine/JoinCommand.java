@@ -45,13 +45,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift cluster join}. */
+/**
+ * {@code sandrift cluster join}: adds this machine to a cluster, using a join token.
+ */
 @Command(
     name = "join",
     description = {
       "Add this machine to a cluster: fetch the keys, and start ZooKeeper and the server.",
       "",
-      "It uses the same networks as the other servers. A reinstalled machine that still has its data takes its old place, with its zone and addresses. Needs root. Can be repeated after it was cut off."
+      "It uses the same networks as the other servers. A reinstalled machine that still has its data takes its old place, with its zone and addresses. Needs root. Can be repeated after an interruption."
     },
     exitCodeList = {
       "2:the command line is wrong, or the token mistyped",
@@ -94,7 +96,7 @@ final class JoinCommand implements Runnable {
   @Mixin private OutputOption output = new OutputOption();
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Learnt before the admission, and taken over after it. */
+  /** The uid of the other servers. It is read before the cluster admits this machine, and applied afterwards. */
   private Optional<Integer> clusterUid = Optional.empty();
 
   JoinCommand(Map<String, String> environment) {

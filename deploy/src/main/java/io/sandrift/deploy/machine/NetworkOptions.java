@@ -33,7 +33,7 @@ final class NetworkOptions {
       names = "--copy-address",
       paramLabel = "IP|SUBNET",
       description =
-          "Where other servers send data, if not to --address; a witness needs no way there.")
+          "Where other servers send data, if not to --address; a witness needn't reach it.")
   private @Nullable String copies;
 
   @Option(

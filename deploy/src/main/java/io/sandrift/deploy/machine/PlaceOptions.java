@@ -28,7 +28,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that name a new machine, and the checks that it can take its place. */
+/**
+ * The options {@code --name} and {@code --zone} of a new machine. Also parses IP addresses from the command line, and checks that the machine's settings allow it to be in a cluster.
+ */
 final class PlaceOptions {
 
   static final String NO_ROUTE =

@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What {@code init} and {@code join} check before they change anything: ports, clock and memory.
+ * The checks that {@code cluster init} and {@code cluster join} run before they change anything: ports, firewall, clock and memory.
  */
 final class Preflight {
   static final String OPEN_PORTS =

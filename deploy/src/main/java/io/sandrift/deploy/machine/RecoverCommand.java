@@ -22,7 +22,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift cluster recover}, with the part that must run on a machine of the cluster. */
+/**
+ * {@code sandrift cluster recover}: recovers the catalog. This class adds {@code --new-ensemble}, which must run on a machine of the cluster.
+ */
 @Command(name = "recover")
 final class RecoverCommand implements Runnable {
 

@@ -38,13 +38,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift cluster reset}. */
+/**
+ * {@code sandrift cluster reset}: stops Sandrift on this machine, and moves its keys and data away, so that it can be set up again.
+ */
 @Command(
     name = "reset",
     description = {
       "Let this machine start over: after a wrong 'init' or 'join', after its removal, or as a clone.",
       "",
-      "Stops Sandrift here, and moves its keys and data into directories named before-reset-TIME. Deletes nothing, and tells no other machine. Needs root. Can be repeated after it was cut off."
+      "Stops Sandrift here, and moves its keys and data into directories named before-reset-TIME. Deletes nothing, and tells no other machine. Needs root. Can be repeated after an interruption."
     },
     exitCodeList = {"4:the machine's cluster still counts on it", "6:this user may not do it"},
     footer = {
@@ -168,7 +170,7 @@ final class ResetCommand implements Runnable {
     if (!local.directory.otherMembers(self).isEmpty()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "the cluster counts on this machine; run 'sandrift server remove %s' first, and wait until the machine has stopped. On a clone, or to give up the whole cluster, add --force"
+          "the cluster counts on this machine; run 'sandrift server remove %s' first, and wait until the machine has stopped. On a clone, or to abandon the whole cluster, add --force"
               .formatted(self.name()));
     }
   }

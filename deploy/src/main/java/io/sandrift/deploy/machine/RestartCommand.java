@@ -35,15 +35,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift server restart}. */
+/**
+ * {@code sandrift server restart}: restarts this machine's server and ZooKeeper member as one step of a rolling restart.
+ */
 @Command(
     name = "restart",
     description = {
       "Restart this machine's server and ZooKeeper while hosts keep working.",
       "",
-      "Waits until no other machine is restarting and all copies are in sync. Then drains, restarts, waits for the copies, and undrains. May be run on all machines at once. Needs root. Can be repeated after it was cut off."
+      "Waits until no other machine is restarting and all copies are in sync. Then drains, restarts, waits for the copies, and undrains. May be run on all machines at once. Needs root. Can be repeated after an interruption."
     },
-    exitCodeList = {"4:hosts would have to wait, or the time is over", "6:this user may not do it"},
+    exitCodeList = {"4:hosts would have to wait, or the timeout expired", "6:this user may not do it"},
     footer = {"  sandrift server restart", "  sandrift server restart --allow-pause --timeout 4h"})
 final class RestartCommand implements Runnable {
   /** Outlasts the restart of a member. */

@@ -20,7 +20,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one machine restart at a time, by a lock in ZooKeeper that ends with the client's session.
+ * Ensures that only one machine restarts at a time, with a ZooKeeper lock that is released when the client's session ends.
  */
 final class RestartTurn {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -39,10 +39,7 @@ final class RestartTurn {
     this.progress = progress;
   }
 
-  /**
-   * Returns with the lock, once nothing is in the way. It waits without it, since another machine's
-   * restart may be the remedy.
-   */
+  /** Acquires the lock once there are no obstacles. It doesn't hold the lock while it waits, since another machine's restart may remove an obstacle. */
   void take(Supplier<List<String>> obstacles) {
     await(
         "nothing was restarted",
@@ -87,7 +84,7 @@ final class RestartTurn {
       if (Duration.ofNanos(System.nanoTime() - start).compareTo(limit) > 0) {
         throw new CommandFailure(
             ExitCode.CONFLICT,
-            "the time is over, and %s: %s. See 'sandrift cluster status', then repeat"
+            "the timeout has expired, and %s: %s. See 'sandrift cluster status', then repeat"
                 .formatted(otherwise, words));
       }
       if (told.add(words)) {
@@ -97,9 +94,7 @@ final class RestartTurn {
     }
   }
 
-  /**
-   * Each machine's restart interrupts the others' ZooKeeper for a moment. Only a refusal is final.
-   */
+  /** Lists the obstacles. Each machine's restart briefly interrupts ZooKeeper for the others, so only an explicit refusal is a failure. */
   private static List<String> look(Supplier<List<String>> obstacles) {
     try {
       return obstacles.get();

@@ -31,13 +31,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift cluster rotate-keys}. */
+/**
+ * {@code sandrift cluster rotate-keys}: replaces the cluster's certificate authority and all certificates, without a restart.
+ */
 @Command(
     name = "rotate-keys",
     description = {
       "Replace the cluster's authority and all certificates, without a restart. Join tokens become invalid, and so do the passes of running exports and imports.",
       "",
-      "Use it after a machine was stolen. First cut that one off the network, and remove it. All other machines must run. Browsers and other clients of the admin API then need the new authority.pem. Needs root. Can be repeated after it was cut off."
+      "Use it after a machine was stolen. First cut that one off the network, and remove it. All other machines must run. Browsers and other clients of the admin API then need the new authority.pem. Needs root. Can be repeated after an interruption."
     },
     exitCodeList = {
       "1:ZooKeeper doesn't answer",

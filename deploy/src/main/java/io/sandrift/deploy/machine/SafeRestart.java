@@ -21,9 +21,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a server's restart. It runs within a short maintenance, which drains the server,
- * excuses its absence from alerts, and holds the other machines back even if this command is
- * killed.
+ * Restarts a server while hosts keep working: drains it, restarts it, and waits for its replicas to be in sync. The server is in maintenance mode meanwhile. That drains it, suppresses the alerts about its absence, and keeps other machines from restarting even if this command is killed.
  */
 final class SafeRestart {
   private static final Duration MAINTENANCE = Duration.ofMinutes(15);
@@ -36,7 +34,7 @@ final class SafeRestart {
   private final RestartTurn turn;
   private final boolean allowsPause;
 
-  /** The server when its turn came. */
+  /** The server's state when the restart lock was acquired. */
   private JsonNode before = MissingNode.getInstance();
 
   SafeRestart(
@@ -110,7 +108,7 @@ final class SafeRestart {
   private List<String> obstaclesToBegin() {
     StopCheck check = StopCheck.ask(client, id);
     if (check.obstacles().isEmpty() && !check.costs().isEmpty() && !allowsPause) {
-      // A copy may have caught up between the questions.
+      // A copy may have caught up between the two requests.
       if (!StopCheck.ask(client, id).costs().equals(check.costs())) {
         return check.costs();
       }

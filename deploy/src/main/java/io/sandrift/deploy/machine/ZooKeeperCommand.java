@@ -14,7 +14,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift zookeeper}. */
+/**
+ * {@code sandrift zookeeper}: runs this machine's ZooKeeper member in the foreground.
+ */
 @Command(
     name = "zookeeper",
     description = {

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * The queue of future events, in virtual milliseconds. Events with the same time run in the order
+ * The simulation's queue of future events, in virtual milliseconds. Events with the same time run in the order
  * in which they were added.
  */
 final class Agenda {

@@ -4,7 +4,7 @@ import io.sandrift.load.sample.Bottleneck;
 import java.util.List;
 
 /**
- * The servers that fall sick during a simulation, and stay so.
+ * Describes which share of the simulated servers becomes permanently degraded, and in which ways.
  *
  * @param share of all servers
  * @param kinds given to the sick servers in turn

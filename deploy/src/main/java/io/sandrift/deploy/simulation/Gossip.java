@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates the gossip that the deciders receive: late samples, lost samples, and silent servers.
+ * Simulates how the servers' load samples reach the distribution policy: with delays, with losses, and not at all from dead servers.
  */
 final class Gossip {
 

@@ -3,7 +3,9 @@ package io.sandrift.deploy.simulation;
 import java.util.List;
 import java.util.Locale;
 
-/** Outcomes over time, as an SVG file: imbalance, clients served, moves. */
+/**
+ * Draws the results of a simulation as an SVG chart: imbalance, clients served, and moves over time.
+ */
 final class Picture {
 
   private static final int WIDTH = 960;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The events of a simulation, which are the same for every policy.
+ * The parameters and the timeline of a simulation, which are the same for every policy.
  *
  * <pre>
  *   0 ────────── 0.2 ─────────────── 0.45 ──────── 0.65 ───────── 0.85 ───── 1   of the time

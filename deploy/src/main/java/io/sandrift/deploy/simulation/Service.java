@@ -5,8 +5,7 @@ import io.sandrift.load.sample.Waits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a simulated server serves a demand in one window. A sick server has a quarter of its
- * capacity, or fails most commands. Either way it does little, and so has few commands in flight.
+ * Models how a simulated server performs under a given demand for one second. A degraded server has a quarter of its capacity, or fails most commands. Either way it completes little work, and so has few commands in flight.
  *
  * @param fault null for a healthy server
  * @param answered the share of the demand that gets an answer

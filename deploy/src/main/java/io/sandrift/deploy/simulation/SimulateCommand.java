@@ -34,7 +34,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift simulate}. */
+/**
+ * {@code sandrift simulate}: compares distribution policies, or the planner's modes, on a simulated cluster.
+ */
 @Command(
     name = "simulate",
     description = {
@@ -74,7 +76,7 @@ public final class SimulateCommand implements Runnable {
   @Option(names = "--minutes", paramLabel = "N", description = "Simulated time (default 15).")
   private double minutes = Scenario.DEFAULT.time().toMinutes();
 
-  @Option(names = "--seed", paramLabel = "N", description = "All chance comes from it (default 1).")
+  @Option(names = "--seed", paramLabel = "N", description = "Seed of all random choices (default 1).")
   private long seed = Scenario.DEFAULT.seed();
 
   @Option(
@@ -87,7 +89,7 @@ public final class SimulateCommand implements Runnable {
   @Option(
       names = "--utilisation",
       paramLabel = "SHARE",
-      description = "Of all capacity, what the clients want (default 0.5).")
+      description = "The clients' demand, as a share of all capacity (default 0.5).")
   private double utilisation = Scenario.DEFAULT.utilisation();
 
   @Option(
@@ -138,13 +140,13 @@ public final class SimulateCommand implements Runnable {
   @Option(
       names = "--gossip-loss",
       paramLabel = "SHARE",
-      description = "Of the samples, how many nobody hears (default 0).")
+      description = "The share of the load samples that are lost (default 0).")
   private double gossipLoss = Scenario.DEFAULT.gossipLoss();
 
   @Option(
       names = "--sick",
       paramLabel = "SHARE",
-      description = "Of the servers, how many fall sick at 0.6 of the time (default 0).")
+      description = "The share of the servers that degrade at 0.6 of the time (default 0).")
   private double sick;
 
   @Option(
@@ -152,14 +154,14 @@ public final class SimulateCommand implements Runnable {
       paramLabel = "KIND",
       split = ",",
       description =
-          "What they have: link, peers, disk, processor or errors (default: link, processor and errors in turn).")
+          "What degrades: link, peers, disk, processor or errors (default: link, processor and errors in turn).")
   private List<String> faults = new ArrayList<>();
 
   @Option(
       names = "--slow-disks",
       paramLabel = "SHARE",
       description =
-          "Compare the modes of 'sandrift balance' instead, while so many of the disks do a tenth."
+          "Compare the modes of 'sandrift balance' instead, with this share of the disks at a tenth of their speed."
               + " Only --servers, --minutes, --utilisation and --seed count then.")
   private @Nullable Double slowDisks;
 

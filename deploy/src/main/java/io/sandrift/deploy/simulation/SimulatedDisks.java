@@ -33,9 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Disks, volumes with two copies, and the real {@link DataPlanner}, in virtual time. Each volume
- * has one host, which goes as fast as its worst disk lets it. A move takes a third of the time of
- * the disks that it reads and writes. No copy is set aside, since that would leave one.
+ * Simulates disks and volumes with two replicas in virtual time, to run the real {@link DataPlanner} on them. Each volume has one host, whose rate is limited by the volume's slowest disk. A replica move takes a third of the time of the disks that it reads and writes. No replica is ever taken out of the in-sync set for being slow, since only one would be left.
  */
 final class SimulatedDisks {
 

@@ -80,7 +80,7 @@ final class SimulatedServer {
     return Service.of(fault, demand / capacity);
   }
 
-  /** Returns the sample with the server's finding about itself, made as a real server makes it. */
+  /** Returns the sample with the server's diagnosis of itself, computed as on a real server. */
   Sample judged(Sample sample, TypicalServer typical) {
     return impairments.judge(sample, typical);
   }

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * One scenario under one policy, in virtual time. A second is a window: clients' demands vary,
+ * Simulates one scenario under one distribution policy, in virtual time. A second is a window: clients' demands vary,
  * servers measure, gossip, and the policy balances. Logins and moves happen in between.
  *
  * <p>The same scenario has the same servers, clients and failures under each policy; the effects on

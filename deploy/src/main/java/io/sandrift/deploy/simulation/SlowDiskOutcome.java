@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * What hosts get in one mode of the planner, some time after disks have fallen to a tenth.
+ * The result of simulating one mode of the planner: how well hosts are served after some disks have slowed to a tenth of their speed.
  *
  * @param got the share of their demand that hosts get
  * @param slowest that share for the worst served twentieth, divided by the median

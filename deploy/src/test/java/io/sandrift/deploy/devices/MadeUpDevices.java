@@ -3,7 +3,9 @@ package io.sandrift.deploy.devices;
 import java.util.List;
 import java.util.UUID;
 
-/** SAS drives that exist only as values. */
+/**
+ * Creates {@link Device} records of fictitious SAS drives for tests.
+ */
 public final class MadeUpDevices {
   private MadeUpDevices() {}
 

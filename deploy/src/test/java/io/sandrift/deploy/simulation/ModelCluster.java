@@ -36,8 +36,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Servers that hold data and fail, under the real {@link DataPlanner}, in virtual time. Unlike
- * {@link SimulatedDisks}, which is made for thousands of servers, it follows each copy.
+ * Simulates servers that store data and fail, to run the real {@link DataPlanner} in virtual time. It tracks each replica, unlike {@link SimulatedDisks}, which is made for thousands of servers.
  */
 final class ModelCluster {
 

@@ -4,7 +4,9 @@ import io.sandrift.volume.balance.ServerReport.Speed;
 import io.sandrift.volume.balance.ServerReport.Work;
 import org.jspecify.annotations.Nullable;
 
-/** The work of a {@link ModelDisk}, or of a {@link ModelServer}'s link, in accesses a second. */
+/**
+ * Measures the load of a {@link ModelDisk}, or of a {@link ModelServer}'s link, in I/O operations per second.
+ */
 final class ModelGauge {
 
   private static final double PROBE_SECONDS = 1.5;

@@ -25,8 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies of one partition, whose primary does what the real {@link ReplicaPolicy} says. Its
- * data are one old block that no host rewrites, and the latest writes.
+ * A simulated partition of a {@link ModelCluster}, whose primary follows the real {@link ReplicaPolicy}. Its data consist of one old block that no host rewrites, and the latest writes.
  */
 final class ModelPartition {
 
@@ -371,7 +370,7 @@ final class ModelPartition {
   }
 
   /**
-   * The primary mends its block from any copy that it reaches, before a join and before a drop.
+   * The primary repairs its block from any copy that it reaches, before a join and before a drop.
    * This stands for the replication protocol, which has a simulation of its own.
    *
    * @return false if only a server that is away has the block

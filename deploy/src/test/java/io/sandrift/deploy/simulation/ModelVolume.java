@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A volume of a {@link ModelCluster}, with one host that goes as fast as its worst disk. */
+/**
+ * A simulated volume of a {@link ModelCluster}. It has one host, whose rate is limited by the volume's slowest disk.
+ */
 final class ModelVolume {
 
   /** The shares of a host's commands. */

@@ -25,7 +25,7 @@ class PlannerHarmTest {
 
   @BeforeAll
   static void runEachSeedWithThePlannerOnAndOff() {
-    // The first seeds always run, since the last three tests vouch for what they reach.
+    // The first seeds always run, since the last three tests confirm which cases they cover.
     LongStream.range(0, Trial.KINDS).forEach(PlannerHarmTest::addTrials);
     Seeds.each(
         Trial.KINDS,

@@ -15,9 +15,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Two equal clusters, drawn from a seed, of which one has the planner on. Both get a trouble that
- * calls for a lever. Soon after the planner has pulled that lever, both get the same second fault,
- * at a disk that the planner then relies on.
+ * Tests whether the planner makes a second fault worse. It builds two identical clusters from a seed, with the planner on in only one. Both get a problem that calls for a planner action. Soon after that action, both get the same second fault, on a disk that the planner then relies on.
  */
 final class Trial {
 

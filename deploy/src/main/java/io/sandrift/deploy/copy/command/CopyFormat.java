@@ -1,6 +1,8 @@
 package io.sandrift.deploy.copy.command;
 
-/** What a volume is outside the cluster, as {@code --format} spells it. */
+/**
+ * The file formats of imports and exports, spelled as in {@code --format}.
+ */
 enum CopyFormat {
   backup,
   raw

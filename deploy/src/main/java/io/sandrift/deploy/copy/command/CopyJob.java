@@ -21,7 +21,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 
-/** One run of export or import. It opens disks, and cleans up however the run ends. */
+/**
+ * The shared state of one {@code volume export} or {@code volume import}. It opens the iSCSI sessions, and cleans up after success, failure or Ctrl-C.
+ */
 final class CopyJob {
 
   /** What the run does. */
@@ -70,7 +72,7 @@ final class CopyJob {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException e) {
-        // It runs already, and the signal decides the exit code.
+        // The hook is already running, and the signal decides the exit code.
       }
     }
   }
@@ -88,7 +90,7 @@ final class CopyJob {
     }
   }
 
-  /** What a failure from now on leaves behind; it is told after the cause. */
+  /** Sets the text that is appended to any later error message, to describe the state that the failure leaves. */
   void onFailureSay(String text) {
     consequence = "; " + text;
   }
@@ -114,7 +116,7 @@ final class CopyJob {
     return damage;
   }
 
-  /** Who logs in to the volume, unless an administrator's pass does. */
+  /** The initiator name for logging in to the volume, unless an administrator's {@link VolumePass} is used. */
   String initiatorName() {
     return login.initiatorName().toString();
   }
@@ -179,7 +181,7 @@ final class CopyJob {
     return device;
   }
 
-  /** What a checkpoint knows the opened volume by; after a rollback it is another. */
+  /** Returns the string that identifies the opened volume in a checkpoint. A rollback changes it. */
   String identityOf(BlockDevice ours) {
     long branch = volume.branch();
     return "volume "

@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of copying a whole volume. */
+/**
+ * The command-line options that {@code volume export} and {@code volume import} share.
+ */
 final class CopyOptions {
 
   @Option(
@@ -22,7 +24,7 @@ final class CopyOptions {
   @Option(
       names = "--skip-damaged",
       description =
-          "Go on past ranges that can't be read or have a wrong checksum, and list them. Their data"
+          "Continue past ranges that can't be read or have a wrong checksum, and list them. Their data"
               + " are missing from the copy.")
   private boolean skipDamaged;
 
@@ -44,13 +46,13 @@ final class CopyOptions {
       defaultValue = "256MiB",
       converter = SizeConverter.class,
       description =
-          "After how much to make it durable and note how far it is (default ${DEFAULT-VALUE}).")
+          "Flush and save the progress each time this much is copied (default ${DEFAULT-VALUE}).")
   private ByteSize checkpoint = new ByteSize(256 << 20);
 
   @Option(
       names = "--state-dir",
       paramLabel = "DIR",
-      description = "Where to note it (default: sandrift in the user's state directory).")
+      description = "Where to save the progress (default: sandrift in the user's state directory).")
   private @Nullable Path stateDirectory;
 
   boolean isVerify() {
@@ -70,7 +72,7 @@ final class CopyOptions {
     return new Copy(rate == null ? 0 : rate.bytes(), err);
   }
 
-  /** Where a copy between two ends notes how far it is; see {@link Checkpoint#of}. */
+  /** Returns the checkpoint for this source and destination; see {@link Checkpoint#of}. */
   Checkpoint checkpoint(String from, String to, long bytes) {
     return Checkpoint.of(stateDirectory, from, to, bytes, checkpoint.bytes());
   }

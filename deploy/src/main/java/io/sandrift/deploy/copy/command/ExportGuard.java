@@ -11,8 +11,7 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an export of damaged or half-restored data from looking whole. An export asks before it
- * reads and again afterwards, since a loss or a restore may come between.
+ * Prevents an export of damaged or partly restored data from looking like a good one. The export checks the source before it reads and again afterwards, because a data loss or a restore may happen in between.
  */
 final class ExportGuard {
   private final CopyJob job;
@@ -48,7 +47,7 @@ final class ExportGuard {
     return isDamaged;
   }
 
-  /** What a checkpoint knows the source by. A standby is another source with each backup. */
+  /** Returns the string that identifies the source in a checkpoint. For a standby, it changes with each backup. */
   String identity(String ofVolume) {
     return applied == null ? ofVolume : ofVolume + " at " + applied.name();
   }
@@ -62,7 +61,7 @@ final class ExportGuard {
     }
   }
 
-  /** A raw copy outlives the server that it asked first, since its session moves to another. */
+  /** Checks again, but only warns if the admin API is unreachable. A raw copy survives the loss of that server, because its session moves to another. */
   void requireUnchangedIfKnown() {
     try {
       requireUnchanged();

@@ -8,7 +8,9 @@ import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** A raw copy between disks and files, which goes on where an earlier run was cut off. */
+/**
+ * Runs a resumable raw copy between disks and image files, and checks that their sizes and sector sizes are compatible.
+ */
 final class ImageCopy {
 
   private ImageCopy() {}
@@ -19,7 +21,7 @@ final class ImageCopy {
   static void run(
       CopyJob job, Endpoint from, Endpoint to, Checkpoint checkpoint, Consumer<String> advice)
       throws IOException {
-    advice.accept("the same command again goes on from there");
+    advice.accept("repeat the same command to resume");
     job.copy().resume(from, to, checkpoint, job.damage());
     if (job.options().isVerify()) {
       advice.accept("the same command verifies again, and with --restart it copies anew");
@@ -31,7 +33,7 @@ final class ImageCopy {
 
   static void requireFit(long size, long destinationBytes, int blockBytes) {
     if (size == 0) {
-      // What a failed export leaves; the destination would become all zeros.
+      // A failed export leaves an empty file. Importing it would zero the whole destination.
       throw new CommandFailure(ExitCode.FAILURE, "the source is empty");
     }
     if (size % blockBytes != 0) {

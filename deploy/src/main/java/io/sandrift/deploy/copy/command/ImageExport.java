@@ -62,7 +62,7 @@ final class ImageExport {
 
   private void toStream(Disk ours) throws IOException {
     try (OutputStream out = place.write()) {
-      job.onFailureSay("what came out so far is no whole copy");
+      job.onFailureSay("the output so far is an incomplete copy");
       job.copy()
           .run(
               new EndpointSource(ours, ours.rangesFrom(0), job.damage()),
@@ -94,7 +94,7 @@ final class ImageExport {
     try (Image image = new Image(file, ours.sizeBytes())) {
       Checkpoint checkpoint =
           job.options().checkpoint(source, file + number(file), ours.sizeBytes());
-      // One that was cut off has its whole length already.
+      // The file of an interrupted copy already has its full length.
       if (length != ours.sizeBytes() || !job.options().goesOnFrom(checkpoint)) {
         if (length > 0) {
           requireConsent(place.text());
@@ -119,7 +119,7 @@ final class ImageExport {
     }
   }
 
-  /** Tells a file from another one that has taken its place since; empty where there is none. */
+  /** Returns the inode number, which distinguishes a file from a later one of the same name; empty if the file system has none. */
   private static String number(Path file) throws IOException {
     try {
       return " " + Files.getAttribute(file, "unix:ino");

@@ -64,7 +64,7 @@ final class ImageImport {
     BlockDevice ours = job.openVolume();
     requireSameSectors(SectorSize.ofGuestDisk(FirstBytes.of(raw)), ours);
     try (Image image = new Image(raw)) {
-      // Nothing tells one pipe from the next, so its copy goes by the temporary file's name.
+      // A pipe has no identity, so the checkpoint uses the temporary file's name.
       copy(image, source.isPipe() ? raw.toString() : nameOf(source) + " converted", ours);
     }
   }
@@ -90,7 +90,7 @@ final class ImageImport {
         bytes -> ImageCopy.requireSameSectors(job, bytes, ours.blockBytes(), isLiteral));
   }
 
-  /** Another image of the same name is no continuation of this one. */
+  /** Identifies the file by path and modification time, so that a copy never resumes with another image of the same name. */
   private static String nameOf(ImportSource source) throws IOException {
     Path file = source.place().file();
     return file + " " + Files.getLastModifiedTime(file);
@@ -129,7 +129,7 @@ final class ImageImport {
   }
 
   /**
-   * @param name what the checkpoint and the mark know the source by
+   * @param name identifies the source in the checkpoint and in the import mark
    */
   private void copy(Endpoint source, String name, BlockDevice device) throws IOException {
     Disk ours = new Disk(device, true);

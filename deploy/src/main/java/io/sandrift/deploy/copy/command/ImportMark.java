@@ -10,8 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a volume marked as incomplete, and closed to hosts, from the first write of an import to
- * its end. It also keeps up to date what a failure says of the volume.
+ * Marks a volume as incomplete, which keeps hosts out, from the first write of an import until its end. It also updates the description of the volume's state that is printed if the import fails.
  */
 final class ImportMark {
 
@@ -42,7 +41,7 @@ final class ImportMark {
     return new ImportMark(job, false, null);
   }
 
-  /** Looks for the mark of an earlier import, and gets this run let in despite it. */
+  /** Looks for the mark of an earlier import. If there is one, asks the server to admit this run's initiator anyway. */
   static ImportMark find(CopyJob job) {
     Optional<String> earlier = job.volume().imports().incomplete();
     if (earlier.isPresent()) {
@@ -63,9 +62,7 @@ final class ImportMark {
     return earlierSource != null;
   }
 
-  /**
-   * Whether the volume is still as an earlier run from this source has left it, for all we know.
-   */
+  /** Whether the import may resume: as far as is known, the volume is as an earlier run from this source left it. */
   boolean mayGoOn(String source) {
     return !isKept || VolumeImports.shortened(source).equals(earlierSource) || !imports.areMarked();
   }

@@ -6,7 +6,9 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The file or pipe of an import, unpacked if it is compressed. */
+/**
+ * The file or pipe that an import reads. Compressed input is decompressed on the fly.
+ */
 final class ImportSource implements AutoCloseable {
 
   private final Place place;
@@ -48,7 +50,7 @@ final class ImportSource implements AutoCloseable {
     return content;
   }
 
-  /** Whether there can be no pass but the first. */
+  /** Whether the content can be read only once. */
   boolean isPipe() {
     return place.isStream();
   }
@@ -63,7 +65,7 @@ final class ImportSource implements AutoCloseable {
     return unpacked(place.read(), compression);
   }
 
-  /** What users know it by. */
+  /** The name to use in messages. */
   String name() {
     return place.isStandard() ? "standard input" : place.file().toString();
   }

@@ -11,7 +11,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What {@code --to} or {@code --from} names: a file, a stream or a disk. */
+/**
+ * The argument of {@code --to} or {@code --from}: a file, a stream, or the URL of an iSCSI disk.
+ */
 record Place(String text) {
 
   // Of a file's mode, as in stat(2).
@@ -36,7 +38,7 @@ record Place(String text) {
       int type = (int) Files.getAttribute(file(), "unix:mode") & TYPE;
       return type == FIFO || type == CHARACTER_DEVICE;
     } catch (IOException | UnsupportedOperationException e) {
-      // A file that is yet to be made; else, opening it will tell.
+      // The file doesn't exist yet. Any other problem is reported when it is opened.
       return false;
     }
   }

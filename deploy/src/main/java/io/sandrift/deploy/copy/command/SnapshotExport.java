@@ -25,7 +25,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the export of a snapshot. A file gets its name only when it is complete and durable. */
+/**
+ * Writes a full or incremental export of a snapshot. An export file gets its final name only when it is complete and durable.
+ */
 final class SnapshotExport {
 
   private final CopyJob job;
@@ -53,7 +55,7 @@ final class SnapshotExport {
     }
     if (place.isStream()) {
       try (OutputStream out = place.write()) {
-        job.onFailureSay("what came out so far is no whole export");
+        job.onFailureSay("the output so far is an incomplete export");
         write(new Disk(job.openSnapshot(snapshot), true), snapshot, base, out);
       }
     } else {

@@ -20,7 +20,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/** Restores an export, and leaves a snapshot by which the next increment finds its base. */
+/**
+ * Restores an export to a volume. It then takes a snapshot, which the next incremental import uses as its base.
+ */
 final class SnapshotImport {
 
   private final CopyJob job;
@@ -60,7 +62,7 @@ final class SnapshotImport {
       mark.passDamageOn();
     }
     if (!source.isPipe()) {
-      // The check may take hours: refuse first what can be, and look again afterwards.
+      // Checking the export may take hours, so check the volume first, and again afterwards.
       requireSuitable(header);
       try (InputStream again = source.again()) {
         job.copy().check(reader(again), header.coveredBytes());
@@ -94,9 +96,7 @@ final class SnapshotImport {
     return new ExportReader(in, job.damage());
   }
 
-  /**
-   * Hosts stay out until the snapshot is taken. If that fails, the volume is whole all the same.
-   */
+  /** Takes the snapshot, and then lets hosts in. If the snapshot fails, the volume is still completely restored. */
   private void finish(ImportMark mark, SnapshotName snapshot) {
     try {
       takeAnew(snapshot);
@@ -193,7 +193,7 @@ final class SnapshotImport {
 
   private void takeAnew(SnapshotName name) {
     VolumeSnapshots snapshots = volume.snapshots();
-    // One of an earlier restore has the same bytes, but all written since counts as changed.
+    // A snapshot from an earlier restore has the same bytes, but everything written since then would count as changed.
     if (snapshots.of(volume.name()).stream().anyMatch(each -> each.name().equals(name))) {
       snapshots.delete(name);
     }

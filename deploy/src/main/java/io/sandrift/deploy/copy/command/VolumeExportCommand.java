@@ -14,7 +14,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift volume export}. */
+/**
+ * {@code sandrift volume export}: copies a volume or snapshot to a file, a pipe or another iSCSI disk.
+ */
 @Command(
     name = "export",
     description = {
@@ -22,7 +24,7 @@ import picocli.CommandLine.Spec;
       "With --snapshot it writes an export: thin, with checksums, and with --since only what has"
           + " changed. The file appears when it is complete.",
       "Without, it writes a raw image, and nobody should write to the volume meanwhile. A file has"
-          + " holes where the volume has zeros. A raw copy that was cut off goes on where it was"
+          + " holes where the volume has zeros. An interrupted raw copy resumes"
           + " when the same command is given again, unless it was to standard output.",
       "With a token of the role admin, the volume's access list doesn't matter."
     },
@@ -103,7 +105,7 @@ public final class VolumeExportCommand implements Runnable {
         "--verify reads the copy again, and standard output or a pipe can't be");
     refuseIf(
         place.isStandard() && Terminal.console().isPresent(),
-        "standard output is a terminal; lead it into a pipe or a file");
+        "standard output is a terminal; redirect it to a pipe or a file");
     SnapshotName newer = snapshot == null ? null : named(snapshot);
     SnapshotName older = since == null ? null : named(since);
     CopyJob.run(

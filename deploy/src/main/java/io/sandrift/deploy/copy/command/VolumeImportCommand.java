@@ -21,7 +21,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift volume import}. */
+/**
+ * {@code sandrift volume import}: copies an export, a disk image or another iSCSI disk to a volume.
+ */
 @Command(
     name = "import",
     description = {
@@ -32,7 +34,7 @@ import picocli.CommandLine.Spec;
           + " programs; qcow2, VMDK, VHDX, VDI and VHD are converted by qemu-img.",
       "An export in a file is checked before anything is written. It creates or grows the volume as"
           + " needed, and leaves a snapshot, which the next incremental export is applied to.",
-      "A raw copy that was cut off goes on where it was when the same command is given again,"
+      "An interrupted raw copy resumes when the same command is given again,"
           + " unless it was from a pipe or a compressed file.",
       "With a token of the role admin, the volume's access list doesn't matter."
     },
@@ -86,7 +88,7 @@ public final class VolumeImportCommand implements Runnable {
       names = "--work-dir",
       paramLabel = "DIR",
       description =
-          "Where a virtual machine's disk is converted; needs room for its data (default: TMPDIR, or"
+          "Where a virtual machine's disk is converted; needs free space for its data (default: TMPDIR, or"
               + " /var/tmp).")
   private @Nullable Path workDirectory;
 

@@ -16,7 +16,7 @@ import java.time.Duration;
  */
 final class VolumePass implements AutoCloseable {
 
-  /** A pass lasts an hour at least, so that a server may be away for two renewals. */
+  /** A pass is valid for at least an hour, so two renewals in a row may fail. */
   private static final long RENEWAL_MINUTES = 20;
 
   private final VolumeAddress volume;
@@ -40,7 +40,7 @@ final class VolumePass implements AutoCloseable {
     try {
       volume.pass(initiator).ifPresent(next -> options = with(options, next));
     } catch (CommandFailure e) {
-      // The present one lasts until the next attempt, and nothing may come of its end.
+      // The current pass is valid until the next attempt, and its expiry matters only at a new login.
     }
   }
 

@@ -3,15 +3,14 @@ package io.sandrift.deploy.copy.export;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What reader and writer agree on.
+ * The constants of the export file format, shared by its reader and writer.
  *
  * <pre>
  * export = magic(16) version(4) HEADER (DATA | ZERO | LOST)* END
  * record = kind(4) offset(8) length(8) sum(4) [payload(length) sum(4)]
  * </pre>
  *
- * <p>Each sum is the CRC32C of all bytes before it but the sums, so that a record that is missing
- * or out of place is found like one that is damaged.
+ * <p>Each {@code sum} is the CRC32C of all earlier bytes except the checksums, so a missing or misplaced record is detected like a damaged one.
  */
 final class ExportFormat {
 
@@ -21,7 +20,7 @@ final class ExportFormat {
   /** The same with {@link #LOST} records. Written only when damage is to be skipped. */
   static final int VERSION_WITH_LOST = 2;
 
-  /** Of kind, offset and length. */
+  /** The length of a record's kind, offset and length fields. */
   static final int HEAD_BYTES = 20;
 
   static final int HEADER = 1;

@@ -15,9 +15,10 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an export is of.
+ * The header of an export file: which snapshot it holds, and the volume's geometry.
  *
- * @param base what an incremental export has the changes since; null in a full one
+ * @param base the snapshot that an incremental export is relative to; null in a full export
+ *
  * @param isDamaged whether the snapshot may have lost data before it was exported
  */
 public record ExportHeader(
@@ -38,14 +39,12 @@ public record ExportHeader(
     }
   }
 
-  /** How much of the volume the export tells of, if that is known before it is read. */
+  /** The number of volume bytes that the export covers; unknown for an incremental export. */
   public long coveredBytes() {
     return base == null ? sizeBytes : Copy.UNKNOWN;
   }
 
-  /**
-   * Of odd length, as the whole export is then: it never passes for a raw image of whole blocks.
-   */
+  /** Encodes the header with an odd length. The whole export then has an odd length, and cannot be mistaken for a raw image. */
   byte[] encode() {
     ObjectNode node = Json.MAPPER.createObjectNode();
     put(node.putObject("snapshot"), snapshot);

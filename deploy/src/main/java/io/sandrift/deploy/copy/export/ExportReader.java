@@ -11,8 +11,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an export. It gives no data whose checksum is wrong, and ends only where the export does,
- * unless it is told to skip damage.
+ * Reads an export file as chunks. It never returns data with a wrong checksum. A damaged or truncated export fails, unless damage is to be skipped.
  */
 public final class ExportReader implements Source {
 
@@ -22,7 +21,7 @@ public final class ExportReader implements Source {
    */
   private static final int TOLERATED_BYTES = 4;
 
-  /** Of the magic and the format's number. */
+  /** The length of the magic and the format version. */
   private static final int PREFIX_BYTES = ExportFormat.MAGIC.length() + Integer.BYTES;
 
   private record Head(int kind, long offset, long length) {
@@ -134,7 +133,7 @@ public final class ExportReader implements Source {
     return new Head(ExportFormat.END, header.sizeBytes(), 0);
   }
 
-  /** Goes on with a record, after others whose ranges aren't known. */
+  /** Continues at a record that follows unreadable records, and reports the range in between as lost. */
   private @Nullable Chunk lostUntil(Head next, String cause) throws IOException {
     require(next.offset() >= reached && next.offset() <= header.sizeBytes(), "is out of order");
     Chunk gap = Chunk.lost(reached, next.offset() - reached);

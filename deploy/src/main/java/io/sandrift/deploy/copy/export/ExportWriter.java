@@ -9,13 +9,15 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Writes an export. Until {@link #finish}, what it has written is refused as truncated. */
+/**
+ * Writes chunks in the export file format. Until {@link #finish} is called, a reader rejects the output as truncated.
+ */
 public final class ExportWriter implements Sink {
 
   private final DataOutputStream out;
   private final CRC32C sum = new CRC32C();
 
-  /** Held back, so that neighbours become one record. */
+  /** Adjacent ranges of zeros are merged here into one record. */
   private Chunk zeros = Chunk.zeros(0, 0);
 
   private ExportWriter(OutputStream out) {

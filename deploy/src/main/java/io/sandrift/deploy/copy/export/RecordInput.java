@@ -9,7 +9,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of an export as fields that each end with a sum, and ways to go on after a wrong sum.
+ * Reads the checksummed fields of an export file. After a wrong checksum, it can correct a single flipped bit, or skip to the next intact record.
  */
 final class RecordInput {
 
@@ -57,11 +57,10 @@ final class RecordInput {
   }
 
   /**
-   * Reads a field and its sum. Later fields are checked against the stored sum, even if it is
-   * wrong.
+   * Reads a field and its checksum. Later fields are checked against the stored checksum, even if it is wrong.
    *
    * @param corrects whether to make up for a flipped bit where that is certain enough
-   * @return null if the sum is wrong
+   * @return null if the checksum is wrong
    */
   byte @Nullable [] read(int length, boolean corrects) throws IOException {
     byte[] field = new byte[length + SUM_BYTES];
@@ -97,7 +96,7 @@ final class RecordInput {
     bytes[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
   }
 
-  /** If the next head fits the sum of the bytes as they are, only the stored sum was damaged. */
+  /** If the next record header matches the checksum computed from these bytes, only the stored checksum was damaged. */
   private boolean correctSum(byte[] field, int length) throws IOException {
     int computed = RunningSum.extend(sum, field, 0, length);
     byte[] next = peek(SUMMED_HEAD_BYTES);
@@ -109,10 +108,7 @@ final class RecordInput {
   }
 
   /**
-   * Moves to the next head that is certainly one.
-   *
-   * <p>A volume can hold exports itself, whose heads have right sums too. But they lie within a
-   * payload, so a chain of heads that is longer than any record can't be theirs.
+   * Skips to the next position that is certainly a record header. A volume can itself contain exports, whose record headers also have correct checksums. But those lie within a payload, so a chain of headers that is longer than any record cannot be theirs.
    *
    * @throws Truncated if there is none
    */

@@ -4,7 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/** A CRC32C that goes on from any earlier value, as a reader must after damaged bytes. */
+/**
+ * Computes a CRC32C that continues from any given value. The export reader needs this to resume checking after damaged bytes.
+ */
 final class RunningSum {
 
   /** Castagnoli's polynomial, reflected. */
@@ -12,7 +14,7 @@ final class RunningSum {
 
   private RunningSum() {}
 
-  /** The sum of all bytes that gave {@code sum}, followed by these. The sum of no bytes is 0. */
+  /** Returns the checksum of the bytes that gave {@code sum}, followed by these bytes. The checksum of no bytes is 0. */
   static int extend(int sum, byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytesThatGive(sum));

@@ -10,9 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A snapshot as exports know it. Names come again, each Monday; the id doesn't. The snapshot that
- * an import leaves has the id in its name, and so is the same snapshot in another volume or
- * cluster.
+ * Identifies a snapshot in export files. Snapshot names such as "monday" are reused, but the id is unique. The snapshot that an import creates has the id in its name, so it is recognised as the same snapshot in another volume or cluster.
  *
  * @param id 16 hexadecimal digits
  */

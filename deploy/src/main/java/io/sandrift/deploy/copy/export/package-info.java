@@ -1,5 +1,5 @@
 /**
- * The file that {@code volume export --snapshot} writes, and how it names its snapshots.
+ * Reads and writes the file format of {@code volume export --snapshot}.
  *
  * <p>Called by export and import, on their main thread. Knows streams, and neither files nor
  * servers. Imports copy, and volume-manager's names.

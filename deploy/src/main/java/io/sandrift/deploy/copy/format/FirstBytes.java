@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** The beginning of a file or a stream. What lies beyond a short one reads as zeros. */
+/**
+ * The first 64 KiB of a file or stream, used to detect its format. Shorter input is padded with zeros.
+ */
 public final class FirstBytes {
 
   /** Enough for every header that is judged, and for the descriptor inside a VMDK file. */

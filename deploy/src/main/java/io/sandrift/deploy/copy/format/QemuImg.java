@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts one disk file of a virtual machine. Another thread may close it, which ends qemu-img.
+ * Converts a virtual machine's disk file to a raw image by running qemu-img. Another thread may close it, which kills qemu-img.
  */
 public final class QemuImg implements AutoCloseable {
 
@@ -63,7 +63,7 @@ public final class QemuImg implements AutoCloseable {
 
   /** Writes the guest's disk to a sparse file. */
   public void convertTo(Path raw) throws IOException {
-    // convert alone reads what a truncated image lacks as zeros.
+    // Check first, because convert silently reads the missing part of a truncated image as zeros.
     run(CONSISTENT, "check", "-q", image);
     run(SUCCESS, "convert", "-O", "raw", image, raw.toAbsolutePath().toString());
   }

@@ -3,7 +3,7 @@ package io.sandrift.deploy.copy.format;
 import java.util.OptionalInt;
 
 /**
- * The sector size that a disk image was made for. A partition table counts in sectors, so a host
+ * Detects the sector size that a disk image was made for. A partition table counts in sectors, so a host
  * finds no partitions on a disk with another size.
  */
 public final class SectorSize {

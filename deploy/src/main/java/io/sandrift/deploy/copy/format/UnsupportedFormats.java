@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Files that are no disk, and that import can't turn into one. */
+/**
+ * Recognises files that cannot be imported, such as archives and encrypted files, and says how to convert them.
+ */
 public final class UnsupportedFormats {
 
   private record Format(Predicate<FirstBytes> signature, String nameAndAdvice) {}

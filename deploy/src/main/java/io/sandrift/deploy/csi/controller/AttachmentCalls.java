@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Attaches volumes to nodes, and fences them. */
+/**
+ * Implements the CSI calls that attach a volume to a node and detach it. Detaching fences the node, so that none of its writes can reach the volume afterwards.
+ */
 public final class AttachmentCalls {
 
   private final Cluster cluster;

@@ -7,7 +7,9 @@ import io.sandrift.volume.cli.AdminClient;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Tells backup programs which blocks of a snapshot are in use, or have changed. */
+/**
+ * Implements the CSI SnapshotMetadata service, which tells backup programs which blocks of a snapshot are allocated or have changed.
+ */
 final class BlockCalls {
 
   private static final int VARIABLE_LENGTH = 2;

@@ -19,8 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The REST API of one cluster, through whichever of its servers answers. Every request of the
- * driver may be repeated. Failures are {@link Refusal}s. Safe for all threads.
+ * The CSI controller's client for the REST API of one Sandrift cluster. It tries the servers one after another until one answers, which is safe because all the driver's requests are idempotent. Failures are {@link Refusal}s. Safe for all threads.
  */
 public final class Cluster {
 
@@ -76,7 +75,7 @@ public final class Cluster {
     return "/v1/snapshots/" + id;
   }
 
-  /** A volume that the token can't see counts as not found, which proves no fence. */
+  /** Rejects a volume outside the token's prefix. The API reports it as not found, which must not be taken for a successful fence. */
   void requireVisible(String volume) {
     if (!volume.startsWith(tokenPrefix)) {
       throw Refusal.precondition(
@@ -138,7 +137,7 @@ public final class Cluster {
                 : ""));
   }
 
-  /** Another cluster would answer a deletion or a fence with 404, which counts as done. */
+  /** Checks once that the server belongs to the right cluster. Another cluster would answer a deletion or a fence with 404, which counts as success. */
   private AdminClient verified(AdminClient server) {
     if (!verified.contains(server)) {
       JsonNode quota;

@@ -5,7 +5,9 @@ import io.sandrift.deploy.csi.wire.Calls;
 import io.sandrift.deploy.csi.wire.Endpoint;
 import io.sandrift.deploy.csi.wire.Identity;
 
-/** Connects the controller's calls to their answers. */
+/**
+ * Registers the handlers of the CSI controller's gRPC methods, and declares its capabilities.
+ */
 public final class ControllerService {
 
   private static final int CREATE_VOLUME = 1;

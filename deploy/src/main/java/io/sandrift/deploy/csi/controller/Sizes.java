@@ -4,7 +4,9 @@ import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.volume.catalog.ByteSize;
 
-/** Chooses a volume's size within the range that a claim allows. */
+/**
+ * Chooses a volume's size within the capacity range of a Kubernetes claim.
+ */
 final class Sizes {
 
   private static final long MIB = 1 << 20;

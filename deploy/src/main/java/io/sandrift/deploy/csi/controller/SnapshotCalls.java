@@ -16,7 +16,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Takes, lists and deletes snapshots, singly and in groups. An id is {@code VOLUME:NAME}. */
+/**
+ * Implements the CSI calls that create, list and delete snapshots and group snapshots. A snapshot id is {@code VOLUME:NAME}.
+ */
 final class SnapshotCalls {
 
   private static final String ALL = "/v1/snapshots?sizes=false";
@@ -108,7 +110,7 @@ final class SnapshotCalls {
     return members;
   }
 
-  /** Takes one cut over the volumes, unless a former call has. */
+  /** Takes a consistent snapshot of all the volumes, unless an earlier call has done so. */
   private List<Csi.Snapshot> take(
       String label, String requested, List<String> volumes, Map<String, String> parameters) {
     String name = Names.fitted("", Refusal.require(requested, "name"));

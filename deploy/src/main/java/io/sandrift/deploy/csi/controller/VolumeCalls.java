@@ -15,7 +15,9 @@ import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.Locale;
 
-/** Creates, lists, changes and deletes volumes. */
+/**
+ * Implements the CSI calls that create, list, expand, modify and delete volumes.
+ */
 final class VolumeCalls {
 
   private final Cluster cluster;
@@ -54,7 +56,7 @@ final class VolumeCalls {
     JsonNode existing = Cluster.ifFound(() -> cluster.get(Cluster.volume(id))).orElse(null);
     if (existing == null) {
       if (!body.has(CacheMode.FIELD)) {
-        // Linux flushes.
+        // Write-back caching is safe, because Linux hosts send flushes.
         body.put(CacheMode.FIELD, CacheMode.WRITE_BACK.word());
       }
       long least = isXfs ? Sizes.LEAST_FOR_XFS : 0;
@@ -84,10 +86,7 @@ final class VolumeCalls {
         .build();
   }
 
-  /**
-   * The server refuses a volume that is attached or in use. Kubernetes would never delete the
-   * snapshots of schedules, so these alone don't outlive the trash.
-   */
+  /** Deletes a volume; the server refuses if it is attached or in use. If it has only scheduled snapshots, they are deleted with it, because Kubernetes would never delete them. */
   Csi.Empty delete(Csi.VolumeRequest request) {
     Cluster.ifFound(
         () ->
@@ -137,7 +136,7 @@ final class VolumeCalls {
                 .path("diskClass")
                 .asText()
                 .equalsIgnoreCase(volume.path("diskClass").asText());
-    // A claim speaks for its own volume alone. The server knows which volume is the oldest.
+    // A claim may change only its own volume, not the clones that share its replicas. Only the server knows which volume is the oldest.
     if (movesRelatives
         || change.judge(volume.path("relatives")::isEmpty, () -> true)
             != ReplicaChange.Verdict.ALLOWED) {
@@ -208,7 +207,7 @@ final class VolumeCalls {
         .build();
   }
 
-  /** Servers of 0.3 refuse the parameter, and know only the whole cluster's room. */
+  /** Servers of 0.3 refuse the parameter, and know only the whole cluster's free space. */
   private JsonNode roomByClass() {
     try {
       return cluster.get("/v1/quota?classes=true");
@@ -220,7 +219,7 @@ final class VolumeCalls {
     }
   }
 
-  /** A thin volume could be made, but not written. A clone can still be read. */
+  /** Refuses a new volume in a full cluster, where it could be created but not written. Clones are exempt, since they can still be read. */
   private void requireRoom() {
     if (cluster.get("/v1/quota").path("full").asBoolean()) {
       throw new Refusal(

@@ -22,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes pods off a lost node. It needn't know whether the node is dead, because the node's volumes
- * are fenced first. Each step may be repeated, so every controller runs this, without an election.
+ * Deletes the pods of an unresponsive Kubernetes node, so that they restart elsewhere. It fences the node from the pods' volumes first, so it doesn't need to know whether the node is really dead. Every step is idempotent, so all controller instances run it, without a leader election.
  */
 public final class Failover {
 
@@ -58,7 +57,7 @@ public final class Failover {
     this.nanoClock = nanoClock;
   }
 
-  /** Looks at all nodes once. */
+  /** Checks all nodes once. */
   public void round() {
     Map<String, String> renewals = new HashMap<>();
     if (!attempt(

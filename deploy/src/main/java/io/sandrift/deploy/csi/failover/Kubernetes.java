@@ -20,8 +20,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 
 /**
- * The few requests to Kubernetes' API that failover needs. Its client libraries are larger than all
- * of Sandrift's other ones.
+ * A minimal client for the Kubernetes API, with only the requests that pod failover needs. The usual client libraries are larger than all of Sandrift's other dependencies together.
  */
 public final class Kubernetes {
 

@@ -7,8 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tells which nodes have stopped renewing their leases. It goes by this process's clock, so the
- * nodes' clocks don't matter. Pure.
+ * Detects Kubernetes nodes that have stopped renewing their leases. It measures time with this process's clock, so the nodes' clocks don't matter. It does no I/O.
  */
 final class NodeLeases {
 

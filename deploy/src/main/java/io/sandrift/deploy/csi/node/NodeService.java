@@ -26,12 +26,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers kubelet's calls on one node. */
+/**
+ * Implements the CSI Node service: it logs in to volumes, and formats, mounts and expands them for kubelet. It also ends the sessions of volumes that were fenced or deleted.
+ */
 public final class NodeService {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeService.class);
 
-  /** A disk counts as deleted when its target is missing in so many rounds in a row. */
+  /** A disk counts as deleted when its target is missing in this many checks in a row. */
   public static final int ROUNDS_UNTIL_DELETED = 12;
 
   private static final int STAGE = 1;
@@ -42,7 +44,7 @@ public final class NodeService {
   private static final int INODES = 2;
   private static final int SECTOR_BYTES = 512;
 
-  /** The mark of an unfinished mkfs is lost with its node, and other nodes see only data. */
+  /** The marker file of an unfinished mkfs is lost with its node, so other nodes see only unrecognised data. */
   private static final FileSystems.Advice ADVICE =
       new FileSystems.Advice(
           "if the claim was made empty (no dataSource, no existing volume) and no pod has ever used it, its first formatting was interrupted: delete the claim, and make it anew. Otherwise look at it with volumeMode Block, or restore a snapshot",
@@ -92,7 +94,7 @@ public final class NodeService {
 
   /**
    * Ends the sessions of fenced and deleted disks. Their I/O would wait for a day, and so would
-   * their pods. One thread calls this in rounds.
+   * their pods. One thread calls this periodically.
    */
   public void cutOffFenced(Endpoint endpoint) {
     Map<String, Integer> before = Map.copyOf(roundsWithoutTarget);

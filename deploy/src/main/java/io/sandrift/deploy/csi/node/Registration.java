@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells kubelet where the driver listens, so that no registrar need run beside it. */
+/**
+ * Registers the CSI driver with kubelet, so that no node-driver-registrar sidecar is needed.
+ */
 public final class Registration {
 
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);

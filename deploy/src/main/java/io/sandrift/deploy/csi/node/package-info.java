@@ -1,6 +1,5 @@
 /**
- * Answers kubelet's calls on a Kubernetes node, by the steps of {@code linux}. Reads its state from
- * the kernel.
+ * The CSI node plugin. It answers kubelet's calls by using the package {@code linux}, and reads its state from the kernel.
  */
 @NullMarked
 package io.sandrift.deploy.csi.node;

@@ -5,7 +5,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.sandrift.deploy.csi.proto.Csi;
 
-/** The methods that the driver answers. */
+/**
+ * The gRPC method descriptors of all calls that the CSI driver implements.
+ */
 public final class Calls {
 
   public static final MethodDescriptor<Csi.Empty, Csi.GetPluginInfoResponse> PLUGIN_INFO =

@@ -36,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A gRPC server on a Unix socket. Its calls are declared first, and then it listens. */
+/**
+ * A gRPC server on a Unix socket. Register all handlers first, and then call {@link #listen}.
+ */
 public final class Endpoint implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
@@ -121,7 +123,7 @@ public final class Endpoint implements AutoCloseable {
     return this;
   }
 
-  /** Lets the calls that run finish, for a while. */
+  /** Stops the server, after a limited wait for the calls in progress. */
   @Override
   public void close() {
     try {

@@ -4,7 +4,9 @@ import io.sandrift.deploy.csi.proto.Csi;
 import java.util.List;
 import java.util.Optional;
 
-/** The driver's name and capabilities. */
+/**
+ * Implements the CSI Identity service, which reports the driver's name and capabilities. Also converts between host names and CSI node ids.
+ */
 public final class Identity {
 
   public static final String DRIVER = "csi.sandrift.io";
@@ -20,7 +22,7 @@ public final class Identity {
 
   private Identity() {}
 
-  /** The probe asks nobody: a restart of the driver wouldn't bring an absent cluster back. */
+  /** Registers the handlers. The probe doesn't contact the cluster, since restarting the driver would not bring an unreachable cluster back. */
   public static void serve(Endpoint endpoint, String version) {
     Csi.GetPluginCapabilitiesResponse.Builder all = Csi.GetPluginCapabilitiesResponse.newBuilder();
     for (int service : List.of(CONTROLLER, GROUP_CONTROLLER, SNAPSHOT_METADATA)) {

@@ -4,7 +4,9 @@ import io.sandrift.deploy.linux.ShortHash;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Fits the names that Kubernetes asks for to Sandrift's. */
+/**
+ * Converts the names that Kubernetes requests into valid Sandrift volume and snapshot names.
+ */
 public final class Names {
 
   private static final Pattern FORM = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?");

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Carries a {@link Login} to a node. Anyone in the Kubernetes cluster may read it. */
+/**
+ * Converts a {@link Login} to and from the CSI publish context, which the controller passes to a node. Anyone in the Kubernetes cluster may read it, so it holds no secret.
+ */
 public final class PublishContext {
 
   private PublishContext() {}

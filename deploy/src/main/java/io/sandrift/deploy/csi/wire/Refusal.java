@@ -3,7 +3,9 @@ package io.sandrift.deploy.csi.wire;
 import io.grpc.Status;
 import io.sandrift.deploy.linux.HostFailure;
 
-/** A call fails. Users read the message in the events of their claim or pod. */
+/**
+ * The failure of a CSI call, with its gRPC status code. Users read the message in the events of their claim or pod.
+ */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How a workload wants to use a volume.
+ * A parsed CSI volume capability: block or file system access, and the access mode.
  *
  * @param fileSystem empty for a raw block device, or to accept the one that exists
  * @param isShared whether several nodes use it at once

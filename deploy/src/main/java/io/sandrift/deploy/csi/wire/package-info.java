@@ -1,5 +1,5 @@
 /**
- * The Container Storage Interface over gRPC, and what the controller and the nodes agree on. Calls
+ * The gRPC layer of the CSI driver, and the types that its controller plugin and node plugin share. Calls
  * run on gRPC's threads, and may block.
  */
 @NullMarked
