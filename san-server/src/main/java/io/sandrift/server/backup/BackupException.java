@@ -1,6 +1,8 @@
 package io.sandrift.server.backup;
 
-/** A request about backups is refused, or a job can't succeed. The message says what to do. */
+/**
+ * Signals that a backup request is refused, or that a backup job can't succeed. The message tells the user what to do.
+ */
 public final class BackupException extends RuntimeException {
 
   /** Why it is refused. */

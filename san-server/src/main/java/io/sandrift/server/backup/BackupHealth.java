@@ -12,15 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how well the volumes are backed up, from the copies in memory. Safe for all threads; never
- * blocks.
+ * Finds the volumes whose backups are missing, overdue, failed or damaged, for status pages, metrics and alerts. It reads only the cached ZooKeeper tables. Safe for all threads; never blocks.
  */
 public final class BackupHealth {
 
   /**
-   * One volume's or one target's trouble.
+   * A problem with one volume's backups, or with one target.
    *
-   * @param subject the volume's name, or words for a target
+   * @param subject the volume's name, or "target NAME"
    */
   public record Trouble(String subject, String reason) {}
 

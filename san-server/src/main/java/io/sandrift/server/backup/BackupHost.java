@@ -22,10 +22,10 @@ import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * What backups need of the server that they run in.
+ * The components of the surrounding server on which the backup service depends.
  *
  * @param roomCheck throws if a volume's servers are too full for a snapshot
- * @param admission gives a restored volume as many of its copies as the cluster can hold
+ * @param admission gives a restored volume as many of its replicas as the cluster can hold
  * @param slowdown the hosts' latency at the busiest server, relative to light load
  */
 public record BackupHost(

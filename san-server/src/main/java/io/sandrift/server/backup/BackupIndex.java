@@ -28,8 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and lists the backups at a target, without those that this cluster has deleted. Used by one
- * thread; blocks.
+ * A cached view of the backups at one target, which lists them and finds a volume's newest. It leaves out backups that this cluster has deleted, but whose objects garbage collection hasn't removed yet. Used by one thread; blocks.
  */
 public final class BackupIndex {
 
@@ -51,7 +50,7 @@ public final class BackupIndex {
   private final Repository repository;
   private final Set<BackupName> deleted;
 
-  /** The roots read so far: one look at a target serves all of its standbys. */
+  /** The roots read so far: one poll of a target serves all of its standbys. */
   private final Map<BackupName, Optional<Entry>> known = new ConcurrentHashMap<>();
 
   private @Nullable Contents listed;
@@ -104,7 +103,7 @@ public final class BackupIndex {
             .toList());
   }
 
-  /** Whether all backups of its moment are there. */
+  /** Whether the target has the backups of all volumes that were backed up together with this one. */
   boolean isComplete(Root backup) {
     return backup.group().stream()
         .allMatch(
@@ -132,8 +131,7 @@ public final class BackupIndex {
   }
 
   /**
-   * What a volume's new backup records of others. It searches the target for namesakes only if the
-   * previous one hasn't under that name, since a later namesake searches itself.
+   * Builds the record of related backups for a volume's new backup. It searches the target for other volumes of the same name only if the previous backup hasn't done so under that name, since a volume that gets the name later does its own search.
    */
   Relatives relatives(
       BackupJob job, BackupName backup, String name, @Nullable Root previous, String origin) {
@@ -230,8 +228,7 @@ public final class BackupIndex {
   }
 
   /**
-   * A sample of each of these volumes: the readable backup with the highest id. After a wrong clock
-   * that isn't the newest.
+   * Returns for each of these volumes the readable backup with the highest id. If a clock was wrong, that may not be the newest.
    */
   List<Root> latestOfEach(Predicate<String> volumes) {
     List<Root> latest = new ArrayList<>();
@@ -269,7 +266,7 @@ public final class BackupIndex {
         .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
   }
 
-  /** A root of an earlier version doesn't say what came before it, which leaves the ids. */
+  /** A root from an earlier version doesn't list its predecessors, so the timestamps in the ids are compared then. */
   private static boolean isOlder(BackupName damaged, Root readable, List<BackupName> all) {
     Relatives relatives = readable.relatives();
     return relatives == null

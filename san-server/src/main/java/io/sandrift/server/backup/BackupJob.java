@@ -10,13 +10,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One long operation, with all that another server needs to continue it.
+ * The ZooKeeper record of one backup, restore, standby update, verification or garbage collection. It holds everything that another server needs to resume the job.
  *
- * @param id also that of the backups that it makes
- * @param leader the process that works on it; empty if none has begun
- * @param epoch rises with each leader, and fences the earlier ones
- * @param failure why it is being given up, or was; empty unless it is
- * @param ended null until its snapshots and its entries in the ledger are cleaned up
+ * @param id also the id of the backups that it creates
+ * @param leader the server process that runs it; empty if none has begun
+ * @param epoch rises with each new leader, and fences the earlier ones
+ * @param failure why the job is being abandoned, or has failed; empty otherwise
+ * @param ended null until its snapshots and its entries in the target's ledger are cleaned up
  */
 public record BackupJob(
     String id,
@@ -80,14 +80,14 @@ public record BackupJob(
     }
 
     /**
-     * Settles the tree, and refuses a second one. A former leader's write of the root may arrive at
+     * Records the tree that the root will name, and refuses a different one later. A former leader's write of the root may arrive at
      * any time, and would bring back a tree whose objects a collection has deleted.
      */
     Part settledOn(@Nullable ObjectId top) {
       String own = top == null ? "" : top.name();
       if (tree != null && !tree.equals(own)) {
         throw BackupException.conflict(
-            "the backup was interrupted at its very end, and can't go on; make a new one");
+            "the backup was interrupted at its very end, and can't continue; make a new one");
       }
       return new Part(volume, name, backup, checkpoint, own, done);
     }
@@ -98,7 +98,7 @@ public record BackupJob(
   }
 
   /**
-   * Where a transfer goes on.
+   * The position from which a transfer resumes.
    *
    * @param snapshot the number of the snapshot that a backup reads
    * @param losses the volume's {@link LossCount} when the transfer began
@@ -161,7 +161,7 @@ public record BackupJob(
     return new BackupJob(id, order, all, progress, leader, epoch, failure, ended);
   }
 
-  /** The first reason stays. */
+  /** Marks the job as failing. An earlier reason is kept. */
   BackupJob failing(String reason) {
     return hasEnded() || !failure.isEmpty()
         ? this

@@ -13,10 +13,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs some volumes up to a target by the clock.
+ * A schedule for periodic backups of selected volumes to one target, with its retention rules.
  *
  * @param selector a volume's id, a service class or a label selector
- * @param verifyEvery null if backups aren't verified by the clock
+ * @param verifyEvery null if backups aren't verified periodically
  * @param bytesPerSecond the limit for each job; 0 for none
  * @param prunes whether earlier backups lose the rules under which they were made
  */

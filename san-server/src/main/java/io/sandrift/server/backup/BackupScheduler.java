@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queues the jobs that are due, and removes what is no longer needed. It acts at the first server
- * that knows backups, and keeps no state that matters, so any server can take over.
+ * Queues the backups, verifications and garbage collections that are due, triggers the updates of standby volumes, and deletes obsolete records from ZooKeeper. It acts only on the cluster's first server ({@link Membership#isFirst}), and keeps no state that matters, so any server can take over.
  */
 final class BackupScheduler implements AutoCloseable {
 
@@ -43,7 +42,7 @@ final class BackupScheduler implements AutoCloseable {
 
   private static final int ENDED_JOBS_KEPT = 100;
 
-  /** A command that watches a job has this long to see its end. */
+  /** An ended job is kept at least this long, so that a command that polls it sees its result. */
   private static final Duration ENDED_JOBS_SEEN = Duration.ofMinutes(1);
 
   /** Longer than a restore takes to create its volume, and than its ZooKeeper session. */

@@ -11,8 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster remembers of one volume's backups at one target. The target has the backups
- * themselves, so losing this costs only time.
+ * The ZooKeeper record of one volume's backups at one target: the newest backup, the last failure, and the results of verifications. The target has the backups themselves, so losing this record costs only time.
  *
  * @param volume the id under which the target has the backups
  * @param newest null if the cluster has made none
@@ -41,9 +40,9 @@ public record BackupStatus(
   public record Failure(Instant at, String reason, boolean scheduled) {}
 
   /**
-   * What backups can't say themselves.
+   * Facts about the volume that are not stored in its backups.
    *
-   * @param losses the volume's count of losses at its last whole backup, or as it was accepted;
+   * @param losses the volume's count of losses at its last intact backup, or as it was accepted;
    *     null if unknown
    * @param firstRules those of its backups that name no rules; null until they are noted
    * @param origin the volume that it was restored from; may be empty
@@ -145,7 +144,7 @@ public record BackupStatus(
     return with(new Notes(losses, notes().firstRules(), notes().origin(), notes().doubted()));
   }
 
-  /** Notes how things stand, unless that is known. */
+  /** Records the loss count and the retention rules, unless they are recorded already. */
   BackupStatus adopting(long losses, List<RetentionRule> rules) {
     Notes its = notes();
     return with(

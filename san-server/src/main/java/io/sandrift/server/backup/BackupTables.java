@@ -17,7 +17,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 
-/** All that ZooKeeper holds about backups. Safe for all threads; changes block. */
+/**
+ * The ZooKeeper tables of the backup service: targets, schedules, statuses, standby volumes, jobs and ledgers. Safe for all threads; changes block.
+ */
 record BackupTables(
     CuratorFramework zookeeper,
     ZnodeTable<BackupTarget> targets,

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The backups of a cluster, as one server offers them. Safe for all threads; blocks on ZooKeeper
+ * The backup service of one server, and its entry point for the admin API. It creates, lists, verifies and deletes the cluster's backups, and owns the job runner and the scheduler. Safe for all threads; blocks on ZooKeeper
  * and the targets.
  *
  * <p>Methods throw {@link BackupException} for a refusal, {@link TargetException} for a target's
@@ -61,7 +61,7 @@ public final class Backups implements AutoCloseable {
             host, tables, health, new StandbyWatch(host, tables, targets, restores));
   }
 
-  /** Reads the tables. Jobs are led once this server is a member. */
+  /** Reads the tables. Jobs run once this server is a member. */
   public void start() {
     tables.start();
     targets.serveProbes(requests);
@@ -155,7 +155,7 @@ public final class Backups implements AutoCloseable {
   }
 
   /**
-   * Refuses a user's backup of a damaged volume. Schedules go on, since their backups are marked.
+   * Refuses a user's backup of a damaged volume. Scheduled backups continue, since they are marked as following a loss.
    */
   public void requireUndamaged(Volume volume) {
     if (host.imports().read(volume.id()).isEmpty()
@@ -185,7 +185,7 @@ public final class Backups implements AutoCloseable {
     }
   }
 
-  /** Begins a backup of volumes, all of one moment. */
+  /** Queues a backup of volumes, all at the same point in time. */
   public BackupJob create(BackupJob.Order order, List<Volume> volumes) {
     targets.writable(order.target());
     if (volumes.isEmpty()

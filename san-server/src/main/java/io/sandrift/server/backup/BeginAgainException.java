@@ -1,7 +1,7 @@
 package io.sandrift.server.backup;
 
 /**
- * A job's work so far can't be used, so {@link JobRunner} runs the job again from its checkpoint.
+ * Signals that a backup job's current attempt is unusable, so that {@link JobRunner} runs the job again from its saved checkpoint.
  */
 final class BeginAgainException extends RuntimeException {
 

@@ -11,7 +11,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Frees the space of deleted and failed backups. */
+/**
+ * The job that runs garbage collection at a backup target, to free the space of deleted and failed backups.
+ */
 final class CollectTask implements JobTask {
 
   /** A sweep's requests grow with all that is kept, and S3 charges for each. */

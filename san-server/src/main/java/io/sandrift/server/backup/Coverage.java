@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How well one volume is backed up to one target, and what is due. Pure.
+ * Combines one volume's backup status at one target with its schedules, to decide whether a backup or a verification is due or overdue. Does no I/O.
  *
  * @param schedules that cover the volume there; may be empty
  */
@@ -66,7 +66,7 @@ public record Coverage(Volume volume, BackupStatus status, List<BackupSchedule> 
     return failure == null || Duration.between(failure.at(), now).abs().compareTo(RETRY_AFTER) >= 0;
   }
 
-  /** Whether the newest backup is older than one interval, and a grace of up to another. */
+  /** Whether the newest backup is older than one interval, plus a grace period: another interval, but 10 minutes to 6 hours. */
   public boolean isOverdue(Instant now) {
     Duration interval = every().map(Interval::length).orElse(null);
     if (interval == null) {
@@ -91,7 +91,7 @@ public record Coverage(Volume volume, BackupStatus status, List<BackupSchedule> 
   }
 
   /**
-   * Why the last backup failed. Without a schedule to try again, only a user's counts, for a day.
+   * Why the last backup failed. If no schedule will retry it, only the failure of a backup that a user started is reported, and only for a day.
    */
   public Optional<BackupStatus.Failure> failure(Instant now) {
     return Optional.ofNullable(status.failure())

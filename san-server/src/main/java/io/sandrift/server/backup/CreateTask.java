@@ -31,9 +31,11 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Backs volumes up, all of one moment, and then applies their schedules' retention. */
+/**
+ * The job that backs up one or more volumes from snapshots of the same point in time, and then applies their schedules' retention rules.
+ */
 final class CreateTask implements JobTask {
-  /** In place of the last backup before a loss, if the first one is after it already. */
+  /** Stands for the id of the last backup before a data loss, if there is no backup from before it. */
   static final String NO_WHOLE_BACKUP = "none";
 
   private final BackupHost host;
@@ -65,7 +67,7 @@ final class CreateTask implements JobTask {
   }
 
   /**
-   * A group's backup goes on from the trash, since the other parts don't count without this one.
+   * A group's backup continues even if a volume is moved to the trash, since the other parts don't count without this one.
    */
   private Volume volume(BackupJob job, BackupJob.Part part) {
     return host.findVolume(part.volume())
@@ -445,7 +447,7 @@ final class CreateTask implements JobTask {
       if (part.done()
           && tables.status(target.name(), part.volume()).verified().hasDamage()
           && (wasFull(part) || isDoubted(target, new BackupName(part.volume(), job.id())))) {
-        // The backup has sent damaged pieces again, which may have mended the earlier backups.
+        // The backup has sent damaged pieces again, which may have repaired the earlier backups.
         tables.queueVerification(job, part.volume(), part.name(), host.clock().instant());
       }
     }

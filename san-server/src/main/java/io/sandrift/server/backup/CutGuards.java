@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Keeps half of a restore or an import out of snapshots and clones, which hosts could open. Pure.
+ * Refuses snapshots and clones of a volume whose restore or import is unfinished, because hosts could then open half-written data. Does no I/O.
  */
 public final class CutGuards {
   /** An import takes this snapshot when it has written everything, before it opens the volume. */
@@ -18,7 +18,7 @@ public final class CutGuards {
   private CutGuards() {}
 
   /**
-   * @throws VolumeRefusal if the volume has a mark
+   * @throws VolumeRefusal if the volume has an import mark
    */
   public static void requireComplete(VolumeName volume, Optional<ImportMark> mark) {
     if (mark.isPresent()) {
@@ -29,7 +29,7 @@ public final class CutGuards {
   /**
    * Lets snapshots of a standby pass, and the one with which an import ends.
    *
-   * @throws LineageException for any other snapshot of a volume that has a mark
+   * @throws LineageException for any other snapshot of a volume that has an import mark
    */
   public static void requireSnapshotAllowed(SnapshotName name, Optional<ImportMark> mark) {
     if (mark.isEmpty() || Restores.isStandby(mark.get())) {

@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * The pieces of a volume or a snapshot that this server has logged in to. An I/O that may succeed
- * after a new login throws {@link CatalogException}.
+ * Reads and writes a volume or a snapshot in the backup format's pieces of 1 MiB, through an internal login of this server. An I/O that may succeed after a new login throws {@link CatalogException}.
  */
 final class DiskPieces implements Pieces, AutoCloseable {
 

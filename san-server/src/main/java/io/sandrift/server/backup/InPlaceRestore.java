@@ -15,8 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Hands an existing volume to an ordinary restore job, which a server of any version can lead. Used
- * once; blocks. The volume's import mark says how far this has come, so a crash at any step leaves
+ * Prepares an existing volume to be overwritten by a backup: closes it to hosts, takes a snapshot for undoing the restore, and fences its sessions. An ordinary restore job, which a server of any version can run, then writes the data. Used once; blocks. The volume's import mark records the progress, so a crash at any step leaves
  * the volume closed, and its data recoverable:
  *
  * <pre>
@@ -51,7 +50,7 @@ public final class InPlaceRestore {
 
   /**
    * Takes the volume from its job before a rollback. Else the job could log in after the rollback's
-   * fence, and go on from its checkpoint.
+   * fence, and continue from its checkpoint.
    *
    * @return whether the volume is half restored
    */

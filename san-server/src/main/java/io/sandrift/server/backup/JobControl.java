@@ -19,8 +19,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A leader's hold on one job: it saves progress, paces the work, waits for a target that is away,
- * and ends the work when the job is cancelled or has another leader. Safe for all threads.
+ * Controls one backup job on the server that runs it, its leader. It saves the job's progress, throttles the transfer, retries while the target is unreachable, and aborts the work when the job is cancelled or has a new leader. Safe for all threads.
  */
 final class JobControl implements Supervisor {
 
@@ -111,7 +110,7 @@ final class JobControl implements Supervisor {
     return job;
   }
 
-  /** Saves a part's state, and throws unless the work may go on. */
+  /** Saves a part's state, and throws unless the work may continue. */
   void save(BackupJob.Part part) {
     requireWanted(save("", own -> own.with(part)));
   }

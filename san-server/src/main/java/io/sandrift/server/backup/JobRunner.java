@@ -28,12 +28,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Leads this server's share of the jobs. A job whose leader is no longer a member goes to another
- * server, which continues from its checkpoint.
+ * Claims and runs this server's share of the cluster's backup jobs. A job whose leader is no longer a member is claimed by another server, which resumes it from its checkpoint.
  *
- * <p>A job that waits gives up its place. If it waits for a volume, it <em>rests</em>: its thread
- * ends, and it is tried again after the others. If it waits for its target, it holds up only jobs
- * of that target.
+ * <p>A waiting job doesn't count against the limit of running jobs. If it waits for a volume, it backs off: its thread ends, and it is retried after the others. If it waits for its target, it delays only the jobs of that target.
  */
 final class JobRunner implements AutoCloseable {
 
@@ -42,13 +39,13 @@ final class JobRunner implements AutoCloseable {
   /** Each job holds up to 50 MiB of heap. */
   private static final int MOST_JOBS = 6;
 
-  /** For one kind and target, so that a target that is away doesn't hold up the others. */
+  /** For one kind and target, so that an unreachable target doesn't hold up the others. */
   private static final int MOST_ALIKE = 2;
 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
   private static final Duration LONGEST_REST = Duration.ofSeconds(30);
 
-  /** Those that wait for their targets included. */
+  /** The limit for all jobs, including those that wait for their targets. */
   private static final int MOST_THREADS = 32;
 
   /** Since when a job has moved no data, and when it is tried again. */
@@ -111,7 +108,7 @@ final class JobRunner implements AutoCloseable {
     return !jobs.isEmpty();
   }
 
-  /** The jobs that don't rest, and then those whose rest has been over for longest. */
+  /** Returns the jobs that aren't backing off, and then those whose backoff ended longest ago. */
   private List<BackupJob> inTurn(List<BackupJob> jobs) {
     long now = runtime.nanoTime();
     Map<String, Long> left = new HashMap<>();
@@ -214,7 +211,7 @@ final class JobRunner implements AutoCloseable {
     }
   }
 
-  /** Returns why the job has failed; empty if it is done, and null if it rests. */
+  /** Returns why the job has failed; empty if it is done, and null if it backs off. */
   private @Nullable String work(JobControl control, JobTask task) {
     try (Worker threads = runtime.worker("backup-pieces", Window.TASKS)) {
       BackupTarget target = targets.get(control.job().order().target());

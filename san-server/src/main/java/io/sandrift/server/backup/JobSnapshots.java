@@ -10,8 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The holds on the snapshots that jobs take. Each snapshot is named after its job, so the job's
- * record names it before it exists. Safe for all threads; blocks.
+ * Protects the snapshots that backups, restores and standby volumes still need from deletion, by reporting holds on them, and deletes them afterwards. Each snapshot is named after its job, so the job's record names it before it exists. Safe for all threads; blocks.
  */
 final class JobSnapshots implements Holds.Holders {
 
@@ -34,7 +33,7 @@ final class JobSnapshots implements Holds.Holders {
 
   @Override
   public List<Hold> of(Volume volume, Point snapshot, boolean isFresh) {
-    // A running restore needs its way back.
+    // A running restore needs the snapshot that can undo it.
     String restore =
         host.imports()
             .cached(volume.id())
@@ -90,7 +89,7 @@ final class JobSnapshots implements Holds.Holders {
     try {
       host.snapshots().delete(name);
     } catch (LineageException goneOrPublished) {
-      // The sweeper looks again.
+      // The sweeper retries later.
     }
   }
 }

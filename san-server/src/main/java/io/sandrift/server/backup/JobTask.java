@@ -4,7 +4,7 @@ import io.sandrift.volume.backup.format.Repository;
 import java.util.concurrent.Executor;
 
 /**
- * The work of one kind of job. Both methods may be repeated after a failure or by the next leader,
+ * The implementation of one kind of backup job, which {@link JobRunner} calls. Both methods may be repeated after a failure or by the next leader,
  * and block.
  */
 interface JobTask {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user who adds a target asks of immutable backups.
+ * The options for immutable backups (S3 Object Lock) that a user gives when adding a target. It also checks them against what the store supports.
  *
  * @param period for how long new backups are locked; zero for not at all, null for as before
  * @param asOf backups that the store got later are left out; null for none
@@ -48,7 +48,7 @@ public record LockRequest(@Nullable Duration period, @Nullable Instant asOf) {
   }
 
   /**
-   * What a store says of immutable backups.
+   * Whether a store was found to hold immutable backups.
    *
    * @param terms null unless it is known to have some
    * @param doubt why it may have some all the same
@@ -98,7 +98,7 @@ public record LockRequest(@Nullable Duration period, @Nullable Instant asOf) {
     return new ImmutableStore.Terms(since, period == null ? before : period.toSeconds(), asOf);
   }
 
-  /** What the user should know of a store with immutable backups. Blocks. */
+  /** Returns warnings for the user about a store with immutable backups, such as signs of tampering. Blocks. */
   List<String> warnings(ImmutableStore store, boolean writes, Repository.Retry retry) {
     List<String> warnings = new ArrayList<>();
     retry

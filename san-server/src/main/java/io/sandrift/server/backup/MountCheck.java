@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Accepts a directory's answer only if the repository was there before and after the request. While
+ * Guards requests to a directory target against an unmounted share, by checking that the repository is present before and after each request. While
  * a share is unmounted, its mount point takes writes and lists nothing: a backup would lack pieces,
  * and a collection would find every piece unused. Safe for all threads.
  *

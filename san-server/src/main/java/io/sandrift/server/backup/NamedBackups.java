@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The backups that a user can mean by a volume's name or id. A living volume's name means that
+ * Resolves a volume's name or id, as a user gives it, to backups at a target. The name of an existing volume means that
  * volume, whatever it was called when its backups were made. Used by one thread; blocks.
  */
 final class NamedBackups {

@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Makes sure that the target has the pieces of a new backup. Used by one thread; blocks. */
+/**
+ * Checks that the target really has the pieces of a backup that was just uploaded, and uploads damaged ones again. Used by one thread; blocks.
+ */
 record NewPieces(Repository repository, Supervisor supervisor, Executor threads) {
 
   /**
-   * Looks for each object that the base lacks. A share may have been another one for a moment, or
-   * have lost what it had confirmed.
+   * Looks for each object that the base lacks. Another share may have been mounted for a moment, or the share may have lost acknowledged writes.
    *
    * @param forget makes the job send everything again that the target lacks
    */

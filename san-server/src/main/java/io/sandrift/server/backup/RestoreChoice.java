@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backup of one volume that a restore of all volumes takes.
+ * The backup that is chosen for one volume when all volumes of a target are restored.
  *
  * @param last the volume's last readable backup, even if it doesn't count; null for none
- * @param obstacle why it isn't restored without a question; may be empty
+ * @param obstacle why it isn't restored automatically; may be empty
  * @param remark what the user should know of it; may be empty
  */
 record RestoreChoice(
@@ -78,7 +78,7 @@ record RestoreChoice(
     return index.isComplete(root) ? "" : "its backups lack other volumes of their group";
   }
 
-  /** Says so if the volumes of its last group come back from different moments. */
+  /** Returns a warning if the volumes of its last group would be restored to different points in time. */
   private static Optional<String> apart(
       List<Root> ofVolume, Map<String, List<Root>> byId, Map<String, BackupName> taken) {
     return ofVolume.stream()

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which of a target's volumes a cluster lacks, and can restore without a question. Pure.
+ * Plans the restore of all volumes of a target: decides which of them the cluster lacks, and which of those can be restored without a decision by the user. Does no I/O.
  */
 public final class RestorePlan {
 
@@ -101,7 +101,7 @@ public final class RestorePlan {
         .toList();
   }
 
-  /** Not if it has the later backup: it may have come back from the trash, in place of its copy. */
+  /** Whether a volume that was restored from this one has replaced it. Not if the original has the later backup: it may have come back from the trash. */
   private static boolean isReplaced(Root root, List<Root> namesakes, Map<String, Root> last) {
     Root own = last.getOrDefault(root.name().volume(), root);
     return namesakes.stream()

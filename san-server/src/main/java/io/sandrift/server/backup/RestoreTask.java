@@ -21,7 +21,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a backup into a volume that is closed to hosts: once for a restore, or for a standby. */
+/**
+ * The job that writes a backup into a volume that is closed to hosts, either to restore the volume or to update a standby volume.
+ */
 final class RestoreTask implements JobTask {
 
   /** The id of a standby volume's import mark. */
@@ -116,7 +118,7 @@ final class RestoreTask implements JobTask {
       // Read before the check, so that no mark reaches the branch of a rollback that ends this job.
       Lineage lineage = host.snapshots().lineages().read(volume.lineage());
       requireClosed(control.job(), part);
-      // For a standby's snapshots meanwhile, and for a restore that is given up.
+      // For a standby's snapshots meanwhile, and for a restore that is abandoned.
       damage.set(lineage, volume.id(), true);
       pieces.flush();
       BackupJob.Checkpoint start =
@@ -232,7 +234,7 @@ final class RestoreTask implements JobTask {
     }
   }
 
-  /** Puts the applied backup behind a snapshot, to which a promotion can return. */
+  /** Takes a snapshot of the applied backup, to which a promotion can roll back. */
   private void keep(JobControl control, Root root) {
     BackupJob.Part part = control.job().parts().get(0);
     Volume volume = host.volume(part);

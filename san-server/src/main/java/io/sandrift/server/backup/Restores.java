@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins restores, and makes, updates and promotes standby volumes. Safe for all threads; blocks.
+ * Starts the jobs that restore volumes from backups, and creates, updates and promotes standby volumes. Safe for all threads; blocks.
  */
 public final class Restores {
 
@@ -66,7 +66,7 @@ public final class Restores {
 
   /**
    * Why nothing else may write or roll back the volume with this mark; empty for a user's import. A
-   * job goes on from its checkpoint, and wouldn't notice that the data before it have changed.
+   * job resumes from its checkpoint, and wouldn't notice that the data before it have changed.
    */
   public static Optional<String> obstacle(ImportMark mark) {
     if (isStandby(mark)) {
@@ -508,7 +508,7 @@ public final class Restores {
     return new Promoted(last, taken, warnings);
   }
 
-  /** Binds a group to one backup. Promotions at one time go in one order, so the first decides. */
+  /** Makes all standbys of a group agree on one backup. Concurrent promotions update them in the same order, so the first one decides. */
   private Standby.Applied agree(StandbyGroup group) {
     Standby.Applied moment = group.moment().orElseThrow();
     for (VolumeId member :

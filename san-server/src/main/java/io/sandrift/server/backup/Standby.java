@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A volume that follows another volume's backups, and is closed to hosts.
+ * The ZooKeeper record of a standby volume: a disaster recovery copy that applies each new backup of another volume, and is closed to hosts until it is promoted.
  *
  * @param source the id under which the target has the backups
  * @param applied the backup that its newest snapshot holds; null before the first is complete

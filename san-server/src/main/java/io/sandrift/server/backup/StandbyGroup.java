@@ -7,15 +7,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A standby, and those whose sources were backed up together with its own. Each applies its part at
- * its own pace, and keeps a snapshot of their last common backup, to which a promotion returns.
- * Pure.
+ * Chooses a common point in time for standby volumes whose sources were backed up together. Each standby applies its backups at its own pace, and keeps a snapshot of the group's last common backup, to which a promotion rolls back. Does no I/O.
+ *
+ * @param own the standby from whose point of view the choice is made
+ * @param partners the other standbys of its group
  */
 record StandbyGroup(Standby own, List<Standby> partners) {
 
   /**
-   * After the first site's end, a standby can have, be applying, and still find one newer backup
-   * each. More show that the site lives, and that one volume was promoted on its own.
+   * After the primary site is lost, a standby can get three newer backups: one that it has applied, one in progress, and one still at the target. More show that the site is still running, and that one volume was promoted on its own.
    */
   private static final int MOST_AFTER_AGREED = 3;
 
@@ -53,7 +53,7 @@ record StandbyGroup(Standby own, List<Standby> partners) {
   }
 
   /**
-   * The standby without the earlier backups that can't become the group's moment.
+   * The standby without the earlier backups that can't become the group's common backup.
    *
    * @param arriving the backups that jobs are applying
    */

@@ -21,14 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the targets of standby volumes, each target on a thread of its own. Safe for all
- * threads.
+ * Polls the targets of standby volumes for new backups, and queues the jobs that apply them. Each target is polled on its own thread. Safe for all threads.
  */
 final class StandbyWatch implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(StandbyWatch.class);
 
-  /** S3 charges for each look. */
+  /** S3 charges for each poll. */
   private static final Duration BUCKET_PAUSE = Duration.ofMinutes(1);
 
   private final ServerRuntime runtime;

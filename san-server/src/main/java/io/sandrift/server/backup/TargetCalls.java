@@ -14,8 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Runs one target's requests, each on a thread of its own, so that the caller can leave one that
- * hangs. A request to a lost NFS server never returns, and can't be interrupted. Safe for all
+ * Runs each request to a backup target on its own thread, so that the caller can abandon a request that hangs. A request to a lost NFS server never returns, and can't be interrupted. Safe for all
  * threads.
  */
 final class TargetCalls {
@@ -25,10 +24,10 @@ final class TargetCalls {
   private static final Duration SLOW = Duration.ofSeconds(2);
   private static final Duration BRIEF_LIMIT = Duration.ofSeconds(15);
 
-  /** So many callers may wait for a silent target. The admin API has few threads. */
+  /** The maximum number of callers that wait for an unresponsive target. The admin API has few threads. */
   private static final int MOST_WAITING = 6;
 
-  /** So many threads may hang. */
+  /** The maximum number of hung threads. */
   private static final int MOST_ABANDONED = 256;
 
   /** Is told ten times a second how long a request has taken, and throws to abandon it. */

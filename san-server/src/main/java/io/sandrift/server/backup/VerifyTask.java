@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Reads backups, and records which are damaged. */
+/**
+ * The job that verifies backups by reading them from their target, and records which are damaged.
+ */
 final class VerifyTask implements JobTask {
 
   /** The prefix of the failure message of a job that has finished, and found damage. */
@@ -59,8 +61,7 @@ final class VerifyTask implements JobTask {
 
     control.conclude(Words.counted(chosen.size(), "backup") + " read, no damage");
     record(target, new HashSet<>(chosen), damaged, remaining, parts);
-    // A backup that begins after a round knows the damage, one that runs then is told to check
-    // its pieces, and one that has ended is in the next list.
+    // A backup that begins after an iteration knows of the damage. One that is running is told to check its pieces, and one that has ended appears in the next listing.
     for (boolean isNews = !damaged.isEmpty(); isNews; ) {
       if (target.writable()) {
         tables.doubtRunningBackups(

@@ -107,7 +107,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Builds the resources of the admin API, in one method for each subject. */
+/**
+ * Creates all the REST resources of the admin API from the server's components, with one method for each group of routes.
+ */
 final class AdminResources {
 
   private final NodeSettings settings;
@@ -119,7 +121,7 @@ final class AdminResources {
   private final Clock clock;
   private final OpenParts parts;
 
-  // What several subjects use.
+  // Shared by several groups of routes.
   private final NodeStatus status;
   private final ZooKeeperLink link;
   private final PeerQuestions questions;

@@ -24,7 +24,9 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The admin API's address and access control, from the settings. */
+/**
+ * Builds the admin API's HTTP server from the settings: its address, TLS, authentication and audit log. Refuses settings that would expose the API to other machines by accident.
+ */
 final class AdminSetup {
 
   private AdminSetup() {}
@@ -33,7 +35,7 @@ final class AdminSetup {
    * Where the admin API is to listen.
    *
    * @throws SetupException if there is no such host, or if other machines could reach the API and
-   *     the settings don't allow it, or nothing would hide the tokens on their way
+   *     the settings don't allow it, or tokens would cross the network unencrypted without {@code admin.insecure}
    */
   static InetSocketAddress address(NodeSettings settings) throws SetupException {
     HostPort address = settings.get(ServerSettings.ADMIN_ADDRESS);
@@ -143,7 +145,7 @@ final class AdminSetup {
             : null);
   }
 
-  /** What the API speaks at {@code admin.group}; null for plain HTTP. */
+  /** The TLS context for the shared address {@code admin.group}; null for plain HTTP. */
   static @Nullable SSLContext groupTls(NodeSettings settings) throws SetupException {
     ClusterDirectory directory = ClusterDirectory.of(settings);
     Path file = directory.groupCertificate();

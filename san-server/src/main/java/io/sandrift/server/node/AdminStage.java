@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last stage of startup: the admin API listens. Until this server is a member, the API reports
+ * The last stage of startup: opens the admin API's port. Until this server has registered as a cluster member, the API reports
  * that it is starting.
  *
  * @param address the listening address, with the actual port
- * @param groupTls what the API speaks at a shared address
+ * @param groupTls the TLS context for a shared admin address; null for plain HTTP
  */
 record AdminStage(HostPort address, AdminServer server, @Nullable SSLContext groupTls) {
   private static final Logger LOG = LoggerFactory.getLogger(AdminStage.class);

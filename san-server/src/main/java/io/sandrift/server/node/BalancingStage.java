@@ -17,8 +17,7 @@ import java.time.Clock;
 import java.util.Set;
 
 /**
- * The fourth stage of startup: replica placement, repartitioning and client distribution. They
- * begin to act once this server is a member.
+ * The fourth stage of server startup: creates the components for replica placement, repartitioning and client distribution. They begin to act once this server has registered as a cluster member.
  */
 record BalancingStage(
     Repartitioner repartitioner,

@@ -33,13 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of startup that compares the data directory with ZooKeeper.
+ * The startup check that compares the data directory with the volume catalog in ZooKeeper, and its result. It detects that one of the two was lost, or restored from a backup, before any stale data can be served.
  *
- * @param outdated present if the server must wait for a catalog recovery; nothing has been started
- *     then
+ * @param outdated present if the server must wait for a catalog recovery; nothing has been started then
  * @param replacement describes what was lost, if this start has replaced the data directory
- * @param oldDisk describes the effect on the volumes, if the data directory was restored from an
- *     older copy
+ * @param oldDisk describes the effect on the volumes, if the data directory was restored from an older copy
  */
 record CatalogStart(
     CatalogCheck check,
@@ -89,7 +87,7 @@ record CatalogStart(
         }
         counters.distrustUnknown(disks);
         // An empty replacement is behind, too, but the operator has accepted its zeros.
-        // Beside added disks, those would be holes in volumes that look whole.
+        // Beside added disks, those would be holes in volumes that look intact.
         if (replacement.isEmpty() || !store.volumes().isEmpty() || disks.hasAddedDisks()) {
           whyOld = Optional.of(old.reason());
         }
@@ -115,8 +113,7 @@ record CatalogStart(
   }
 
   /**
-   * Gives a new data directory the catalog from the added disks, if ZooKeeper has lost it too. The
-   * comparison then has the server wait for a recovery.
+   * Gives a new data directory the catalog from the added disks, if ZooKeeper has lost it too. The comparison then makes the server wait for a catalog recovery.
    */
   private static void takeSpareIfAllIsLost(
       NodeSettings settings, DataDirectory directory, CuratorFramework zookeeper)
@@ -138,7 +135,7 @@ record CatalogStart(
     }
   }
 
-  /** The spare on the disks is newer if the data directory is new, or was restored. */
+  /** Restores the added disks' records from the saved catalogs. The spare catalog on those disks is the newer one if the data directory is new, or was restored. */
   private static void bringBack(
       DiskRegistry disks,
       SavedCatalog own,

@@ -23,7 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Tells when this server's certificates expire, whoever issued them. Safe for all threads. */
+/**
+ * Monitors the expiry of this server's TLS certificates, whoever issued them, for a metric and an alert. Safe for all threads.
+ */
 final class CertificateWatch {
 
   private static final String DASHBOARD = "dashboard";

@@ -20,11 +20,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 
 /**
- * The second stage of startup: membership, connections to the other servers, and the agreement on
- * logical units. The target server is created here, because peer connections share its threads, but
- * it doesn't listen yet.
+ * The second stage of server startup: sets up cluster membership, the connections to the other servers, and the synchronisation of SCSI logical unit state, such as reservations. The iSCSI target server is created here, because peer connections share its threads, but it doesn't listen yet.
  *
- * @param longWork see {@link VolumeTargets#longWork}
+ * @param longWork runs long SCSI commands; see {@link VolumeTargets#longWork}
  */
 record ClusterStage(
     Membership membership,
@@ -73,7 +71,7 @@ record ClusterStage(
                 storage.zookeeper(),
                 settings.get(ServerSettings.PEER_PINGS),
                 storage.runtime()));
-    // A host on this machine calls a group portal that is here from that very address.
+    // A local host that connects to a group portal held here has the portal's address as its source.
     Zones zones =
         parts.add(
             new Zones(
@@ -87,8 +85,7 @@ record ClusterStage(
   }
 
   /**
-   * The server on the machine of a session's host. Loopback tells nothing: all servers may be
-   * there.
+   * Returns the server that runs on the same machine as a session's host. Empty for a loopback address, since all servers may be on that machine.
    */
   Optional<ServerId> serverBeside(Session session) {
     InetAddress host = session.clientAddress();
@@ -120,7 +117,7 @@ record ClusterStage(
         });
   }
 
-  /** Takes part in the agreement on logical units; this server is a member already. */
+  /** Starts synchronising logical unit state with the other servers. This server must be a member already. */
   void agreeOnUnits(VolumeStage volumes, OpenParts parts) {
     onMembersChanged(units::membersChanged);
     parts

@@ -4,8 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The files through which {@code sandrift demo} and its servers play a scene together. A system
- * property names their directory; a server of a real cluster has none.
+ * The files through which the {@code sandrift demo} process and its servers exchange the demo's state. A system property names their directory; it is not set for a server of a real cluster.
  */
 public record DemoFiles(Path directory) {
 
@@ -30,7 +29,7 @@ public record DemoFiles(Path directory) {
     return directory.resolve("wish");
   }
 
-  /** While this exists, it has the speed of each server's link in Mbit/s. */
+  /** If this file exists, it holds the simulated speed of each server's link in Mbit/s. */
   public Path link() {
     return directory.resolve("link");
   }

@@ -4,8 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import java.util.function.Predicate;
 
 /**
- * Whether a server has left the cluster, so that the others needn't wait for it while it is absent.
- * Safe for all threads; doesn't ask ZooKeeper.
+ * Tells whether a server has been drained or permanently removed, so that the other servers needn't wait for it while it is down. Safe for all threads; makes no ZooKeeper requests.
  */
 final class Departures {
 
@@ -28,8 +27,7 @@ final class Departures {
   }
 
   /**
-   * Whether a server is drained and has no replica left. No volume depends on it, so the folding of
-   * branches doesn't wait for it. It may still be undrained and return.
+   * Whether a server is drained and has no replica left. No volume depends on it, so the merging of snapshot branches doesn't wait for it. It may still be undrained and return.
    */
   boolean isEmptied(ServerId server) {
     return isDrained.test(server) && holdsNothing.test(server);

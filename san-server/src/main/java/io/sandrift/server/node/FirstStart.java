@@ -11,8 +11,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 
 /**
- * Tries a server's addresses and key files before it first writes into its data directory. An empty
- * directory may be the mount point of a missing disk, so a refused start must leave it empty.
+ * Checks that a new server can bind its addresses and read its key files, before it first writes to its data directory. An empty directory may be the mount point of a missing disk, so a refused start must leave it empty.
  */
 final class FirstStart {
   private FirstStart() {}

@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configured group portals and shared admin addresses. Started by the node's thread, queried on
- * any.
+ * Sets up the cluster's floating addresses on this server: the group portals, at which hosts log in, and the shared admin addresses. It validates their settings, and joins the elections of the servers that hold them.
+ *
+ * <p>Started by the node's thread; may be queried on any thread.
  */
 final class GroupPortals {
 
@@ -49,10 +50,10 @@ final class GroupPortals {
 
   private final List<Wanted> wanted = new ArrayList<>();
 
-  /** The admin addresses that move by themselves. */
+  /** The shared admin addresses that have an election of their own. */
   private final List<Wanted> adminAlone = new ArrayList<>();
 
-  /** Those that have the IP address of a group portal, and move with it; by that portal. */
+  /** The shared admin addresses that have the IP address of a group portal, and move with it. The key is that portal. */
   private final Map<HostPort, HostPort> adminBeside = new HashMap<>();
 
   private final List<GroupPortal> elected = new CopyOnWriteArrayList<>();

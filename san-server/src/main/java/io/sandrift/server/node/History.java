@@ -29,7 +29,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Trends, capacity and alerts, wired together. {@link HistoryRounds} drives them. */
+/**
+ * Creates and holds a server's monitoring components: trends, capacity forecasts and alerts. {@link HistoryRounds} updates them periodically.
+ */
 record History(
     Trends trends,
     ProvisionedSpace promises,

@@ -24,14 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports alerts and servers, on the thread {@code history}. A round in which nothing has changed
- * sends nothing.
+ * Periodically runs a server's health checks and publishes the resulting alerts, on the thread {@code history}. One server also reports the cluster-wide alerts and the changes of membership. A run in which nothing has changed sends nothing.
  */
 final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HistoryRounds.class);
   private static final Duration PAUSE = Duration.ofMillis(AlertType.ARE_HURRIED ? 400 : 10_000);
 
-  /** How long a stop waits to be recorded as one. */
+  /** How long a shutdown waits until it is recorded as an orderly stop. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
   private final History history;

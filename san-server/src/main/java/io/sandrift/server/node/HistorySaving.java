@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes trends, events and refused logins to the data directory. It has the thread {@code
- * history-saving} to itself, so that alerts go on beside a disk that hangs.
+ * Writes trends, events and refused logins to the data directory. It has its own thread, {@code history-saving}, so that alerts keep working while the disk hangs.
  */
 final class HistorySaving implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HistorySaving.class);
@@ -37,7 +36,7 @@ final class HistorySaving implements AutoCloseable {
     repeat(TRENDS_EVERY, history.trends()::save);
   }
 
-  /** The cluster has new events. On any thread. */
+  /** Saves the cluster's new events in the background. May be called on any thread. */
   void copyEvents() {
     thread.execute(guarded(history.alerts()::copyEvents));
   }

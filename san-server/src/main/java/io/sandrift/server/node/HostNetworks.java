@@ -23,11 +23,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Judges by this machine's subnets which portals hosts can use. It knows nothing of routed
- * networks, and so objects to none. Pure.
+ * Works out from this machine's subnets which iSCSI portal addresses hosts can reach, and so which ones to advertise. It knows nothing about routes, and so never declares a routed network unreachable. Does no I/O once it is created.
  *
  * @param own this machine's addresses
- * @param peerHost where the other servers reach it
+ * @param peerHost the address at which the other servers reach this one
  * @param groupHosts the addresses of the group portals
  */
 record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupHosts) {
@@ -48,8 +47,7 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
   }
 
   /**
-   * What hosts are told for a portal. One on all addresses stands for those beside the group
-   * portals, or else that for the other servers, or else the first of each family.
+   * Returns the addresses to advertise for a portal. A wildcard address is replaced by this machine's addresses in the subnets of the group portals, or else by its peer address, or else by its first IPv4 and IPv6 addresses.
    */
   List<HostPort> told(HostPort portal) {
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(portal.host());
@@ -97,8 +95,7 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
   }
 
   /**
-   * Names the servers that have no portal where hosts find the group portal, or else the other
-   * servers.
+   * Warns of servers that have no portal in the hosts' network. That is the network of the group portals or, if there are none, of the other servers' portals.
    */
   Optional<String> warning(List<Member> members) {
     List<List<String>> entrances =
@@ -122,7 +119,7 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
                 .formatted(Words.listed(astray)));
   }
 
-  /** Where another server is pinged. One whose peers are on loopback has no network to watch. */
+  /** Returns the addresses at which to ping another server. Its portals are left out if its peer address is loopback. */
   PathWatch.Addresses addressesOf(Member server, UnaryOperator<String> addressOf) {
     String peer = addressOf.apply(HostPort.parse(server.peer()).host());
     boolean isHere =

@@ -21,7 +21,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Puts into a host's token where the admin API is, and how to recognise it. */
+/**
+ * Creates the token with which a host attaches a volume. It includes the URLs of the admin API, and the certificate by which the host verifies them.
+ */
 record HostTokenMaker(NodeSettings settings, ServerStatus status)
     implements HostTokensResource.Maker {
 
@@ -73,8 +75,7 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
   }
 
   /**
-   * The end of the server's chain, or its issuer if that is known. A server's own certificate fits
-   * no other server, and not its successor.
+   * Returns the certificate that a host should trust: the last of the server's chain, or its issuer if that is known. The issuer is better, because a server's own certificate matches neither another server nor its own renewal.
    *
    * @param peers the file of the servers' authorities; may be empty
    */
@@ -96,7 +97,7 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
     }
   }
 
-  /** Names don't tell: all authorities from make-certificates have the same. */
+  /** Checks the signature, because all authorities from make-certificates have the same name. */
   private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
     try {
       certificate.verify(issuer.getPublicKey());

@@ -38,9 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server's part in the ensemble that Sandrift runs, on the thread {@code machine}. It returns to
- * the local member, takes removed servers' machines out of the roster, and finds what deserves an
- * alert. With any other ZooKeeper, it watches only the certificates.
+ * A storage server's periodic maintenance of the ZooKeeper ensemble that Sandrift manages, on the thread {@code machine}. It moves the server's session back to the local ZooKeeper member after an outage, takes the machines of removed servers out of the roster, and reports problems for alerts. With any other ZooKeeper, it checks only the server's certificates and whether a restart is needed.
  */
 final class MachineRounds implements AutoCloseable {
 
@@ -166,7 +164,7 @@ final class MachineRounds implements AutoCloseable {
 
   private void round() {
     if (!storage.zookeeper().getZookeeperClient().isConnected()) {
-      // A sign of life from before the member stopped must not call this server back to it.
+      // A heartbeat from before the local member stopped must not make this server reconnect to it.
       memberSeenMillis = directory.seatsFile().toFile().lastModified();
       leavingSinceNanos.clear();
       return;
@@ -180,7 +178,7 @@ final class MachineRounds implements AutoCloseable {
       }
     } catch (Exception e) {
       FaultHandler.reportIfBug("Checking the ZooKeeper ensemble", e);
-      LOG.debug("The ensemble is looked at later", e);
+      LOG.debug("Checking the ensemble failed, and will be retried", e);
     }
   }
 

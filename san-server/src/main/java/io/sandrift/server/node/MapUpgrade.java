@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link MapMigration} at the first of the servers, on {@code maps}, a thread of its own.
+ * Converts old partition maps in the background, by running the {@link MapMigration}. Only the cluster's first server ({@link Membership#isFirst}) does so, on the thread {@code maps}.
  */
 final class MapUpgrade implements AutoCloseable {
 
@@ -61,7 +61,7 @@ final class MapUpgrade implements AutoCloseable {
     thread.close();
   }
 
-  /** A new volume's first snapshot waits for it. */
+  /** Runs the migration at once, because a new volume's first snapshot waits for it. */
   private void askForRound() {
     if (!isRoundAsked.getAndSet(true)) {
       thread.execute(this::round);

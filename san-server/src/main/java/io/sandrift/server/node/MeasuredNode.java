@@ -31,7 +31,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Shows the sampler this server's sessions, partitions and store. */
+/**
+ * Supplies the load sampler with the activity of this server's sessions, partitions and disks.
+ */
 final class MeasuredNode implements MeasuredServer {
 
   private final ServerId self;
@@ -44,10 +46,10 @@ final class MeasuredNode implements MeasuredServer {
   private final Probes probes;
   private final Supplier<SystemLoad> load;
 
-  /** On a very slow link, a command's data are under way for several samples. */
+  /** On a very slow link, a command's data are in flight for several samples. */
   private static final int ACTIVE_SAMPLES = 20;
 
-  /** A session's commands, and for how many samples that count has stood still. */
+  /** A session's command count, and for how many samples it hasn't changed. */
   private record Commands(long count, int idleSamples) {}
 
   /** At the last sample. Confined to {@code load-monitor}. */

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One running server.
+ * One storage server: starts its components in stages, and stops them in reverse order.
  *
  * <pre>
  *   start:  {@link StorageStage}    locks the data directory, opens the store, reaches ZooKeeper
@@ -190,7 +190,7 @@ public final class Node implements AutoCloseable {
     return named.isEmpty() ? cluster.peers().advertised().host() : named;
   }
 
-  /** Makes this server a member, and starts what only members do. */
+  /** Registers this server as a cluster member, and starts the work that requires membership. */
   private void join(
       Member self,
       StorageStage storage,

@@ -24,7 +24,9 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.List;
 import java.util.Objects;
 
-/** Who may log in to the volumes and the API, and the targets that hosts log in to. */
+/**
+ * Creates and holds a server's access control components: iSCSI authentication, access lists, fencing of old logins, API users and QoS limits. It also holds the iSCSI targets that they protect.
+ */
 record NodeAccess(
     Authentication authentication,
     LostLogins lost,
@@ -95,7 +97,7 @@ record NodeAccess(
         new VolumeGuard(lists, targets::idOf, authentication), imports, lists, targets::idOf);
   }
 
-  /** The prefixes of the users that are confined to one. */
+  /** The volume name prefixes to which API users are restricted. */
   List<String> prefixes() {
     return users.list().stream()
         .map(User::scope)

@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Connects backups with the server's volumes, metrics and alerts. */
+/**
+ * Starts the backup service, and connects it to the server's volumes, metrics and alerts.
+ */
 final class NodeBackups {
 
   private NodeBackups() {}

@@ -17,7 +17,11 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Clock;
 
-/** Wires the planner: this server's agent, and the balancer that runs while it is the master. */
+/**
+ * Creates and holds the components that balance data across servers: this server's measuring agent, and the balancer, which acts only while this server is the master.
+ *
+ * <p>See docs/decisions/0018-one-planner-for-data.md.
+ */
 record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
 
   static NodeBalance open(

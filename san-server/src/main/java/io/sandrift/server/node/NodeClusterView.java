@@ -12,7 +12,9 @@ import io.sandrift.volume.space.ClusterSpace;
 import java.util.List;
 import java.util.Set;
 
-/** What the reconciler knows of the servers. */
+/**
+ * Gives the replica reconciler its view of the cluster: which servers run, which are draining or in maintenance, and how much space they have.
+ */
 record NodeClusterView(
     Membership membership,
     NodeLoad load,

@@ -19,9 +19,9 @@ import io.sandrift.volume.partition.EntryChanges;
 import java.time.Clock;
 
 /**
- * This server's disks, the replicas on them, and the guard that checks both against the catalog.
+ * Creates and holds a server's data path: its disks, the replicas on them, and the guard that checks both against the catalog.
  *
- * @param load measured from here on, since it counts the volumes' I/O
+ * @param load created at this stage, because it must count the volumes' I/O from the start
  */
 record NodeData(
     CatalogGuard guard,

@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Wires this server's disks: their records and counters come first, their service with the volumes.
+ * Creates and holds the components that manage this server's disks. The constructor sets up the disks' ZooKeeper records and counters. {@link #start} opens the added disks later, because it needs the components that host volumes.
  */
 final class NodeDisks {
 
@@ -122,7 +122,7 @@ final class NodeDisks {
     addFirstDisks();
   }
 
-  /** A new server gets copies at once, and none of them may land in a plain data directory. */
+  /** Adds a new server's disks during startup, because it gets replicas at once, and none of them may land in the unencrypted data directory. */
   private void addFirstDisks() throws SetupException {
     Path file = machine.firstDisksFile();
     try {
@@ -134,7 +134,7 @@ final class NodeDisks {
       }
     } catch (IOException | StoreException | DiskRefusal e) {
       throw new SetupException(
-          "the first disks can't be added: %s. Mend that, or delete %s to start without them, and with a data directory that isn't encrypted"
+          "the first disks can't be added: %s. Fix that, or delete %s to start without them, and with a data directory that isn't encrypted"
               .formatted(e.getMessage(), file),
           e);
     }

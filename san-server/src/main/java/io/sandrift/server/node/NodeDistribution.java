@@ -35,7 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What client distribution knows of this server and the others. Safe for all threads. */
+/**
+ * Supplies client distribution, which chooses the server for each iSCSI login, with the state of this server and the cluster: members, portals, zones, load and data locality. Safe for all threads.
+ */
 final class NodeDistribution implements DistributionEnvironment {
 
   private static final int KNOCK_MILLIS = 1000;

@@ -22,10 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Collects what is wrong, from the parts that know it. Called on {@code history}. */
+/**
+ * Runs the health checks of this server and the cluster, and collects the problems that they find, which become alerts. Called on the thread {@code history}.
+ */
 final class NodeFindings {
 
-  /** How long an alert tells of a restored disk or catalog. */
+  /** How long the alert about a restored disk or catalog stays open. */
   private static final Duration RESTORE_TOLD = Duration.ofHours(1);
 
   private final Clock clock;
@@ -73,7 +75,7 @@ final class NodeFindings {
     this.balancer = balancer;
   }
 
-  /** Has the next round look at the volumes anew. Any thread. */
+  /** Makes the next run check the volumes again. May be called on any thread. */
   void volumesChanged() {
     volumeFindings.changed();
   }

@@ -42,7 +42,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wires this server's measurements to its load monitor.
+ * Measures this server's load, publishes it through the load monitor, and gives access to the load of all servers.
  *
  * <p>Counting begins at construction, before the portals open. {@link #start} runs the monitor once
  * the server is a member. Used by the node's thread; {@link #get} by any.
@@ -231,7 +231,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return availability.isRemoved(id);
   }
 
-  /** Whether a server said last that its store takes no writes. */
+  /** Whether a server's latest sample says that its store accepts no writes. */
   boolean isStalled(ServerId server) {
     Sample sample = lastSample(server);
     return sample != null && sample.storeStalled() >= 1;
@@ -255,7 +255,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return monitor.trend();
   }
 
-  /** Where everything is counted. */
+  /** The server's metrics registry. */
   Measurements measurements() {
     return measurements;
   }

@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Tells the watch of paths what to ping. Safe for all threads. */
+/**
+ * Supplies the network path monitor, {@link PathWatch}, with the servers and hosts to ping, and with the known network splits. Safe for all threads.
+ */
 record NodePaths(ServerId self, ClusterStage cluster, NodeData data, IsolationWatch isolation)
     implements PathWatch.Surroundings {
 

@@ -18,7 +18,9 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
 import java.time.Clock;
 
-/** What the admin API and the background jobs ask about this server and the cluster. */
+/**
+ * Creates and holds the queries about this server and the cluster, such as status, usage and redundancy, which the admin API and the background jobs share.
+ */
 record NodeQueries(
     NodeStatus status,
     ZooKeeperLink link,

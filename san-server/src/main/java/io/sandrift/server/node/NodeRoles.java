@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The servers' roles as known here: master, intake, holder of a group portal, or draining. */
+/**
+ * Lists each server's current roles for the cluster overview: master, intake of a service class, holder of a group portal, or draining.
+ */
 final class NodeRoles implements ClusterRoles {
 
   private static final long INTAKE_MILLIS = 1000;

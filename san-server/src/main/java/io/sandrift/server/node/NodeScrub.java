@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
-/** This server's scrub, repairs and comparisons, with their metrics. */
+/**
+ * Starts this server's disk scrubs and replica comparisons, and registers their metrics.
+ */
 record NodeScrub(DiskScrubs scrubs, CopyComparer comparer) {
 
   static NodeScrub start(NodeSettings settings, VolumeStage volumes) {

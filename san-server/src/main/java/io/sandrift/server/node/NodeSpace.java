@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The servers' space, from their load samples and the maps. Asks nobody; safe for all threads. */
+/**
+ * Computes each server's used and provisioned space from the cached load samples and partition maps. Makes no network requests; safe for all threads.
+ */
 record NodeSpace(Supplier<Collection<ServerId>> members, NodeLoad load, ProvisionedSpace promises)
     implements Supplier<ClusterSpace> {
 

@@ -20,7 +20,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the admin API says of this server. The node's thread registers, Jetty's threads read. */
+/**
+ * Supplies the admin API with this server's status: readiness, space, sessions and damage. The node's thread completes it during startup, and Jetty's threads read it.
+ */
 final class NodeStatus implements ServerStatus {
 
   private record Registered(Member self, Membership membership) {}
@@ -36,8 +38,8 @@ final class NodeStatus implements ServerStatus {
   private volatile @Nullable Alerts alerts;
 
   /**
-   * @param sessions counts those that are logged in here
-   * @param isolation why this server stands aside, if it does
+   * @param sessions counts the sessions of this server
+   * @param isolation why this server has isolated itself from hosts, if it has
    */
   NodeStatus(
       Disks disks,
@@ -139,7 +141,7 @@ final class NodeStatus implements ServerStatus {
             .allMatch(disk -> disks.hasAdded() ? disk.usage().free() > 0 : store.hasRoom())
         ? List.of()
         : List.of(
-            "the disk is full but for store.reserve: reads go on, and writes that take space are"
+            "the disk is full except for store.reserve: reads continue, and writes that take space are"
                 + " refused; delete volumes, run fstrim on the hosts, or enlarge the disk");
   }
 

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** The store's room, for those who move partitions here. The trash counts as free. */
+/**
+ * Reports this server's capacity and free space to the components that move partitions or rebuild replicas here. Space that the trash uses counts as free.
+ */
 record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreRoom {
 
   @Override

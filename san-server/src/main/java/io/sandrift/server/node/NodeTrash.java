@@ -18,7 +18,9 @@ import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Set;
 
-/** Wires the trash, starts its purger, and lets writes without space ask for room. */
+/**
+ * Creates the trash for deleted volumes, starts its purger, and lets a write that finds no free space ask for space to be freed.
+ */
 final class NodeTrash {
   private NodeTrash() {}
 

@@ -23,9 +23,9 @@ import io.sandrift.volume.schedule.Schedules;
 import java.time.Clock;
 
 /**
- * What looks after the volumes that are online: the trash, snapshots, their schedules, and repairs.
+ * Creates and holds the services that maintain online volumes: the trash, snapshots and their schedules, scrubs and replica comparisons.
  *
- * @param clock for all that deletes or ends something by the time of day
+ * @param clock the wall clock, checked against the other servers; for everything that deletes or expires something by date
  */
 record NodeUpkeep(
     Trash trash,

@@ -6,7 +6,9 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts that startup has opened, to be closed in reverse order. */
+/**
+ * A stack of the components that startup has opened, which closes them in reverse order. A failure to close one is logged, and doesn't keep the others open.
+ */
 final class OpenParts implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(OpenParts.class);

@@ -41,12 +41,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * This server's peer listener, and its connections to the other servers. Opened and closed by the
- * node.
+ * This server's networking with the other servers: the listener, the outgoing connections, and their event loops. Opened and closed by the node.
  */
 final class Peers implements AutoCloseable {
 
-  /** More would only wait for the replicas' turns, which take a tenth of a write's time. */
+  /** More loops would only wait for the lock that all replicas share, which is held for a tenth of a write's time. */
   private static final int MOST_SECONDARY_LOOPS = 16;
 
   private final PeerServer server;

@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the start while ZooKeeper is empty or old. The server serves no volume, hands in its
- * copy of the catalog, and answers the admin API until the catalog is recovered.
+ * Holds a starting server in recovery mode while the catalog in ZooKeeper is missing or outdated. The server serves no volume, submits its saved copy of the catalog, and answers a reduced admin API until the catalog is recovered.
  */
 final class RecoveryWait {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryWait.class);

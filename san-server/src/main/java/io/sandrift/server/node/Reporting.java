@@ -27,7 +27,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Notifications and the support bundle, wired together. */
+/**
+ * Creates and holds the components that report to people outside the cluster: alert notifications, and this server's part of the support bundle.
+ */
 record Reporting(Notifications notifications, ServerReport report) {
 
   static Reporting open(
@@ -73,7 +75,7 @@ record Reporting(Notifications notifications, ServerReport report) {
   }
 
   /**
-   * @param secrets those that the server knows besides the ones in the files of its settings
+   * @param secrets the secrets to redact, besides those in the files that the settings name
    */
   static ServerReport report(NodeSettings settings, ServerId self, Supplier<List<String>> secrets) {
     Map<String, String> values = new TreeMap<>();

@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Tells when the server runs with a Java, files or addresses that a new start would not have. */
+/**
+ * Detects that the server needs a restart, because its JDK or its jars were replaced, or the cluster's shared addresses have changed, since the process started.
+ */
 final class RestartWatch {
   /** Taken once for the process, since a server may start its parts again within it. */
   static final RestartWatch PROCESS =
@@ -56,7 +58,7 @@ final class RestartWatch {
                     .formatted(self, String.join(", and ", reasons))));
   }
 
-  /** Packages may fix their files' times, so the inode counts, too. */
+  /** Packages may give every version of a file the same time, so the inode counts, too. */
   private static String stamp(Path file) {
     try {
       return new TreeMap<>(Files.readAttributes(file, "fileKey,lastModifiedTime,size")).toString();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The parts of a started node.
+ * A handle to a started server: its addresses, and the services that an embedding program may use.
  *
  * @param self the server as the others see it, with its actual ports
  * @param peers where it listens for other servers; the advertised address may differ

@@ -15,8 +15,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Runs the schedules of snapshots at the first of the servers, on {@code schedules}, threads of its
- * own.
+ * Runs the snapshot schedules. Only the cluster's first server ({@link Membership#isFirst}) takes and deletes scheduled snapshots, on the threads {@code schedules}.
  */
 final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
 

@@ -32,7 +32,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift server}: one server in the foreground. */
+/**
+ * The command {@code sandrift server}, which reads the settings and runs one server in the foreground.
+ */
 @Command(
     name = "server",
     description = {

@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server that owns its process: in the foreground until SIGTERM or Ctrl-C, then stopped in order,
- * and by force when that takes too long.
+ * Runs a {@link Node} as the main work of a process, and prints its startup banner. On SIGTERM or Ctrl-C it shuts the server down gracefully, and halts the JVM if that takes longer than {@code shutdown.timeout}.
  */
 public final class ServerProcess {
 
@@ -71,7 +70,7 @@ public final class ServerProcess {
     default void beforeStop() {}
   }
 
-  /** A server by itself. */
+  /** The default banner, of a server that runs as its own command. */
   private record Alone(NodeSettings settings, String version) implements Greeting {
 
     @Override

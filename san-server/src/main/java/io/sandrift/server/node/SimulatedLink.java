@@ -16,8 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a server a slow link to its hosts without root's rights, for demos and tests. Linux paces
- * each session's socket to an equal share, so data wait in the sockets as behind a real link.
+ * Simulates a slow network link between a server and its hosts, for demos and tests, without needing root. Linux paces each session's socket to an equal share of the speed, so data queue in the sockets as they would behind a real link.
  */
 final class SimulatedLink implements AutoCloseable {
 
@@ -44,7 +43,7 @@ final class SimulatedLink implements AutoCloseable {
 
   /**
    * @param usualMbits 0 for no limit
-   * @param file while it exists, it has the speed instead
+   * @param file if it exists, it holds a speed that overrides {@code usualMbits}
    */
   SimulatedLink(
       Supplier<List<Session>> sessions,
@@ -90,7 +89,7 @@ final class SimulatedLink implements AutoCloseable {
         try {
           session.channel().config().setOption(PACING, rate);
         } catch (ChannelException closed) {
-          // The next round shares the link without this session.
+          // The next run shares the link without this session.
         }
       }
     }

@@ -14,15 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a server's parts, and closes and opens them again whenever the catalog was recovered or
- * turns out to be old.
+ * Starts a server's components, and restarts them within the process whenever the catalog in ZooKeeper was recovered or turns out to be outdated.
  *
  * <p>A failure of the first attempt goes to the caller, since its cause is usually a setting. Later
  * failures are logged and the attempt is repeated, since their cause is usually ZooKeeper.
  *
  * <p>Safe for all threads. A stop in the middle of an attempt waits for its end, and undoes it.
  *
- * @param <T> what a server that serves offers
+ * @param <T> the result of a successful start
  */
 final class StartLoop<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartLoop.class);

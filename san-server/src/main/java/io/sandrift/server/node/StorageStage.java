@@ -34,9 +34,9 @@ import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The first stage of a start: the data directory, its disk, and ZooKeeper.
+ * The first stage of server startup: locks the data directory, opens its store, and connects to ZooKeeper.
  *
- * @param mirror is still loading
+ * @param mirror the in-memory copy of the catalog, which is still loading
  * @param catalog how the data directory and ZooKeeper compare
  */
 record StorageStage(

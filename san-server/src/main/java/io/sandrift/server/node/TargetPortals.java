@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The configured target server, and the portals at which it listens. */
+/**
+ * Creates the iSCSI target server from the settings, and opens the portals at which it listens.
+ */
 final class TargetPortals implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(TargetPortals.class);
@@ -90,7 +92,7 @@ final class TargetPortals implements AutoCloseable {
         .toList();
   }
 
-  /** How many sessions there are, discovery aside. */
+  /** How many sessions there are, not counting discovery sessions. */
   int sessions() {
     return server.sessionCount();
   }

@@ -31,8 +31,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The third stage of startup: the volumes come online, and then the portals open. The order
- * matters, because an initiator that reconnects after a restart gives up on "target not found".
+ * The third stage of server startup: brings the volumes online, and then opens the iSCSI portals. The order
+ * matters, because an initiator that reconnects after a restart stops retrying on "target not found".
  */
 record VolumeStage(
     TransactionalCatalog catalog,

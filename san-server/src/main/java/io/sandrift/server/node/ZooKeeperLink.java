@@ -16,14 +16,16 @@ import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks since when ZooKeeper is unreachable. Updated on Curator's thread; read on any. */
+/**
+ * Reports the state of this server's ZooKeeper connection: since when ZooKeeper has been unreachable, or else the state of the ensemble. Updated on Curator's thread; may be read on any thread.
+ */
 final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
 
-  /** A reading costs a request for each machine, so the answers of one second share it. */
+  /** How long the ensemble's state is cached. Reading it costs a request for each machine. */
   private static final long SHARED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   static final String FOR_A_MAJORITY =
-      "start sandrift-zookeeper on most of the voters, or mend the network; if those are lost for good, see 'sandrift cluster recover --new-ensemble'";
+      "start sandrift-zookeeper on most of the voters, or fix the network; if those are lost for good, see 'sandrift cluster recover --new-ensemble'";
 
   private record Reading(long nanos, Optional<EnsembleState> state) {}
 

@@ -17,9 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A starting server's wait for ZooKeeper. The machines of a cluster boot in any order, so it waits
- * for their majority until it is stopped. With any other ZooKeeper, silence may mean a wrong
- * setting, and ends the start.
+ * Waits for the first connection to ZooKeeper while a server starts. If Sandrift manages the ensemble, it waits for a quorum until the server is stopped, because the machines of a cluster boot in any order. With any other ZooKeeper, a timeout may mean a wrong setting, and fails the start.
  */
 final class ZooKeeperWait {
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperWait.class);
@@ -81,7 +79,7 @@ final class ZooKeeperWait {
           .or(() -> JoinClient.clockObstacle(ClusterDirectory.of(settings)));
     }
     return Optional.of(
-        "no ZooKeeper answers at %s within %d s; start it, or mend zookeeper.connect"
+        "no ZooKeeper answers at %s within %d s; start it, or fix zookeeper.connect"
                 .formatted(ensemble.connectString(), ROUND_SECONDS)
             + (ensemble.tls() == null
                 ? ""

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the leader's list of members to the machines that it misses, for their {@link
- * RestoreGuard}. Safe for all threads; calls on the threads {@code absent-*}.
+ * Sends the ZooKeeper leader's member list to the machines that are not connected to the ensemble. Their {@link RestoreGuard} needs it to notice that they were restored from a backup. Safe for all threads; connects on the threads {@code absent-*}.
  */
 final class AbsentMembers implements AutoCloseable {
 

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Machines' new addresses, by their old ones. Members keep their numbers, votes and data, so no two
- * majorities can form, whoever has been told. The moves wait in a file until the roster has them.
- * Applying them twice changes nothing more.
+ * A change of machines' IP addresses, as a map from old address to new, which can be applied to the ZooKeeper configuration and the roster.
+ *
+ * <p>Members keep their numbers, votes and data, so two quorums can't form, however many machines know of the change. Pending changes are kept in a file until the roster has them. Applying them is idempotent.
  */
 public record AddressMoves(Map<String, String> addresses) {
   private static final int FORMAT = 1;
@@ -78,7 +78,7 @@ public record AddressMoves(Map<String, String> addresses) {
     return new AddressMoves(left);
   }
 
-  /** Drops the waiting moves, which mean nothing to a machine that founds or joins anew. */
+  /** Drops the waiting moves, which don't apply to a machine that creates or joins a cluster again. */
   public static void forget(ClusterDirectory directory) throws IOException {
     Files.deleteIfExists(file(directory));
   }

@@ -26,7 +26,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers a machine that asks to join. Safe for all threads; blocks on ZooKeeper. */
+/**
+ * Handles a new machine's request to join the cluster: validates its token and its data, adds it to the roster, and returns the cluster's keys. Safe for all threads; blocks on ZooKeeper.
+ */
 final class Admission {
 
   private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);

@@ -13,9 +13,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a reinstalled machine needs to unlock and recognise its disks, before it knows its name.
+ * The encryption keys and data ids with which a reinstalled machine unlocks and recognises its old disks, before it knows which server it was.
  *
- * @param dataIds of the servers whose machines don't run; null while the catalog is lost
+ * @param dataIds those of the servers whose machines are down; null while the catalog is lost
  */
 public record AwaitedDisks(List<String> keys, @Nullable Set<String> dataIds) {
   /** Blocks. */

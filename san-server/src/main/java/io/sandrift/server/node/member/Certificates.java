@@ -34,7 +34,9 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** Makes X.509 certificates (RFC 5280). A name is a host name or an IP address. */
+/**
+ * Issues the X.509 certificates (RFC 5280) of the cluster's certificate authority and its machines. A "name" here is a host name or an IP address.
+ */
 final class Certificates {
   private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(30 * 365);
 
@@ -56,7 +58,7 @@ final class Certificates {
   }
 
   /**
-   * Returns another certificate of the same authority, which vouches only for these names.
+   * Returns another certificate of the same authority, with name constraints that permit only these names.
    *
    * @param names at least one host name and one address, since a kind that is absent isn't limited
    */

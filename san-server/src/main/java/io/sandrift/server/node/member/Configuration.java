@@ -5,7 +5,7 @@ import io.sandrift.load.ensemble.roster.Seat;
 import java.util.List;
 
 /**
- * ZooKeeper's list of members.
+ * One version of ZooKeeper's dynamic configuration: the list of the ensemble's voters and observers.
  *
  * @param version rises with each change of the list; 0 until a leader has confirmed it
  */

@@ -17,11 +17,10 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The keys of the cluster's encrypted disks. ZooKeeper and every machine have them, and each gives
- * the other what it lacks, so any one machine is enough to keep them. None is ever dropped.
+ * The keys of the cluster's encrypted disks. They are stored in ZooKeeper and on every machine, and are synchronised in both directions, so one surviving machine is enough to keep them. No key is ever deleted.
  *
- * @param keys the first is for new disks
- * @param holders the numbers of the machines that have stored them all
+ * @param keys the first one encrypts new disks
+ * @param holders the numbers of the machines that have stored all the keys
  */
 public record DiskKeys(List<String> keys, Set<Integer> holders) {
   private static final String KEY = "disk-keys";
@@ -36,7 +35,7 @@ public record DiskKeys(List<String> keys, Set<Integer> holders) {
     return Files.exists(file(directory));
   }
 
-  /** Those that this machine has stored. */
+  /** Returns the keys that this machine has stored. */
   public static List<String> stored(ClusterDirectory directory) throws IOException {
     // Root reads this in the server's directory, and shares what it finds.
     if (!Files.isRegularFile(file(directory), LinkOption.NOFOLLOW_LINKS)) {
@@ -89,7 +88,7 @@ public record DiskKeys(List<String> keys, Set<Integer> holders) {
     }
   }
 
-  /** Present if this machine's system disk has the only copy. */
+  /** Returns a warning if this machine's system disk has the only copy of the keys. */
   public static Optional<String> risk(ClusterDirectory directory) {
     return exist(directory)
             && directory.seats().size() == 1

@@ -11,8 +11,7 @@ import java.util.List;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * What a host needs to attach one volume. Unlike a {@link JoinToken}, it holds the authority's
- * whole certificate, since the admin API doesn't show that.
+ * The token with which a host attaches one volume: the volume's name, the access mode, a secret, and the URLs of the admin API. Unlike a {@link JoinToken}, it holds the certificate authority's whole certificate, because the admin API doesn't send that in its handshake.
  *
  * <pre>
  * "sdh1_" base64url(VOLUME " " ("r" | "w") ["x"] " " SECRET (" " URL)+ "\n" certificate CRC32)
@@ -35,7 +34,7 @@ public record HostToken(
     }
   }
 
-  /** Whether the text is meant as one. No volume's name has an underscore. */
+  /** Whether the text has a host token's prefix. It can't be a volume's name, since those have no underscore. */
   public static boolean isMeant(String typed) {
     return PastedToken.unwrapped(typed).startsWith(PREFIX);
   }
@@ -74,7 +73,7 @@ public record HostToken(
                 .put(certificate));
   }
 
-  /** What the admin API takes. */
+  /** The bearer token for the admin API. */
   public String bearer() {
     return Tokens.HOST_PREFIX + secret;
   }

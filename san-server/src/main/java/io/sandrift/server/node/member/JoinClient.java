@@ -24,7 +24,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Asks a cluster to admit this machine. The secret is sent only to the token's authority. */
+/**
+ * The client side of the join protocol: asks a cluster to admit this machine. It sends the token's secret only to a server whose certificate authority has the token's fingerprint.
+ */
 public final class JoinClient {
 
   private static final int CONNECT_MILLIS = 5_000;
@@ -103,7 +105,7 @@ public final class JoinClient {
 
   /** How far this machine's clock is ahead of another's. */
   public record ClockDifference(String address, Duration ahead) {
-    /** Certificates begin a day before they are made. */
+    /** Whether the difference is a day or more. Certificates are backdated, so a smaller one does no harm. */
     public boolean breaksTls() {
       return ahead.abs().toDays() >= 1;
     }

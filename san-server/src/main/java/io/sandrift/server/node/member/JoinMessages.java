@@ -14,7 +14,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The request and the answer of a join. Each is sent over TLS, as a length and JSON. */
+/**
+ * The messages of the protocol by which a machine joins the cluster. Each is sent over TLS, as a length followed by JSON.
+ */
 public final class JoinMessages {
 
   static final int MOST_BYTES = 64 << 10;
@@ -67,7 +69,7 @@ public final class JoinMessages {
       Machine machine, MachineState.Cluster cluster, MachineKeys.Shared keys, List<Seat> seats) {}
 
   /**
-   * A question before the join, which leaves the token unused.
+   * A request for a {@link Briefing} before the join. It doesn't use up the token.
    *
    * @param listens whether the joiner listens at {@link MachinePorts#BETWEEN_MACHINES}, so that
    *     they can be tried

@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * What a new machine needs to join: where to ask, how to recognise the cluster, and a secret. Its
- * text ends in a checksum, so that a typing error is told from a refusal.
+ * The token with which a new machine joins the cluster: the addresses to contact, the fingerprint of the cluster's certificate authority, and a secret. Its text ends in a checksum, so that a typing error can be told apart from a refusal.
  *
  * @param addresses IP addresses of some machines
  * @param fingerprint the SHA-256 of the authority's certificate
@@ -31,7 +30,7 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
     return PREFIX + encoded(bytes);
   }
 
-  /** Ends the bytes with their checksum, for which they have room. */
+  /** Appends a checksum, for which the buffer must have space left, and encodes the result. */
   static String encoded(ByteBuffer bytes) {
     byte[] all = new byte[bytes.capacity()];
     bytes.get(0, all);
@@ -59,7 +58,7 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
         HexFormat.of().formatHex(bytes, FINGERPRINT_BYTES, HEAD_BYTES));
   }
 
-  /** Returns the bytes before the checksum, which are more than a head. */
+  /** Decodes a token, verifies its checksum, and returns the bytes before that. There must be more than {@code headBytes}. */
   static byte[] decoded(String encoded, int headBytes) {
     byte[] bytes;
     try {

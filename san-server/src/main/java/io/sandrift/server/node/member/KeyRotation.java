@@ -11,8 +11,7 @@ import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * A replacement of the cluster's authority. It is in ZooKeeper while it runs. All machines finish
- * each step before the next begins, so any two always accept each other.
+ * The state of a rotation of the cluster's certificate authority, stored in ZooKeeper while it is in progress. All machines finish each step before the next begins, so any two always accept each other's certificates.
  *
  * @param oldCertificate that of the authority that is replaced
  */

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Finds the addresses and host names by which callers may know this machine. May wait for DNS. */
+/**
+ * Finds the IP addresses and host names under which clients may reach this machine, so that its TLS certificate can include them. May block on DNS.
+ */
 public final class LocalNames {
   private static final Pattern HOST_NAME =
       Pattern.compile("([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?");

@@ -20,13 +20,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The authority and the certificate in a machine's {@code cluster.dir}. Every machine holds the
+ * Manages the files of the cluster's certificate authority, and the machine's own TLS certificate, in {@code cluster.dir}. Every machine holds the
  * authority's key, so it renews its own certificate, even after a long time switched off.
  *
- * <p>The authority has two certificates with one key. That in {@code authority.key} never changes,
- * and join tokens name it. That in {@code authority.pem} is for users: it is limited to the
- * cluster's names, and made anew when they change. Java ignores the limits of a trusted
- * certificate, so the machines accept each other while their files differ.
+ * <p>The authority has two certificates with one key. The one in {@code authority.key} never changes, and join tokens carry its fingerprint. The one in {@code authority.pem} is for users: its name constraints permit only the cluster's names, and it is reissued when they change. Java ignores the name constraints of a trusted certificate, so the machines accept each other even while their files differ.
  */
 public final class MachineKeys {
 

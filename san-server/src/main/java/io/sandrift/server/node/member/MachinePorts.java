@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The ports that a firewall must leave open between machines. */
+/**
+ * Lists the TCP ports that a firewall must leave open between the cluster's machines, and probes them.
+ */
 public final class MachinePorts {
   public static final List<Integer> BETWEEN_MACHINES =
       IntStream.rangeClosed(MachineSettings.PEER_PORT, Machine.JOIN_PORT).boxed().toList();

@@ -11,8 +11,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * How a machine is set up. Joining machines follow it, and the machine gets it back after a
- * reinstall.
+ * A machine's network addresses, host names and user id, as stored in ZooKeeper. Machines that join later derive their defaults from it, and the machine itself gets it back after a reinstall.
  *
  * @param hosts its portals' addresses; empty if hosts use the machine's address
  * @param admin likewise for the admin API; at most one
@@ -27,12 +26,12 @@ public record MachineProfile(
     int uid,
     List<LocalAddress> copies) {
 
-  /** Older versions tell no address for copies. */
+  /** Older versions report no address for replication. */
   public MachineProfile {
     copies = Objects.requireNonNullElse(copies, List.of());
   }
 
-  /** Stands for that of an older version, which tells none. */
+  /** The profile of a machine that runs an older version, which reports none. */
   public static final MachineProfile UNKNOWN =
       new MachineProfile(List.of(), List.of(), List.of(), 0, List.of());
 

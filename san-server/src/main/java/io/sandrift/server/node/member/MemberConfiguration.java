@@ -19,7 +19,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes what ZooKeeper reads at the member's start. docs/decisions/0015 explains the timing. */
+/**
+ * Writes {@code zoo.cfg} and the member list that this machine's ZooKeeper member reads when it starts, and reads the list that ZooKeeper has saved.
+ *
+ * <p>See docs/decisions/0015-sandrift-runs-its-zookeeper.md, which explains the timeouts.
+ */
 final class MemberConfiguration {
 
   private static final String SEATS_KEY = "dynamicConfigFile";
@@ -101,7 +105,7 @@ final class MemberConfiguration {
     return file;
   }
 
-  /** The list that ZooKeeper has saved; without seats if there is none. */
+  /** The list that ZooKeeper has saved; without members if there is none. */
   static Configuration saved(ClusterDirectory directory) throws IOException {
     Path kept = keptSeats(file(directory));
     Matcher name = VERSIONED_SEATS.matcher(String.valueOf(kept.getFileName()));

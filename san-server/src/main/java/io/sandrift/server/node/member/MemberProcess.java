@@ -38,8 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A ZooKeeper member that owns its process, because ZooKeeper's settings are global to one. It
- * needs no orderly stop: ZooKeeper syncs every change before it answers.
+ * Runs this machine's ZooKeeper member, together with the join listener and certificate renewal. It has a process to itself, because ZooKeeper's settings are global to a JVM. It needs no graceful shutdown: ZooKeeper syncs every change before it answers.
  */
 public final class MemberProcess {
 
@@ -98,7 +97,7 @@ public final class MemberProcess {
       keys.renewIfDue(state);
       serve();
       if (guard.dropOutdatedData()) {
-        throw new SetupException("the ZooKeeper member has given up its old data; start it again");
+        throw new SetupException("the ZooKeeper member has set aside its outdated data; start it again");
       }
       if (!isRemoved) {
         throw new SetupException("the ZooKeeper member has stopped; the lines above say why");

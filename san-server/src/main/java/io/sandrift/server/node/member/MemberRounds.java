@@ -31,9 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member does each second: it shows that it runs, saves the configuration, follows a key
- * rotation, and, as the leader, makes the configuration match the roster and calls the absent
- * members. Confined to one thread.
+ * The maintenance that a ZooKeeper member's process runs every second. It announces that the member is alive, saves the member list, synchronises the machine's files and keys, and applies a key rotation. On the leader, it also reconfigures the ensemble to match the roster, and notifies disconnected members. Confined to one thread.
  */
 final class MemberRounds {
 
@@ -51,7 +49,7 @@ final class MemberRounds {
   private final Duration replaceAfter;
   private final CatalogWitness witness;
 
-  /** When this member first missed each of the others. */
+  /** When this member first noticed that each absent voter was down. */
   private final Map<Integer, Long> awaySinceNanos = new HashMap<>();
 
   private long touchedNanos;

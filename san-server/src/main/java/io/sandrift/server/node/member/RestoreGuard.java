@@ -12,12 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member whose directory was restored from forming a second ensemble. Safe for all threads.
+ * Prevents a split brain in ZooKeeper after a member's directory was restored from an old backup. Safe for all threads.
  *
- * <p>The first machine was once the only voter, and a copy of its directory from that time knows no
- * other machine. So it can't ask; the leader tells it ({@link AbsentMembers}). A member that has a
- * majority by an older list than the leader's gives up its data, and copies the leader's. That
- * loses nothing, because the leader has a majority without it.
+ * <p>The first machine was once the only voter, and a backup of its directory from that time lists no other machine. The restored member therefore can't ask anybody, and the real leader contacts it instead ({@link AbsentMembers}). A member that has a quorum under an older member list than the leader's sets its data aside, and copies the leader's. That loses nothing, because the leader has a quorum without it.
  */
 final class RestoreGuard {
 
@@ -60,7 +57,7 @@ final class RestoreGuard {
   }
 
   /**
-   * Takes the list of a leader that misses this member. A member that has only missed a change
+   * Handles the member list from a leader to which this member isn't connected. A member that has only missed a change
    * keeps its data: ZooKeeper brings it up to date.
    */
   void hear(Configuration leaders, boolean isLeading) {

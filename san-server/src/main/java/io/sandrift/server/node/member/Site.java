@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * How users reach the cluster. It is in ZooKeeper, and each member adds its own part.
+ * The ZooKeeper record of how users reach the cluster: its shared addresses, each machine's names and addresses, and the dashboard's certificate. Each member adds its own machine's part.
  *
  * @param names what each machine's certificate is for, by the machine's name
  * @param dashboard the administrator's own certificate and key, in PEM; empty if none
@@ -67,7 +67,7 @@ public record Site(
     return profiles.getOrDefault(machine.name(), MachineProfile.UNKNOWN);
   }
 
-  /** All that the authority must vouch for. A machine of an older version reports no names. */
+  /** Returns all names that the certificate authority's name constraints must permit. A machine of an older version reports no names. */
   public Set<String> allNames(Roster roster) {
     Set<String> all = new TreeSet<>(cluster.names());
     for (Machine each : roster.machines()) {

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 
-/** Keeps a machine's files and the {@link Site} in step. Safe for all threads. */
+/**
+ * Synchronises a machine with the cluster's {@link Site} record. It publishes the machine's names and profile, and updates the local state and certificates when the record changes. Safe for all threads.
+ */
 final class SiteFollower {
   private final ClusterDirectory directory;
   private final MachineProfile profile;

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The directory {@code cluster.dir}: a machine's keys, its state, and its ZooKeeper member's data.
+ * Gives access to the files in the directory {@code cluster.dir}: a machine's keys, its state, and its ZooKeeper member's data.
  *
- * <p>Only its owner can read it. Files are replaced whole, and belong to that owner even if root
+ * <p>Only its owner can read it. Files are replaced atomically, and belong to that owner even if root
  * writes them. Safe for all threads, if no two write the same file.
  */
 public record ClusterDirectory(Path path) {
@@ -31,7 +31,7 @@ public record ClusterDirectory(Path path) {
   private static final String SECRETS =
       "(authority\\.(key|pem)|(machine|group|dashboard)\\.pem|zookeeper(-password|\\.old)?|cluster-secret|disk-keys(\\.saved)?|admin-token|(admin|members|moves)\\.json|keytool-\\d+\\.p12)(\\.new)?";
 
-  /** What an interrupted command, a unit's start or a new file system may have left. */
+  /** What an interrupted command, a systemd unit's start or a new file system may have left. */
   private static final String BEFORE_STATE =
       "lost\\+found|.*\\.(lock|log|pid|new)|join-id|before-reset-.*|keytool-\\d+\\.p12";
 

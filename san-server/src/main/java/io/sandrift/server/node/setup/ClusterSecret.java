@@ -27,7 +27,7 @@ public final class ClusterSecret {
   private ClusterSecret() {}
 
   /**
-   * Finds it.
+   * Reads the secret, or creates it in ZooKeeper if there is none yet.
    *
    * @throws SetupException if the file can't be used, or ZooKeeper doesn't answer
    */

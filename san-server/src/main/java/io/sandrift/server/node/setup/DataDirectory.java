@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server's data directory, locked for this process, with the server's identity in {@code
- * server.json}. The store and the ZooKeeper inside have directories of their own in it. Opened and
+ * server.json}. The store and the embedded ZooKeeper have subdirectories in it. Opened and
  * closed by the node's thread.
  */
 public final class DataDirectory implements AutoCloseable {
@@ -31,7 +31,7 @@ public final class DataDirectory implements AutoCloseable {
   private static final int FORMAT_WITH_DISKS = 2;
 
   /**
-   * Room for the writes of a start to the extent index and the embedded ZooKeeper, with a margin.
+   * The free space that startup needs for its writes to the extent index and the embedded ZooKeeper, with a margin.
    */
   private static final long LEAST_FREE_BYTES = 8L << 20;
 
@@ -126,7 +126,7 @@ public final class DataDirectory implements AutoCloseable {
     return path;
   }
 
-  /** Durably shuts out the versions that know only the data directory. */
+  /** Durably raises the directory's format, so that older versions, which don't know added disks, refuse to start on it. */
   public void noteAddedDisks() {
     Path file = path.resolve("server.json");
     try {
@@ -230,7 +230,7 @@ public final class DataDirectory implements AutoCloseable {
     return channel;
   }
 
-  /** Written beside and moved, so that a crash leaves either no identity or all of it. */
+  /** Writes the file atomically, so that a crash leaves either no identity or all of it. */
   private static void create(Path file, String wantedId, UUID dataId) throws IOException {
     String id = wantedId.isEmpty() ? "server-" + dataId.toString().substring(0, 8) : wantedId;
     String identity =

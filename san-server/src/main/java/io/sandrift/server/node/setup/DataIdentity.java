@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which data directory a server's partitions are in: a znode for each server, that stays when it
- * stops. A server that starts with another directory (an empty one, because a disk isn't mounted)
- * would find nothing there and answer with zeros; it is refused instead.
+ * Checks at startup that a server has the same data directory as before. A persistent znode for each server records the id of its directory. With another directory, such as an empty one because a disk isn't mounted, the server would find none of its partitions and answer reads with zeros, so its start is refused.
  */
 public final class DataIdentity {
 

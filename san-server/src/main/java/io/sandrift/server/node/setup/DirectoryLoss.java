@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 
-/** Describes and counts the data that volumes lose with one server's data directory. */
+/**
+ * Works out which volumes lose data when a server's data directory is lost. It describes the loss for the administrator, and records it in ZooKeeper.
+ */
 final class DirectoryLoss {
 
   private final ServerId server;
@@ -29,7 +31,7 @@ final class DirectoryLoss {
     this.hasAddedDisks = hasAddedDisks;
   }
 
-  /** In words. Blocks on ZooKeeper. */
+  /** Describes the loss. Blocks on ZooKeeper. */
   static String of(ServerId server, CuratorFramework zookeeper) {
     try (CatalogMirror catalog = new CatalogMirror(zookeeper);
         DiskRegistry disks = new DiskRegistry(zookeeper, server, () -> {})) {

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The server that the disks below {@code store.disks} belong to. It outlives the system disk. */
+/**
+ * The server and cluster to which the disks below {@code store.disks} belong, read from the disks' labels. It lets a server recover its identity after its system disk is lost.
+ */
 public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
   /**
    * Reads the labels, and changes nothing.

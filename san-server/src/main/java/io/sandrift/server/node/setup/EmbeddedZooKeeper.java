@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Started and closed by the node's thread.
  *
  * <p>ZooKeeper stops when it can't write, as on a full disk. The thread {@code zookeeper-inside}
- * restarts it in place once there is room.
+ * restarts it in place once there is free space.
  */
 public final class EmbeddedZooKeeper implements AutoCloseable {
 

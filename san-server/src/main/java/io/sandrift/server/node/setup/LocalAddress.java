@@ -31,7 +31,7 @@ public record LocalAddress(String ip, int prefixBits) {
         .toList();
   }
 
-  /** Looks up an address's subnet. One that isn't among those known stands alone. */
+  /** Looks up an address's subnet. An unknown address gets a full-length prefix (/32 or /128). */
   public static LocalAddress of(String ip, List<LocalAddress> known) {
     return known.stream()
         .filter(each -> each.ip.equals(ip))
@@ -40,8 +40,7 @@ public record LocalAddress(String ip, int prefixBits) {
   }
 
   /**
-   * Those in a network. A shared address that the machine holds just now stands alone, and yields
-   * to the others.
+   * Returns the known addresses that lie in a network. Those with a full-length prefix are returned only if there are no others, because a floating address that the machine currently holds has such a prefix.
    */
   public static List<String> within(Network network, List<LocalAddress> known) {
     List<LocalAddress> found =

@@ -5,8 +5,7 @@ import io.sandrift.load.task.ServerRuntime;
 import java.nio.file.Path;
 
 /**
- * The ZooKeeper of a server's data directory, run apart from that server, for several on this
- * machine. They reach it by {@link ZooKeeperAccess#flagsForInside}.
+ * Runs the embedded ZooKeeper of a data directory without its storage server, so that several servers on this machine can share it. They connect with {@link ZooKeeperAccess#flagsForInside}.
  */
 public final class LocalZooKeeper implements AutoCloseable {
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What {@code cluster init} or {@code cluster join} has made of this machine.
+ * This machine's identity, addresses and setup progress in its cluster, as {@code cluster init} or {@code cluster join} saves them in {@code cluster.dir}.
  *
  * @param dataDir the absolute path of its server's data directory
  */
@@ -24,7 +24,7 @@ public record MachineState(
   }
 
   /**
-   * Where this machine is reached for other things than ZooKeeper's votes.
+   * This machine's addresses for traffic other than ZooKeeper's.
    *
    * @param hosts the portals' IP addresses; empty for the machine's address
    * @param admin the admin API's IP address; empty for the machine's address
@@ -34,7 +34,7 @@ public record MachineState(
   public record Networks(List<String> hosts, String admin, List<String> names, String copies) {
     public static final Networks NONE = new Networks(List.of(), "", List.of());
 
-    /** Older versions stored no address for copies. */
+    /** Older versions stored no address for replication. */
     public Networks {
       copies = Objects.requireNonNullElse(copies, "");
     }
@@ -44,7 +44,7 @@ public record MachineState(
     }
   }
 
-  /** How far the machine has come. Repeating a command continues from here. */
+  /** How far the machine's setup has come. Repeating a command continues from here. */
   public enum Stage {
     /** The first member's files are being written. Nothing may run. */
     PREPARING,

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 
 /**
- * TLS between servers, from PEM files: this server's certificate and key, and the authority that
+ * Sets up mutual TLS between servers from PEM files: this server's certificate and key, and the authority that
  * must have signed both sides' certificates. The cluster's secret is still required. Changed files
  * are used from the next connection on.
  */

@@ -38,7 +38,7 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes certificates and keys in PEM, the format that authorities issue. */
+/** Reads and writes certificates and keys in PEM format, and builds TLS contexts from them. */
 public final class PemFiles {
 
   private static final Pattern KEY =
@@ -50,7 +50,7 @@ public final class PemFiles {
   private PemFiles() {}
 
   /**
-   * What a server speaks TLS with. Both may be in one file, as ZooKeeper and its clients want them.
+   * Builds a server's TLS context. The certificate and the key may be in one file, as ZooKeeper and its clients want them.
    * Changed files are used from the next connection on.
    *
    * @param certificate the server's certificate, and those between it and its authority
@@ -82,7 +82,7 @@ public final class PemFiles {
   }
 
   /**
-   * What both ends of a connection speak TLS with, if they know each other by these authorities.
+   * Builds a context for mutual TLS, in which both ends trust these certificate authorities.
    * Changed files are used from the next connection on.
    *
    * @param identity a certificate and its key
@@ -153,7 +153,7 @@ public final class PemFiles {
     return chain;
   }
 
-  /** The certificate with which a chain ends. Callers have their own copy of its root. */
+  /** Returns the certificate of a chain that expires first. Its root is ignored, since clients have their own copy of that. */
   public static X509Certificate firstToExpire(List<X509Certificate> chain) {
     return chain.stream()
         .filter(its -> its.equals(chain.get(0)) || !isRoot(its))

@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Files and directories that hold secrets: nobody but their owner may read them. */
+/**
+ * Reads and creates the files and directories that hold secrets, and makes sure that only their owner can read them.
+ */
 public final class PrivateFile {
 
   private PrivateFile() {}

@@ -24,8 +24,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate and its key, which may be replaced while the process runs. Each handshake looks at
- * the files. Safe for all threads.
+ * A TLS key manager that reloads its certificate and key when their files change, so that a renewal needs no restart. Each handshake checks the files. Safe for all threads.
  */
 final class ReloadingKeys extends X509ExtendedKeyManager {
 

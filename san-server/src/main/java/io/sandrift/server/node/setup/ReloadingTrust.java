@@ -9,7 +9,9 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
-/** Trusts the authorities in a file, which may be replaced while the process runs. */
+/**
+ * A TLS trust manager that reloads its file of certificate authorities when that changes, so that a key rotation needs no restart.
+ */
 final class ReloadingTrust implements X509TrustManager {
 
   private final WatchedFiles<X509TrustManager> file;

@@ -3,9 +3,10 @@ package io.sandrift.volume.backup.format;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many pieces of a backup aren't zeros.
+ * The size of a backup, counted in pieces of 1 MiB.
  *
- * @param added those of them that differ from its base
+ * @param held how many of its pieces aren't zeros
+ * @param added how many of those differ from its base backup
  */
 public record Amounts(long held, long added) {
 

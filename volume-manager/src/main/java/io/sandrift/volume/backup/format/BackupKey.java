@@ -4,7 +4,9 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** A target's key: 32 random bytes, written as 64 hexadecimal digits. */
+/**
+ * Generates and parses the encryption key of a backup target: 32 random bytes, written as 64 hexadecimal digits.
+ */
 public final class BackupKey {
 
   private static final int BYTES = 32;

@@ -7,7 +7,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Has Java compile AES-GCM, once in each process. Java uses the processor's AES instructions only
+ * Warms up the JIT compiler for AES-GCM, once in each process. Java uses the processor's AES instructions only
  * in code that was called many thousand times, which takes gigabytes with one call for each piece.
  * This costs about half a second, and makes the cipher some twenty times faster.
  */

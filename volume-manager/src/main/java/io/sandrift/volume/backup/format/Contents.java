@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a target's list shows.
+ * The result of listing the backups at a target.
  *
- * @param backups by volume and id
- * @param hidden the folders of roots that look empty, and whose name an object has
+ * @param backups sorted by volume and id
+ * @param hidden the backup folders that look empty while an object has the same name; on MinIO, such an object hides the folder's contents
  */
 public record Contents(List<BackupName> backups, List<String> hidden) {
 

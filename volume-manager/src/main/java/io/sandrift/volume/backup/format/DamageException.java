@@ -1,6 +1,8 @@
 package io.sandrift.volume.backup.format;
 
-/** An object of a backup is missing, or isn't what its name says. */
+/**
+ * Signals that an object of a backup is missing or corrupt.
+ */
 public final class DamageException extends RuntimeException {
 
   public DamageException(String object, String fault) {

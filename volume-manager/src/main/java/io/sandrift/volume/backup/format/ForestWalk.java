@@ -10,12 +10,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Visits the objects of several trees, place by place, so that a page which they share is read
- * once. Memory grows with the number of trees, not with their size. Used by one thread.
+ * Visits all objects of several backups' index trees, for garbage collection. It walks the trees in step, so that an index page which they share is read only once. Memory grows with the number of trees, not with their size. Used by one thread.
  */
 public final class ForestWalk {
 
-  /** Runs reads, perhaps several at once, and their sequels in order on the walking thread. */
+  /** Runs reads, perhaps several at once, and their callbacks in order on the walking thread. */
   public interface Reads {
 
     <T> void submit(Supplier<T> read, Consumer<T> then);

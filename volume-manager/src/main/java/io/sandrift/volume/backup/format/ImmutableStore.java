@@ -18,14 +18,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket with locked backups, as it is beneath what an intruder may have done. With the
- * credentials and the key, one can hide objects behind delete markers, and add versions and objects
- * that look right. One can't erase a locked version. So:
+ * A view of an S3 bucket with Object Lock that shows the original backups even after an intruder has tampered with it. With the credentials and the key, an intruder can hide objects behind delete markers, and add versions and objects that look right, but can't erase a locked version. So:
  *
  * <ul>
- *   <li>Delete markers count for nothing. Sandrift erases versions here, and sets none.
- *   <li>A root and the marker are their oldest intact versions. MinIO lets a client backdate one.
- *   <li>A piece or a page is whichever version has the right hash.
+ *   <li>Delete markers are ignored. Sandrift erases versions here, and sets none.
+ *   <li>For a root and for the repository's marker, the oldest intact version is used. MinIO lets a client backdate one.
+ *   <li>For a piece or an index page, any version with the right hash is used.
  *   <li>Only the time at which it was stored tells a forged root from a true one.
  * </ul>
  */
@@ -121,7 +119,7 @@ public final class ImmutableStore implements ObjectStore {
     return store.read(version);
   }
 
-  /** Whether a store's sign of locked backups lies beneath a delete marker. */
+  /** Whether the object that marks a repository as immutable is hidden by a delete marker. */
   public static boolean isMarkerDeleted(VersionedStore store) {
     return store.hasDeleteMarker(MARKER);
   }

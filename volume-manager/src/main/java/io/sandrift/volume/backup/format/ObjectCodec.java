@@ -16,7 +16,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes, compresses and encrypts the content of objects, and reverses that. Safe for all threads.
+ * Hashes, compresses and encrypts the content of backup objects, and reverses that. Safe for all threads.
  */
 final class ObjectCodec {
 

@@ -6,11 +6,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * How a backup stands to others, so that no reader needs their dates.
+ * The part of a backup's manifest that records its relation to other backups, so that backups can be grouped and ordered without trusting their timestamps.
  *
- * @param group the ids of all volumes that were backed up in its moment; empty if it is alone
+ * @param group the ids of all volumes that were backed up together with it; empty if it is alone
  * @param namesakes the highest sequence, at that time, of each other volume that had its name
- * @param earlier the ends of the ids of the volume's earlier backups; see {@link #endsOf}
+ * @param earlier the suffixes of the ids of the volume's earlier backups; see {@link #endsOf}
  */
 public record Relatives(List<String> group, Map<String, Long> namesakes, String earlier) {
 
@@ -22,7 +22,7 @@ public record Relatives(List<String> group, Map<String, Long> namesakes, String 
     namesakes = Map.copyOf(namesakes);
   }
 
-  /** Ids end in random digits, and a few of those keep a root small. */
+  /** Concatenates the last four digits of each id. They are random, and storing no more keeps the root small. */
   public static String endsOf(List<BackupName> backups) {
     return backups.stream().limit(MOST_EARLIER).map(Relatives::end).collect(Collectors.joining());
   }

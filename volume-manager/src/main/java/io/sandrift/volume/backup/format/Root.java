@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a restore needs to know of one backup.
+ * The manifest, or root, of one backup: the volume's properties and access list, and the top of the index tree of its data. A backup exists once its root is written.
  *
  * @param volumeName at the time of the backup
  * @param lineage the id that the volume shares with its clones
@@ -99,7 +99,7 @@ public record Root(
     return descent == null ? null : descent.relatives();
   }
 
-  /** The backups of its moment, with itself; empty if it was made alone, or doesn't say. */
+  /** The backups that were made together with this one, including itself; empty if it was made alone, or doesn't say. */
   public List<BackupName> group() {
     Relatives its = relatives();
     return its == null

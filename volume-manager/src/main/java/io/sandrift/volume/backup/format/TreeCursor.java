@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and changes a backup's tree, with one page of each level in memory. Changed pages are
+ * Reads and changes a backup's index tree, with one page of each level in memory. Changed pages are
  * written under new names, so the tree that it began with stays as it is. It is quickest with
  * ascending pieces. Used by one thread.
  */

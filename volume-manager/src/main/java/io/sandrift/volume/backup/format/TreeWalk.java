@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits the parts in which a backup's tree differs from another tree, in ascending order. Equal
+ * Visits the parts in which a backup's index tree differs from another tree, in ascending order. Equal
  * subtrees aren't read. Used by one thread.
  */
 public final class TreeWalk {
@@ -23,7 +23,7 @@ public final class TreeWalk {
     /** A page is about to be read. */
     default void page(ObjectId page) {}
 
-    /** The page that covers these pieces can't be read. The walk goes on unless this throws. */
+    /** The page that covers these pieces can't be read. The walk continues unless this throws. */
     default void damaged(long first, long end, DamageException damage) {
       throw damage;
     }

@@ -1,6 +1,8 @@
 package io.sandrift.volume.backup.format;
 
-/** The key doesn't suit the target: it is another one, or missing, or the target has none. */
+/**
+ * Signals that an encryption key doesn't match a backup target: it is the wrong key, or is missing, or the target is not encrypted.
+ */
 public final class WrongKeyException extends RuntimeException {
 
   WrongKeyException(String message) {

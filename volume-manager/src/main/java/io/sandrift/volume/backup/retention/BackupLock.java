@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks all that an immutable backup needs, before its root says so.
+ * Sets S3 Object Locks on all objects that an immutable backup needs, before its root is written and declares it locked.
  *
  * <p>Each lock costs requests, and an unchanged piece belongs to every backup. So locks are set for
  * twice the period. With 30 days, the backups of days 0 to 30 are locked until day 60, and lock

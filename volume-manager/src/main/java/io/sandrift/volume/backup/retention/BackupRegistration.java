@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of one backup that keep it safe from collection: register, upload, and write the root.
+ * Protects one backup in progress from concurrent garbage collection. It takes the backup through the steps that {@link TargetLedger} requires: register, upload, and write the root.
  */
 public final class BackupRegistration {
 

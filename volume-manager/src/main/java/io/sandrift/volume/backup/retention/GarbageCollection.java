@@ -23,15 +23,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes deleted backups, and the objects that no other backup names. {@link TargetLedger} says
+ * One run of mark-and-sweep garbage collection at a backup target. It removes deleted backups, and the objects that no remaining backup refers to. {@link TargetLedger} says
  * why it may be paused or killed at any point. Used once, by one thread.
  */
 public final class GarbageCollection {
 
-  /** So many marks take 32 MiB. A larger repository is swept in parts, by hashes. */
+  /** The maximum number of live objects that are marked in one pass, which take 32 MiB. A larger repository is swept in parts, by hashes. */
   public static final int MOST_MARKS = 1 << 22;
 
-  /** The trees of so many backups are walked together, in at most 20 MiB. */
+  /** The maximum number of backups whose trees are walked together, in at most 20 MiB. */
   private static final int MOST_TREES = 256;
 
   /** Another generation has begun, so the list of backups may be incomplete. Nothing is harmed. */
@@ -125,7 +125,7 @@ public final class GarbageCollection {
     return kept.containsAll(lost);
   }
 
-  /** Returns false for a backup that is still locked. It stays whole, and is listed again. */
+  /** Returns false for a backup that is still locked. It stays intact, and is listed again. */
   private boolean remove(BackupName backup) {
     if (repository.immutable().isPresent()) {
       return repository.tryDelete(backup.root());

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Makes a backup in each period, and keeps one for each of the latest periods that have any.
+ * A rule of a backup schedule, such as "daily, keep 7". One backup is due in each period, and the first backup of each of the latest periods that have any is kept.
  *
  * @param keep how many periods
  * @param start when the periods begin; null in stored rules means midnight UTC
@@ -88,7 +88,7 @@ public record RetentionRule(Interval every, int keep, TimeOfDay start) {
     return backups.stream().filter(backup -> backup.scheduled() && !kept.contains(backup)).toList();
   }
 
-  /** What a replaced rule would keep, had it gone on making a backup in each period. */
+  /** What a replaced rule would keep, had it continued to make a backup in each period. */
   private List<Root> stillKept(List<Root> backups, Instant now) {
     List<Root> newestFirst = kept(backups);
     long missed =

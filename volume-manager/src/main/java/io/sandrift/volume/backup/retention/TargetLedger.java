@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the servers of the writing cluster agree on about one repository. Immutable; each change is
+ * The shared state that lets garbage collection run safely beside backups and restores at one target: the running jobs, the deleted backups, and the current generation. Immutable; each change is
  * stored by compare-and-set, and may be applied twice.
  *
  * <p>A server may pause for any time before a request to the target, and S3 can't refuse a late
@@ -54,7 +54,7 @@ public record TargetLedger(
   /** Keeps the ledger well below the size of a znode. */
   public static final int MOST_DELETED = 4000;
 
-  /** No request is under way for so long. */
+  /** An announcement expires after this time, since no request stays in flight for so long. */
   private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofDays(30);
 
   /** Where the ledger is kept. */
@@ -83,7 +83,7 @@ public record TargetLedger(
    */
   public record Sweep(long atMillis, boolean isCurrent) {}
 
-  /** A write of a root that may be under way. */
+  /** A write of a root that may be in flight. */
   public record Announcement(BackupName backup, long atMillis) {}
 
   public TargetLedger {

@@ -1,5 +1,5 @@
 /**
- * Decides which backups and objects may go, and deletes them. {@link
+ * Retention and garbage collection of backups: decides which backups have expired and which objects are unused, and deletes them. {@link
  * io.sandrift.volume.backup.retention.TargetLedger} explains why that is safe beside running
  * backups.
  *

@@ -15,7 +15,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Objects as files below a directory, which must exist. */
+/**
+ * An {@link ObjectStore} that keeps objects as files below a directory, such as an NFS mount. The directory must exist.
+ */
 final class DirectoryStore implements ObjectStore {
 
   private final Path root;

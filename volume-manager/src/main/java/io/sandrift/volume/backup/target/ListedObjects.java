@@ -6,8 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Small objects in memory, each for as long as the store's lists show the tag that it was read
- * with. Without them, each hourly backup would read the roots of all kept backups. Safe for all
+ * An LRU cache of small objects of a store. An entry stays valid for as long as the store's listings show the ETag or version with which it was read. Without the cache, each hourly backup would read the roots of all kept backups. Safe for all
  * threads.
  */
 public final class ListedObjects {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Named objects that are written whole. Names are paths with slashes. Safe for all threads. Methods
+ * The storage interface of a backup target: named objects that are written atomically. Names are paths with slashes. Safe for all threads. Methods
  * block, try once, and throw {@link TargetException}.
  */
 public interface ObjectStore {

@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What an S3 server has answered, and what a failure means. */
+/**
+ * An HTTP response of an S3 server. It translates a failure into a transient or permanent {@link TargetException} with advice for the user.
+ */
 record S3Answer(int status, Map<String, List<String>> headers, byte[] content) {
 
   private static final Pattern FULL =

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Objects below a prefix of an S3 bucket. Apart from versions and locks, it uses only what all
+ * An {@link ObjectStore} that keeps objects below a prefix of an S3 bucket. Apart from versions and locks, it uses only what all
  * stores have: signatures of version 4, and GET, HEAD, PUT, DELETE and ListObjectsV2.
  */
 final class S3Store implements VersionedStore {

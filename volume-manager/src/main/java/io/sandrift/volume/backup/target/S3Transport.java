@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the S3 client's signed requests. The client's own transport can't trust a private
+ * Sends the S3 client library's signed requests through the JDK's HTTP client. The client's own transport can't trust a private
  * authority, follows redirects, and has no time limit for sending.
  */
 final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClient {

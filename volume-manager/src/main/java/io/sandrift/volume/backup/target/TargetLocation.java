@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a target is. It holds no secret.
+ * The address of a backup target, an S3 bucket or a directory, from which its {@link ObjectStore} is opened. It holds no secret.
  *
  * @param url {@code s3://BUCKET/PREFIX} or {@code file:///DIRECTORY}
  * @param endpoint the S3 server's URL; empty for a directory, and for Amazon's S3

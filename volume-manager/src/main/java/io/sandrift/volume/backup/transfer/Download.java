@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a volume equal to a backup. It writes no piece whose hash is wrong. Used once. */
+/** Restores a backup into a volume, piece by piece, with checkpoints for resuming. It never writes a piece whose hash is wrong. Used once. */
 public final class Download {
 
   private static final byte[] ZEROS = new byte[Repository.PIECE_BYTES];
@@ -27,7 +27,7 @@ public final class Download {
     public static final Position START = new Position(0, PieceRanges.NONE);
   }
 
-  /** The backup that the volume equals can't be read, so only {@link #replace} can go on. */
+  /** The backup that the volume equals can't be read, so only {@link #replace} can continue. */
   public static final class BaseLostException extends RuntimeException {
 
     BaseLostException(DamageException cause) {

@@ -1,6 +1,8 @@
 package io.sandrift.volume.backup.transfer;
 
-/** Paces a transfer, counts its work, and may end it by throwing. */
+/**
+ * The callbacks by which a job throttles a backup transfer, counts its bytes, and asks for checkpoints. It aborts the transfer by throwing.
+ */
 public interface Supervisor {
 
   /** Waits until another piece may be moved. Called by the driving thread. */

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a snapshot's pieces, and builds their tree. The tree names only objects of the upload's own
+ * Uploads a snapshot's changed pieces to a backup target, and builds the backup's index tree. The tree names only objects of the upload's own
  * generation and of its base, because collection spares exactly those. Used once.
  */
 public final class Upload {
@@ -99,7 +99,7 @@ public final class Upload {
     String hash = repository.hash(content);
     boolean isKnown = known != null && known.hash().equals(hash);
     ObjectId object = isKnown ? Objects.requireNonNull(known) : new ObjectId(hash, generation);
-    // A damaged piece is sent under its old name, which mends the earlier backups too.
+    // A damaged piece is sent under its old name, which repairs the earlier backups too.
     if (base.damaged().contains(piece) || (!isKnown && !repository.has(object))) {
       supervisor.written(repository.write(object, content));
     }

@@ -16,7 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all that some backups need, and finds every backup that the damage affects. Used once. */
+/**
+ * Verifies backups by reading all their objects, and finds every backup that shares a damaged one. Used once.
+ */
 public final class Verification {
 
   /** With more bad pieces than this, whole backups count as damaged. */

@@ -12,16 +12,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs a few tasks at a time on other threads, and hands their results to the driving thread in the
- * order of submission. Used by one thread.
+ * An adaptive window of concurrent requests to a backup target. It runs tasks on other threads, and hands their results to the calling thread in the order of submission. Used by one thread.
  *
- * <p>A distant target needs more tasks at once: six, and as many as have ended within four round
- * trips. So the window doubles until the link or the processors are busy, and stays small on a thin
- * link, where many requests at once would all time out.
+ * <p>A distant target needs more concurrency. The window's size is six, plus the number of tasks that have ended within the last four round trips. So it doubles until the link or the processors are busy, and stays small on a slow link, where many concurrent requests would all time out.
  */
 public final class Window implements ForestWalk.Reads, AutoCloseable {
 
-  /** The most at once. Each holds a few MiB. */
+  /** The maximum number of concurrent tasks. Each holds a few MiB. */
   public static final int TASKS = 64;
 
   private static final int LEAST_TASKS = 6;
@@ -49,7 +46,7 @@ public final class Window implements ForestWalk.Reads, AutoCloseable {
     this.recentNanos = 4 * roundTrip.toNanos();
   }
 
-  /** Starts a task, after waiting for room. Throws what an earlier task has thrown. */
+  /** Starts a task, after waiting for a free slot. Throws what an earlier task has thrown. */
   @Override
   public <T> void submit(Supplier<T> task, Consumer<T> then) {
     while (running.size() >= size) {

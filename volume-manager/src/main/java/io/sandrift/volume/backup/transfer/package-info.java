@@ -1,8 +1,7 @@
 /**
- * Moves pieces between a volume and a repository: backup, restore and verification. Each can be
- * told to go on from a position, and needs the same memory for any size of volume.
+ * Moves pieces between a volume and a repository: backup, restore and verification. A backup or a restore can resume from a saved position. Memory use doesn't depend on the volume's size.
  *
- * <p>Called by a server's backup jobs. One thread drives a transfer, and lends work on pieces to an
+ * <p>Called by a server's backup jobs. One thread drives a transfer, and hands the work on pieces to an
  * executor. Volumes are reached through interfaces, so this package knows no server.
  */
 @NullMarked
