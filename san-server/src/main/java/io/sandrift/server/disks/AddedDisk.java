@@ -18,7 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** An added disk while it is open: its path, and the probe that finds it in trouble. */
+/**
+ * An open data disk that an administrator has added to the server, with its mount point and its health probe. The probe thread notices when the disk is unmounted or its file system shuts down, and refreshes its free space.
+ */
 final class AddedDisk {
 
   private static final Duration PROBE_PAUSE = Duration.ofMillis(250);
@@ -82,7 +84,7 @@ final class AddedDisk {
     return disk;
   }
 
-  /** Never waits for the disk. */
+  /** Determines the disk's current state. Never waits for the disk. */
   Disk.State judge() {
     DiskWatch watch = disk.store().health().watch();
     if (watch.isBusy()) {

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * The devices beneath a mounted file system, as Linux counts their I/O.
+ * Reads the I/O counters that Linux keeps for the block devices beneath a mounted file system. They help to tell a slow disk from a hung one, and show the I/O of all processes.
  *
- * @param statistics their files {@code stat} in sysfs; none if Linux shows none, as for ZFS
+ * @param statistics the devices' {@code stat} files in sysfs; empty if Linux shows none, as for ZFS
  */
 record BlockDevice(List<Path> statistics) {
   private static final int COMPLETED_READS = 0;

@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from a disk's store for a move, and waits for the result unless the disk hangs. */
+/**
+ * Blocking wrappers around a store's asynchronous reads, for moves between disks. Each waits for the result, unless the disk hangs.
+ */
 final class BlockingReads {
   /** Long, since a drive takes seconds to fail the read of each bad sector. */
   private static final long TIMEOUT_MINUTES = 3;

@@ -23,7 +23,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out what an added disk has lost, and reports that before the disk is used. Blocks. */
+/**
+ * Checks an added disk before it is used: whether it was restored from a backup, has a damaged write log, or has lost unflushed writes. It records any such loss in the partition maps. It also marks the replicas of an abandoned disk as out of sync. Blocks.
+ */
 public final class DiskArrivals {
   private static final Logger LOG = LoggerFactory.getLogger(DiskArrivals.class);
   private static final long LIMIT_SECONDS = 30;
@@ -81,7 +83,7 @@ public final class DiskArrivals {
     counters.include(added.disk(), added.mount());
   }
 
-  /** Takes the copies on a disk that is given up out of their sets. */
+  /** Removes the replicas on an abandoned disk from their in-sync sets. */
   void withdraw(int disk) {
     new OldCopies(
             self,
@@ -100,7 +102,7 @@ public final class DiskArrivals {
     }
   }
 
-  /** The disks that were found old since that time, in words. */
+  /** Messages about the disks that were found to be restored or to have a damaged write log since that time. */
   List<String> restoredSince(Instant time) {
     return restored.entrySet().stream()
         .filter(each -> each.getKey().isAfter(time))

@@ -17,14 +17,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** Decides which partitions leave a disk, and where they go. Pure. */
+/**
+ * Chooses which partitions move off a filling or draining disk, and to which other disks of the same server. Pure.
+ */
 final class DiskBalance {
   private static final double LEAST_GAP = 0.04;
 
   /** Partitions move together up to this size, since each move ends with a short pause. */
   private static final long BATCH_BYTES = 1L << 30;
 
-  /** A disk that takes copies. */
+  /** The class and fill level of a disk that accepts new replicas. */
   record Site(String diskClass, Fullness fullness) {}
 
   /**
@@ -69,8 +71,7 @@ final class DiskBalance {
   }
 
   /**
-   * The target stays emptier than the source was, so that nothing moves straight back. A move that
-   * costs a class or the trash takes no more than gives the source room again.
+   * The target stays emptier than the source was, so that nothing moves straight back. A move that changes the disk class or needs the trash's space takes only enough to bring the source below "nearly full".
    */
   private static Shedding shedding(Site from, int to, Site site, Admission terms) {
     Fullness source = from.fullness;
@@ -89,7 +90,7 @@ final class DiskBalance {
         source.isAbove(Level.NEARLY_FULL) ? most : even);
   }
 
-  /** The partitions with data that fit into a shedding. */
+  /** The partitions with data that together fit into this many bytes. */
   static List<Integer> toShed(Map<Integer, Long> sizes, long bytes) {
     List<Integer> chosen = new ArrayList<>();
     long sum = 0;

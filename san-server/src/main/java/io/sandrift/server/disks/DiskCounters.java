@@ -33,9 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognises an added disk that was restored from a backup. Each disk has a counter, which is
- * raised on the disk first, and then in ZooKeeper and in the data directory. See {@link
- * Freshness#compareDisk}. Safe for all threads; blocks.
+ * Detects an added disk that was restored from a backup. Each disk has a counter, which is incremented on the disk first, and then in ZooKeeper and in the data directory. So a restored disk has a lower counter than they do. See {@link Freshness#compareDisk}. Safe for all threads; blocks.
  */
 public final class DiskCounters implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCounters.class);
@@ -87,7 +85,7 @@ public final class DiskCounters implements AutoCloseable {
     }
   }
 
-  /** Whether ZooKeeper vouches for no disk of this server, as after a recovery of the catalog. */
+  /** Whether ZooKeeper has a counter for no disk of this server, as after a recovery of the catalog. */
   public boolean areAllUnknown() {
     return inZooKeeper().isEmpty();
   }
@@ -96,7 +94,7 @@ public final class DiskCounters implements AutoCloseable {
     rounds.start();
   }
 
-  /** Enters a new disk, before the list names it. */
+  /** Creates the counter of a new disk, before the list names it. */
   void begin(int disk) {
     publish(Map.of(disk, 0L));
   }
@@ -190,7 +188,7 @@ public final class DiskCounters implements AutoCloseable {
     };
   }
 
-  /** A disk that fails or hangs is left out; those who wait for the raise hear of it. */
+  /** A disk that fails or hangs is left out; callers that wait for the increment get an error. */
   private void raiseNow() throws IOException {
     // A disk that is being opened raises its counter first, and is included afterwards.
     Map<Disk, Path> all = Map.copyOf(mounts);

@@ -21,11 +21,13 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The alerts of this server's disks. */
+/**
+ * Finds the alert conditions of this server's disks, such as a missing, hung, full, worn or failing disk.
+ */
 public final class DiskFindings {
   private DiskFindings() {}
 
-  /** The troubles of drives and added disks. Those of the data directory are the server's own. */
+  /** The problems of drives and added disks. Those of the data directory are the server's own. */
   public static List<Finding> of(DiskService service, Disks open, Instant restoredSince) {
     List<Finding> findings = new ArrayList<>();
     service

@@ -15,13 +15,13 @@ import org.apache.curator.framework.CuratorFramework;
  * Records in the partition maps what a disk has lost, before that disk is used. It blocks, and may
  * be interrupted at any point: the next opening then finds the same loss.
  *
- * @param refreshMaps has the open volumes take note
+ * @param refreshMaps makes the open volumes read their partition maps again
  */
 public record DiskLosses(
     ServerId self, CuratorFramework zookeeper, CatalogMirror mirror, Runnable refreshMaps) {
 
   /**
-   * Takes the copies on an old disk, or on one with a damaged log, out of their sets.
+   * Removes the replicas on a restored disk, or on one with a damaged write log, from their in-sync sets.
    *
    * @return what that means for the volumes, in words
    */

@@ -47,15 +47,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each disk its turn, and does what {@link MovePolicy} chooses for it. One move at a time, on
- * one thread.
+ * Moves replicas between the disks of this server, to drain a disk, to relieve a full one, or to follow the planner. It also releases the replicas of a dead disk, so that they are rebuilt. It visits the disks in rotation, and does what {@link MovePolicy} chooses for each. One move at a time, on one thread.
  */
 final class DiskMover {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMover.class);
   private static final Duration REJOIN_LIMIT = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(20);
 
-  /** After this time, the work on one disk lets the others have a turn. */
+  /** The time slice for one disk, after which the mover visits the others. */
   private static final Duration TURN = Duration.ofSeconds(1);
 
   /** A disk that has refused a write within this time may have writes waiting for it. */
@@ -69,7 +68,7 @@ final class DiskMover {
   }
 
   /**
-   * Takes this server off the replicas of some partitions, if they still have these entries.
+   * Removes this server from the replica lists of some partitions, if they still have these entries.
    * Blocks.
    */
   interface Resignation {
@@ -141,13 +140,13 @@ final class DiskMover {
         && work(disk).preserved.stream().allMatch(id -> copies.spec(id).isEmpty());
   }
 
-  /** Has the next round try again what has failed. */
+  /** Makes the next run retry failed moves at once. */
   void hasten() {
     byDisk.values().forEach(DiskWork::hasten);
   }
 
   /**
-   * Returns whether work is left for the next round.
+   * Returns whether work is left for the next run.
    *
    * @param survey asks the servers about the copies of a lineage
    */
@@ -245,7 +244,7 @@ final class DiskMover {
     move(work, disk, id, targets, () -> disks.planned().containsKey(id));
   }
 
-  /** Goes on with a disk's pass for one turn, or begins one. */
+  /** Continues the pass over a disk's lineages for one time slice, or begins a new pass. */
   private void pass(
       DiskWork work, @Nullable Disk disk, Function<VolumeId, List<PartitionCopies>> survey) {
     if (work.pass.isEmpty()) {
@@ -291,7 +290,7 @@ final class DiskMover {
     return entry -> MovePolicy.step(work.state, entry, copies.self()) == step;
   }
 
-  /** Gives up the copies on a disk that doesn't work, as far as they can be rebuilt. */
+  /** Releases the replicas on a disk that doesn't work, as far as they can be rebuilt. */
   private void giveUp(DiskWork work, VolumeId id, Function<VolumeId, List<PartitionCopies>> survey)
       throws StoreException {
     List<Integer> stale = copies.partitionsOn(work.number, id, takes(work, Step.RELEASE));
@@ -395,7 +394,7 @@ final class DiskMover {
     return true;
   }
 
-  /** Sheds from the disks that have refused writes. Tells whether such a write may fit now. */
+  /** Moves partitions off the disks that have refused writes. Tells whether such a write may fit now. */
   boolean makeRoom() {
     List<Disk> full =
         disks.working().stream()
@@ -409,7 +408,7 @@ final class DiskMover {
     } catch (StoreException e) {
       LOG.debug("A disk doesn't tell its space: {}", e.getMessage());
     }
-    // A disk that is reclaiming space has room again in a moment.
+    // A disk that is reclaiming space has free space again in a moment.
     full.forEach(disk -> shed(work(disk.number()), disk, disk.usage().reclaiming() == 0));
     long lately = clock.getAsLong() - RECLAIMING.toNanos();
     return full.stream().anyMatch(disk -> work(disk.number()).relievedAt > lately);

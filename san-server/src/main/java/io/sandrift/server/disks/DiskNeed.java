@@ -12,16 +12,16 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * What the catalog expects of a disk, whether its server runs or not.
+ * The volumes that depend on one disk according to the catalog, whether its server runs or not.
  *
  * @param id as in its {@link DiskLabel}
- * @param volumes those with copies on it
+ * @param volumes those with replicas on it
  * @param lastCopies those with a partition that is in sync only there
  */
 public record DiskNeed(UUID id, String name, List<String> volumes, List<String> lastCopies) {
 
   /**
-   * The disks of one server that weren't given up.
+   * The disks of one server that aren't abandoned or being erased.
    *
    * @param cluster as in their labels
    */

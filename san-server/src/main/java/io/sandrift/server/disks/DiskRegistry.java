@@ -29,10 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's disks and locations in ZooKeeper. Safe for all threads.
+ * Reads and writes this server's disk list in ZooKeeper, and its locations: the disk on which each of its replicas is stored. Safe for all threads.
  *
- * <p>Only this server writes them, so it reads them once. It must not follow later changes: a
- * ZooKeeper that was emptied would make every location look empty.
+ * <p>Only this server writes these records, so it reads them once. It must not follow later changes: a ZooKeeper that was emptied would make every location look empty.
  */
 public final class DiskRegistry implements LocationRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskRegistry.class);
@@ -129,7 +128,7 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
           && find(id).filter(known -> known.lastMove() >= its.lastMove()).isEmpty()
           && its.toList().stream()
               .allMatch(disk -> disk == Locations.NONE || disks().contains(disk))) {
-        // A partition without a location would never leave its set, and would read as zeros.
+        // A partition without a location would never be marked as out of sync, and would read as zeros.
         save(id, its.orElse(find(id).orElse(Locations.FIRST_DISK)));
       }
     }
@@ -191,7 +190,7 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
   }
 
   /**
-   * Takes back a change that has failed, so that it can't take effect at the next start. Blocks.
+   * Rolls back a change that has failed, so that it can't take effect at the next start. Blocks.
    */
   synchronized void settle() {
     if (isInDoubt) {

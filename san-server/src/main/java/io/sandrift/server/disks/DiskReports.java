@@ -25,7 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells users how this server's disks are. Safe for all threads; doesn't wait for added disks. */
+/**
+ * Builds the status of this server's disks for users, with advice on what to do. Safe for all threads; doesn't wait for added disks.
+ */
 final class DiskReports {
   private record Condition(State state, String advice) {}
 
@@ -40,7 +42,7 @@ final class DiskReports {
   private volatile IntFunction<Activity> activity = disk -> Activity.NONE;
   private volatile Supplier<BalanceState> balance = () -> BalanceState.EMPTY;
 
-  /** As of the last look at the drives. */
+  /** Whether the cluster encrypts its disks, as of the last check of the drives. */
   volatile boolean encrypts;
 
   DiskReports(
@@ -81,7 +83,7 @@ final class DiskReports {
     return shares;
   }
 
-  /** What a disk keeps for good, in words. */
+  /** A message about the orphaned copies that a disk preserves, if it has any. */
   Optional<String> preserved(int disk) {
     List<VolumeName> names =
         mover.work(disk).preserved.stream()

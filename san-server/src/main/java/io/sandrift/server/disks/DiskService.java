@@ -40,8 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the commands and questions about this server's disks. A command is checked and recorded
- * here, and {@link DiskUpkeep} carries it out, so it goes on after a restart. Safe for all threads.
+ * The entry point for commands and queries about this server's disks: add, drain, remove and status. A command is validated and recorded here. {@link DiskUpkeep} carries it out in the background, so it continues after a restart. Safe for all threads.
  */
 public final class DiskService implements AutoCloseable {
 
@@ -73,12 +72,11 @@ public final class DiskService implements AutoCloseable {
 
   private volatile BooleanSupplier isInMaintenance = () -> false;
 
-  /** Until the mode is known, only full disks shed. */
+  /** Until the mode is known, partitions move only off full disks. */
   private volatile Supplier<Mode> mode = () -> Mode.FULL;
 
   /**
-   * @param beforeFirstDisk shuts out the versions that would take the data directory for all there
-   *     is
+   * @param beforeFirstDisk locks out the older versions that would treat the data directory as the only disk
    */
   public DiskService(
       DiskSetup setup,
@@ -179,7 +177,7 @@ public final class DiskService implements AutoCloseable {
     List<Path> wanted = new ArrayList<>();
     for (Path mount : mounts) {
       if (newDisks.check(mount, registry.list(), others, mayShare)) {
-        // A trial's directory has only the alert.
+        // A plain directory for a trial isn't refused for lack of encryption; it only raises the alert.
         if (!allowsPlain
             && !mayShare
             && setup.encrypts().getAsBoolean()
@@ -269,7 +267,7 @@ public final class DiskService implements AutoCloseable {
   }
 
   /**
-   * Drains and erases a working disk, or gives up one that doesn't work.
+   * Drains and erases a working disk, or abandons one that doesn't work.
    *
    * @return the volumes that lose their only copy in sync
    */
@@ -445,7 +443,7 @@ public final class DiskService implements AutoCloseable {
             .toList());
   }
 
-  /** The disks that were found old since that time, in words. */
+  /** Messages about the disks that were found to be restored or to have a damaged write log since that time. */
   public List<String> restoredSince(Instant time) {
     return arrivals.restoredSince(time);
   }

@@ -9,7 +9,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
 /**
- * Who this server is, and how it uses disks.
+ * The server's identity and the settings that its disk management needs.
  *
  * @param catalogFile the copy of the catalog in the data directory
  * @param root absolute; disks are mounted directly below it

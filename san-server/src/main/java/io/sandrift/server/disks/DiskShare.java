@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one disk has of a lineage.
+ * The partitions of a lineage that are stored on one disk, and the space that they take.
  *
  * @param diskClass null if it isn't known
  * @param partitions those whose copy at this server is on the disk

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One disk, as users see it.
+ * The status of one disk, as the admin API reports it.
  *
  * @param advice what is wrong and what to do; empty if all is well
  * @param trashBytes what the trash takes of the used bytes
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param slow why it counts as slow, and what to do; null if it doesn't
  * @param failing why its drive is about to fail; null if nothing says so
  * @param worn the same for a drive that should be replaced in time
- * @param hot what is wrong around its drive; null if nothing says so
+ * @param hot its drive's temperature or enclosure warning; null if nothing says so
  * @param smartAgeSeconds the age of its drives' oldest report; null if one has none
  * @param plain null unless it lacks the encryption that the cluster has
  */

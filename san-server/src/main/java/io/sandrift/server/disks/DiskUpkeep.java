@@ -35,8 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background work of a server with added disks: the mover's rounds, the end of each removal,
- * and the locations of new copies. Safe for all threads.
+ * Runs the background work of a server that has added disks: it drives the {@link DiskMover}, completes the removal of disks, and assigns new replicas to disks. Safe for all threads.
  */
 final class DiskUpkeep {
   private static final Logger LOG = LoggerFactory.getLogger(DiskUpkeep.class);
@@ -102,7 +101,7 @@ final class DiskUpkeep {
             LockSupport::parkNanos);
   }
 
-  /** Begins the rounds, once there is an added disk. May be called again. */
+  /** Starts the periodic work, once there is an added disk. May be called again. */
   void start(
       Function<VolumeId, List<PartitionCopies>> survey,
       BooleanSupplier isInMaintenance,
@@ -185,7 +184,7 @@ final class DiskUpkeep {
     }
   }
 
-  /** Whether any set counts on a disk. */
+  /** Whether a disk holds any replica that counts as in sync. */
   private boolean isCountedOn(int disk) {
     return copies.lineagesOn(disk).stream()
         .flatMap(

@@ -28,8 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the listed disks wherever they are mounted, and tells {@link Disks} how they are. Safe for
- * all threads.
+ * Finds this server's added disks by their labels, wherever they are mounted, and opens them. It then monitors their health, reports it to {@link Disks}, and closes a disk that has vanished. Safe for all threads.
  */
 final class DiskWatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatcher.class);
@@ -235,7 +234,7 @@ final class DiskWatcher implements AutoCloseable {
     return false;
   }
 
-  /** Has the label name today's data directory. A disk that takes no write is judged later. */
+  /** Updates the label to name the current data directory. If the disk can't be written, the health check notices that later. */
   private void updateLabel(DiskList.Entry entry, Path mount) {
     try {
       DiskLabel current = DiskLabel.of(entry.id(), setup);
@@ -249,7 +248,7 @@ final class DiskWatcher implements AutoCloseable {
     }
   }
 
-  /** False if the disk was given up, or the server stops. */
+  /** False if the disk is abandoned or being erased, or the server stops. */
   private synchronized boolean admit(DiskList.Entry entry, AddedDisk added) {
     if (isClosed
         || registry

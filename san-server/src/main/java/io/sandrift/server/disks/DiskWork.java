@@ -12,17 +12,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the moves off one disk are. Changed on the mover's thread, whose clock gives the times.
+ * The progress of the moves off one disk, as the {@link DiskMover} tracks it. Changed on the mover's thread; all times are from the mover's clock.
  */
 final class DiskWork {
   private static final Duration REST = Duration.ofSeconds(10);
 
   final int number;
 
-  /** The lineages of which the disk has copies that stay for good. */
+  /** The lineages of which the disk has orphaned copies that must not be erased. */
   final Set<VolumeId> preserved = ConcurrentHashMap.newKeySet();
 
-  /** The lineages that the pass has yet to finish. A pass of hours takes many turns. */
+  /** The lineages that the pass has yet to finish. A pass of hours takes many time slices. */
   final Deque<VolumeId> pass = new ArrayDeque<>();
 
   State state = State.SERVING;
@@ -70,7 +70,7 @@ final class DiskWork {
     return now < restsUntil;
   }
 
-  /** Has the next turn try again what has failed. */
+  /** Makes the next time slice retry failed moves at once. */
   void hasten() {
     restsUntil = Long.MIN_VALUE;
     pass.clear();

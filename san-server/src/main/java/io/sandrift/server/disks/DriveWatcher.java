@@ -27,8 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the drives beneath this server's disks, and drains a disk whose drive is failing. One
- * thread calls {@link #look}, and any thread the others.
+ * Monitors the SMART reports of the physical drives beneath this server's disks, and drains a disk whose drive is failing. One thread calls {@link #look}; any thread may call the other methods.
  */
 final class DriveWatcher {
   private static final Logger LOG = LoggerFactory.getLogger(DriveWatcher.class);
@@ -91,7 +90,7 @@ final class DriveWatcher {
         .or(() -> recovery(disk));
   }
 
-  /** Else a disk would stay drained without a word. */
+  /** The warning for a disk whose drive no longer reports its failure. Without it, the disk would stay drained with no explanation. */
   private Optional<SmartWarning> recovery(int disk) {
     return registry
         .list()
@@ -227,7 +226,7 @@ final class DriveWatcher {
     return Drive.areOne(drives.getOrDefault(disk, List.of()));
   }
 
-  /** All go at once or none, lest one failing disk get another's copies. A RAID mends itself. */
+  /** Drains all failing disks together or none, so that one doesn't receive another's replicas. A RAID is skipped, since it repairs itself. */
   private void drainFailing() {
     Set<Integer> failing =
         disks.takingCopies().stream()

@@ -19,9 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a partition at its location before its leftover on another disk is erased, and takes the
- * blocks that are damaged there from the leftover, if they provably have the same version. Used by
- * one thread; blocks.
+ * Verifies a moved partition on its new disk before the orphaned copy on the old disk is erased. It repairs damaged blocks from the orphaned copy, if that provably has the same version of them. Used by one thread; blocks.
  */
 final class LeftoverRepair {
   private static final int GRAIN_BYTES = PartitionLedger.GRAIN_BYTES;

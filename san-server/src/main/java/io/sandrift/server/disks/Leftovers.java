@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the verdicts on what moves have left on a disk. Used by the mover's thread; blocks.
+ * Erases the orphaned copies that moves have left on a disk, once {@code LocationChoice} finds that this is safe. Used by the mover's thread; blocks.
  */
 record Leftovers(
     MovableCopies copies,
@@ -81,7 +81,7 @@ record Leftovers(
     if (strays.isEmpty()) {
       return true;
     }
-    // A spare catalog must not name a location whose data are gone.
+    // A backup of the catalog on an added disk must not name a location whose data are gone.
     saveSpares.run();
 
     HostedLineage volume = copies.volumes().open(spec.id()).join();

@@ -12,8 +12,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Lets the copies of a dead disk be rebuilt on this server's other disks only while those have
- * room. The primaries rebuild the rest at other servers. Safe for all threads.
+ * Reserves space on this server's other disks for rebuilding the replicas of a dead disk, and admits only those that fit. The primaries rebuild the rest on other servers. Safe for all threads.
  */
 final class LocalRebuilds {
   private final ServerId self;
@@ -30,7 +29,7 @@ final class LocalRebuilds {
     this.roomBytes = roomBytes;
   }
 
-  /** Sets room aside for all these copies, or for none. */
+  /** Reserves space for all these copies, or for none. */
   synchronized boolean admits(VolumeId id, Set<Integer> partitions, long bytesEach) {
     partitions.forEach(partition -> arriving.remove(new PartitionId(id, partition)));
     if (!partitions.isEmpty()
@@ -41,7 +40,7 @@ final class LocalRebuilds {
     return true;
   }
 
-  /** The space that is set aside. Other new replicas must not count on it. */
+  /** The space that is reserved. Other new replicas must not count on it. */
   synchronized long arrivingBytes() {
     arriving
         .keySet()

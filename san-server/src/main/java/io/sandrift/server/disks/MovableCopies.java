@@ -23,7 +23,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Finds this server's copies on its disks, and opens them for a move. Safe for all threads. */
+/**
+ * Lists the replicas that are stored on each disk of this server, and opens their lineages for a move. Safe for all threads.
+ */
 record MovableCopies(
     ServerId self,
     Disks disks,

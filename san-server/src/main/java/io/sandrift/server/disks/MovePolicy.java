@@ -33,7 +33,7 @@ public final class MovePolicy {
     OVERDUE
   }
 
-  /** What a disk does in its turn. */
+  /** What the mover does in a disk's time slice. */
   public enum Duty {
     WAIT,
     /** Takes the {@link Step} of each copy, one lineage after the other. */
@@ -65,7 +65,7 @@ public final class MovePolicy {
   }
 
   /**
-   * @param mode in {@code full} the planner evens the disks out, and only full ones shed
+   * @param mode in {@code full} the planner evens the disks out, and the mover relieves only full ones
    * @param isResting whether the work for this disk has lately failed, or found nothing to do
    */
   public static Duty duty(State state, Mode mode, boolean isResting, boolean isInPass) {
@@ -87,7 +87,7 @@ public final class MovePolicy {
     };
   }
 
-  /** Whether a replica that has moved is back in its set, or has none to return to. */
+  /** Whether a replica that has moved is back in its in-sync set, or has none to return to. */
   static boolean hasRejoined(PartitionEntry before, PartitionEntry now, ServerId self) {
     return before.inSync().size() == 1
         || !before.inSync().contains(self)

@@ -24,8 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies some partitions of a lineage from one disk to others, with their snapshots, and notes what
- * is written meanwhile. Used by one thread; blocks.
+ * Copies some partitions of a lineage, with their snapshots, from one disk of this server to others. It tracks the grains that hosts write meanwhile, so that they can be copied again. Used by one thread; blocks.
  */
 final class PartitionCopier implements AutoCloseable {
   private static final int GRAIN_BYTES = PartitionLedger.GRAIN_BYTES;

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** In a cluster that encrypts, a disk without dm-crypt takes copies only with consent. */
+/**
+ * Enforces the rule for unencrypted disks: in a cluster that encrypts, a disk without dm-crypt gets replicas only with an administrator's consent. It builds the refusal and the alert.
+ */
 public final class PlainDisks {
   private PlainDisks() {}
 

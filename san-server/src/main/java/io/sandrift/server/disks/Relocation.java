@@ -38,16 +38,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the locations of some partitions of one open lineage. Used by one thread; blocks.
+ * Moves some partitions of one open lineage to other disks of the same server, while hosts keep using them. Used by one thread; blocks.
  *
  * <pre>
  * copy all ─▶ compare ─▶ copy what was written ─▶ suspend ─▶ copy the rest ─▶ flush ─▶ ledgers ─▶ record ─▶ resume
  * </pre>
  *
- * <p>To a replica, the suspension is a restart of its server: it returns with the same data, marks
- * and record, and catches up. Requests for a single copy wait. Until the record is saved the
- * targets hold only leftovers, so an interrupted move starts over. After it they get their move
- * numbers, and only then their requests.
+ * <p>To a replica, the suspension looks like a restart of its server: it returns with the same data, resync marks and replica record, and catches up. Requests for a partition with a single copy wait. Until the new locations are recorded, the targets hold only orphaned data, so an interrupted move starts over. After that, the targets get their move numbers, and only then requests.
  */
 final class Relocation {
   private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
@@ -80,7 +77,7 @@ final class Relocation {
           });
     }
 
-    /** Of the source's block at an offset in the volume. */
+    /** How up to date the source's block is at an offset in the volume. */
     Recency recency(int partition, long offset) {
       return targets.containsKey(partition) && !written.mayContain(offset)
           ? Recency.SAME

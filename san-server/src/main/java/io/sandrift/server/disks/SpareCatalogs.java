@@ -37,9 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the server's copy of the catalog on its added disks too, for the day that all system disks
- * are lost together with ZooKeeper. A spare may lag by seconds, so it counts as a restored backup.
- * It lacks the cluster's secret, since disks leave the machine. Safe for all threads.
+ * Keeps a backup of the server's copy of the catalog on each added disk, in case all system disks are lost together with ZooKeeper. Such a spare may lag by seconds, so it counts as a restored backup. It omits the cluster's secret, since disks leave the machine. Safe for all threads.
  */
 public final class SpareCatalogs implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpareCatalogs.class);
@@ -168,7 +166,7 @@ public final class SpareCatalogs implements AutoCloseable {
   }
 
   /**
-   * The newest whole spare on the disks of the server that a data directory belongs to. A disk that
+   * The newest intact spare on the disks of the server that a data directory belongs to. A disk that
    * was missing for long may name that server's former directory.
    */
   public static Optional<SavedCatalog> newest(Path root, UUID dataId) {

@@ -38,11 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this server's disk with ZooKeeper at the start and after each reconnection, and keeps
- * the disk's copy of the catalog current in between. After a contradiction it saves nothing more.
+ * Detects whether this server's data directory or ZooKeeper was restored from a backup, by comparing the two at startup and after each reconnection. In between, it keeps the disk's copy of the catalog up to date. Once the two contradict each other, it saves nothing more.
  *
- * <p>Safe for all threads. The copy is changed by the starting thread, and from {@link #begin} on
- * by {@code catalog-copy} alone.
+ * <p>Safe for all threads. The copy is changed by the starting thread, and from {@link #begin} on only by the thread {@code catalog-copy}.
  */
 public final class CatalogCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogCheck.class);
@@ -77,7 +75,7 @@ public final class CatalogCheck implements AutoCloseable {
     /** The disk and ZooKeeper agree. */
     record Current() implements Result {}
 
-    /** The disk's copies must leave their sets before {@link #begin}. */
+    /** The disk's replicas must be removed from their in-sync sets before {@link #begin}. */
     record OldDisk(String reason) implements Result {}
 
     /**

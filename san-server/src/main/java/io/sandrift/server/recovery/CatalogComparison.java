@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * How a server's disk and ZooKeeper compare. Pure.
+ * The result of comparing a server's saved catalog and counter with ZooKeeper's: which of the two is outdated, if either is. Pure.
  *
  * @param reason in words, unless the verdict is {@code CURRENT}
  */

@@ -32,8 +32,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a running server may open, change or free a lineage as the catalog has it. Safe
- * for all threads.
+ * Keeps a running server from opening, changing or freeing a lineage on the basis of a catalog that may have been restored from a backup. It allows that only once enough servers have compared ZooKeeper with their disks. Safe for all threads.
  */
 public final class CatalogGuard implements CatalogChecks, AutoCloseable {
   /** After a cold start, the other servers get this long before their absence raises an alert. */
@@ -79,7 +78,7 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
   }
 
   /**
-   * Returns once the lineage is saved. A disk that takes no copy is no reason to refuse.
+   * Returns once the lineage is saved. A failure to write the saved catalog is no reason to refuse.
    *
    * @throws CatalogException if the lineage may not be served
    */
@@ -95,7 +94,7 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
   /**
    * Returns once the lineage is saved.
    *
-   * @throws CatalogException if nothing may be freed by it
+   * @throws CatalogException if none of the lineage's data may be freed now
    */
   public void beforeCollecting(Lineage lineage) {
     await(save(lineage.id()));

@@ -14,8 +14,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Compares a running server with a ZooKeeper that it hasn't connected to yet. Blocks on the probe,
- * and never on the disk or on the server's own client.
+ * Checks quickly whether a ZooKeeper contradicts what a running server knows, before the server connects to it. It blocks on a separate probe connection, and never on the disk or on the server's own client.
  */
 record CatalogProbe(ZooKeeper probe) {
 

@@ -12,16 +12,13 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a witness vouch that ZooKeeper wasn't restored, as a server does that has kept running: it
- * remembers the {@link CheckedServers}, and puts them back when a rebooted server starts the list
- * anew. It runs in the process of a ZooKeeper member. A restored leader can still replace that
- * member's data, which shows in the servers' counters.
+ * Lets a witness confirm that ZooKeeper wasn't restored from a backup, as a server does that has kept running. It remembers the {@link CheckedServers}, and puts them back when a rebooted server resets the list. It runs in the process of a ZooKeeper member. A restored leader can still replace that member's data, which it detects from the servers' counters.
  *
  * <p>Blocks on ZooKeeper. For one thread.
  */
 public final class CatalogWitness {
 
-  /** Time for a reboot. It is granted only if the others had no majority to go on with. */
+  /** Time for a reboot. It is granted only if the others have no quorum without this witness. */
   static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
 
   private final CuratorFramework zookeeper;

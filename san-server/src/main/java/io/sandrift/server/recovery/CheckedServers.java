@@ -17,18 +17,14 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * The servers that have compared their disks with this ZooKeeper, and agree with it.
+ * The list of servers that have compared their disks with this ZooKeeper, and found no sign that it was restored from a backup.
  *
- * <p>The list is a znode, so a restored ZooKeeper brings an old one back. A server therefore
- * believes it only if ZooKeeper can't have been restored unnoticed: either this server has kept in
- * touch with it, or its session comes from the same ZooKeeper process as one that the list names.
- * Otherwise it starts the list anew, and the servers that have kept running put back what they
- * know.
+ * <p>The list is a znode, so a restored ZooKeeper brings an old one back. A server therefore trusts it only if ZooKeeper can't have been restored unnoticed: either this server has stayed in contact with it, or its session comes from the same ZooKeeper process as one that the list names. Otherwise it resets the list, and the servers that have kept running add back what they know.
  *
  * <p>Safe for all threads. Changes block on ZooKeeper.
  */
 public final class CheckedServers {
-  /** A server that is out of touch for longer may have missed too much to vouch for ZooKeeper. */
+  /** A server that is out of touch for longer may have missed too much to confirm that ZooKeeper wasn't restored. */
   static final Duration LONGEST_ABSENCE = Duration.ofMinutes(1);
 
   /**
@@ -103,7 +99,7 @@ public final class CheckedServers {
     hasKeptInTouch = true;
   }
 
-  /** Takes up a change of the list, and adds servers to it. */
+  /** Reads a change of the list, and adds servers to it. */
   synchronized void update(long session, Set<ServerId> more) {
     merge(true, session, more);
   }
@@ -157,7 +153,7 @@ public final class CheckedServers {
     return Json.stored(FORMAT, stored);
   }
 
-  /** A list that can't be read vouches for nobody. */
+  /** A list that can't be read counts as empty. */
   private static Stored decode(ChildData znode) {
     try {
       return Json.readStored(znode.getData(), FORMAT, Stored.class);

@@ -8,7 +8,7 @@ import java.util.UUID;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Which cluster a ZooKeeper or a disk belongs to.
+ * Identifies the cluster that a ZooKeeper or a disk belongs to, and the generation of its catalog.
  *
  * @param generation raised by each recovery; transaction ids compare only within one
  * @param recoveredMillis when the last recovery was; 0 if there was none

@@ -12,9 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises a counter on request, every few seconds while what it stands for changes, every few
- * minutes otherwise, and at a stop. Safe for all threads. The server's counter and those of its
- * added disks have a thread each, so that a hung disk doesn't hold the server up.
+ * Schedules the increments of a counter by which a restored backup is detected. It increments the counter on request, every few seconds while the data change, every few minutes otherwise, and at shutdown. Safe for all threads. The server's counter has one thread and the counters of its added disks have another, so that a hung disk doesn't block the server.
  */
 public final class CounterRounds implements AutoCloseable {
 
@@ -41,7 +39,7 @@ public final class CounterRounds implements AutoCloseable {
   private int idleRounds;
 
   /**
-   * @param activity asked in each round; changes whenever a raise is due
+   * @param activity polled in each run; changes whenever a raise is due
    * @param afterRound follows the raises that nobody has asked for
    */
   public CounterRounds(String thread, LongSupplier activity, Raise raise, Runnable afterRound) {
@@ -52,7 +50,7 @@ public final class CounterRounds implements AutoCloseable {
   }
 
   /**
-   * The rounds of the server's own counter. They also retry a copy of the catalog that has failed.
+   * The schedule for the server's own counter. It also retries a failed save of the catalog.
    *
    * @param writes changes whenever the store is written
    */

@@ -6,7 +6,7 @@ import io.sandrift.volume.text.Words;
 import java.nio.file.Path;
 import java.util.List;
 
-/** How ZooKeeper's state of a lineage relates to the one that a server has kept. Pure. */
+/** The result of comparing ZooKeeper's state of a lineage with the state that version 0.2.0 saved on a server's disk. Pure. */
 enum LineageVerdict {
   /** ZooKeeper has the same or a later one. */
   CURRENT,

@@ -38,8 +38,7 @@ import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Removes the replicas of a data directory that was restored from an older copy from their in-sync
- * sets, at startup and before anything is opened. It may be interrupted at any point: the directory
+ * Handles a data directory or disk that was restored from a backup: it removes the replicas there from their in-sync sets, before any of them is opened. It may be interrupted at any point: the directory
  * counts as old until its counter is raised, so the next start repeats the work. Blocks on the disk
  * and on ZooKeeper.
  */

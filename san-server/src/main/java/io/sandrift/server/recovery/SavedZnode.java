@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * A znode as a server has seen it.
+ * One znode in a server's saved copy of the catalog.
  *
  * @param zxid the transaction that last changed its data
  * @param changedMillis the time of that transaction, by ZooKeeper's clock

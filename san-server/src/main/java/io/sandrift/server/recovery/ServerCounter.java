@@ -18,8 +18,7 @@ import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * This server's counter, on its disk and in ZooKeeper; see {@link Freshness}. Safe for all threads;
- * blocks on both.
+ * A counter that this server increments both on its disk and in ZooKeeper. If one of the two is restored from a backup, its value is behind the other's; see {@link Freshness}. Safe for all threads; blocks on the disk and on ZooKeeper.
  */
 public final class ServerCounter {
   private final CuratorFramework zookeeper;

@@ -2,7 +2,9 @@ package io.sandrift.server.recovery;
 
 import io.sandrift.volume.catalog.UnavailableException;
 
-/** A lineage can't be opened until more servers have checked ZooKeeper. */
+/**
+ * Thrown when a lineage can't be opened until more servers have confirmed that ZooKeeper wasn't restored from a backup.
+ */
 public final class UnconfirmedCatalogException extends UnavailableException {
   UnconfirmedCatalogException(String message) {
     super(message);

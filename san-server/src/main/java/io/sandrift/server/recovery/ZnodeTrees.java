@@ -14,7 +14,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Requests to ZooKeeper that the checks and the recovery share. All of them block. */
+/**
+ * The ZooKeeper requests that restore detection and catalog recovery share, such as listing the children of many znodes. They block, except for {@link #session}.
+ */
 public final class ZnodeTrees {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
 

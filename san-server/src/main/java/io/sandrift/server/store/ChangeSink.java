@@ -1,6 +1,8 @@
 package io.sandrift.server.store;
 
-/** Receives the ranges in which two views differ, in ascending order. */
+/**
+ * Receives the byte ranges in which two views of a volume (such as two snapshots) differ, in ascending order.
+ */
 @FunctionalInterface
 public interface ChangeSink {
 

@@ -18,15 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that limits the loss from a power cut. It clears the {@link StaleChecksumMap} for
- * regions not written for a minute, and makes records of damage durable. It also flushes pending
- * layers, for hosts that never flush. It sleeps when there is no such work.
+ * The background thread that limits how much a power cut leaves unverified. It clears the {@link StaleChecksumMap} marks of regions that weren't written for a minute, and makes the records of damaged blocks durable. It also flushes snapshot layers that have pending blocks, for hosts that never flush. It sleeps when there is no such work.
  */
 final class ChecksumMarkClearer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChecksumMarkClearer.class);
 
-  /** Minimum time between rounds, so that one sync serves much damage. */
+  /** Minimum time between runs, so that one sync records many damaged blocks. */
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The kernel has written most pages back by then, so that the syncs cost little. */
@@ -42,7 +40,7 @@ final class ChecksumMarkClearer implements AutoCloseable {
   /** Whether a clearing is planned. */
   private volatile boolean hasWork = true;
 
-  /** Whether a round is wanted before that. */
+  /** Whether a run is needed before that, to save new damage. */
   private volatile boolean isUrgent;
 
   /**

@@ -16,21 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that makes checksums durable when writes pause, and raises each {@link SnapshotSeal}.
- * After a power cut, only a durable checksum can tell a good block from a rotten one. Idle until it
- * is started. Its methods are safe for all threads.
+ * The background thread that syncs a store's checksum files whenever writes pause, and advances each {@link SnapshotSeal}. After a power cut, only a durable checksum can tell a good block from a corrupt one. Idle until it is started. Its methods are safe for all threads.
  */
 public final class ChecksumSyncer {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChecksumSyncer.class);
 
-  /** No write for so long is a pause, on a fast disk. */
+  /** On a fast disk, this much time without a write counts as a pause. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** The least time between two syncs, so that a trickle of writes doesn't pay for one each. */
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The pause after a seal was held up, since looking for doubts reads the index. */
+  /** The delay before sealing is retried. It is long, since the search for unverified blocks reads the index. */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   private final ExtentStore store;
@@ -79,7 +77,7 @@ public final class ChecksumSyncer {
     }
   }
 
-  /** A doubted block may be good, and must not come under a seal. */
+  /** An unverified block may be good, so it must not be sealed: it would then count as damaged. */
   private boolean isFreeOfDoubts(LineageStore lineage) throws StoreException {
     StoreDamage damage = store.damage();
     return damage.doubtedBlocks() == 0

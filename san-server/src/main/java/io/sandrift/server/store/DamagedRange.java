@@ -3,9 +3,9 @@ package io.sandrift.server.store;
 import java.util.List;
 
 /**
- * Adjacent damaged blocks of one slot.
+ * A run of adjacent damaged blocks in one slot of a stripe unit, with the volumes and snapshots that it affects.
  *
- * @param offset in the unit, in bytes
- * @param views the numbers of those that show them, ascending; at least one
+ * @param offset in the stripe unit, in bytes
+ * @param views the numbers of the views that read these blocks, ascending; at least one
  */
 public record DamagedRange(long unit, int offset, int length, List<Long> views) {}

@@ -6,10 +6,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 
 /**
- * Reads past the page cache while nearly all short reads miss it, since filling it costs more
- * processor time than the rest of such a read. An event loop begins those of its turn together, and
- * ends them itself. Some reads still go through the cache: they warm it, and show when it begins to
- * pay. Safe for all threads; a lost count costs only time.
+ * Sends short reads to the disk as asynchronous direct I/O while nearly all of them miss the page cache. Filling the cache costs more processor time than the rest of such a read. An event loop submits the reads of one iteration together, and completes them itself. Some reads still go through the cache: they warm it, and show when it becomes useful again. Safe for all threads; a lost counter update costs only time.
  */
 final class DirectReads {
   /** The cache counts as cold if at most {@link #FEW_HITS} of so many reads found their data. */
@@ -69,7 +66,7 @@ final class DirectReads {
     batches.add(volume, read);
   }
 
-  /** Leaves those in the batch that it hasn't begun. */
+  /** Submits the batch's reads. Those that it couldn't submit stay in the list. */
   private void begin(List<Read> batch) {
     AioQueue queue = AioQueue.ofThisThread();
     if (queue == null) {

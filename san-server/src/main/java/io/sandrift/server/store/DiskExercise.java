@@ -10,8 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps a disk busy with a scratch file, for a probe of its speed. Each step writes one access,
- * syncs it, and reads it past the page cache. Reads alone would come from the disk's own cache.
+ * Generates load on a disk with a scratch file, to measure the disk's speed. Each step writes 64 KiB, syncs it, and reads it back from the disk rather than the page cache. A test of reads alone would only measure the drive's own cache.
  */
 public final class DiskExercise {
 
@@ -30,9 +29,9 @@ public final class DiskExercise {
   }
 
   /**
-   * Blocks, on a hung disk for good.
+   * Blocks; on a hung disk, forever.
    *
-   * @param lane differs between threads that run side by side
+   * @param lane a number that differs between concurrent threads, and selects the scratch file
    */
   public void run(int lane, BooleanSupplier goesOn) throws IOException {
     byte[] noise = new byte[DiskMeter.ACCESS_BYTES];

@@ -1,8 +1,7 @@
 package io.sandrift.server.store;
 
 /**
- * Distinguishes a failed disk from a bad spot: on a failed disk, reads and writes fail in one unit
- * after another, and none succeeds. Safe for all threads.
+ * Distinguishes a failed disk from a bad sector. The disk counts as failed when I/O has failed in three stripe units in a row, with no success in between. Safe for all threads.
  */
 final class DiskFailureDetector {
 

@@ -47,7 +47,7 @@ public final class DiskHealth {
     return hasFailed.getAsBoolean();
   }
 
-  /** Whether I/O is in progress, and none of it ends. */
+  /** Whether I/O is in progress, and none of it completes. */
   public synchronized boolean isHung() {
     long now = nanoTime.getAsLong();
     if (!isHung) {
@@ -57,7 +57,7 @@ public final class DiskHealth {
     return isHung;
   }
 
-  /** Whether a hang has gone on for {@link #LONG_HANG} since it was first noticed. */
+  /** Whether a hang has lasted for {@link #LONG_HANG} since it was first noticed. */
   public synchronized boolean hasHungForLong() {
     return isHung() && nanoTime.getAsLong() - hungSinceNanos >= LONG_HANG.toNanos();
   }

@@ -6,9 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Times the requests that wait for one disk. Each kind is timed apart, so that many quick requests
- * don't hide a few slow ones. What the page cache answers at once isn't timed. Safe for all
- * threads.
+ * Measures the latency and busy time of one disk. Reads, writes and syncs are timed separately, so that many fast requests don't hide a few slow ones. Requests that the page cache answers at once aren't timed. Safe for all threads.
  */
 public final class DiskMeter {
 
@@ -18,13 +16,13 @@ public final class DiskMeter {
   /** What a request waits for. */
   public enum Kind {
     READ,
-    /** The page cache, which takes no more for now. */
+    /** A write waits because the page cache accepts no more data for now. */
     WRITE,
     SYNC
   }
 
   /**
-   * Sums over some requests.
+   * Totals for a set of requests.
    *
    * @param busyNanos the time in which any of them waited
    * @param waitedNanos the waits of all of them, also of those that haven't ended
@@ -44,7 +42,7 @@ public final class DiskMeter {
   }
 
   /**
-   * The sums since the store was opened.
+   * The totals since the store was opened.
    *
    * @param readBytes that the page cache didn't have at once
    * @param writtenBytes whether they have reached the disk or not

@@ -9,8 +9,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
- * Times the store's requests, but only while somebody listens; otherwise a request pays for one
- * field read. Safe for all threads.
+ * Reports the latency of each of a store's requests to listeners. Requests are timed only while there is a listener; otherwise a request pays for one field read. Safe for all threads.
  */
 public final class DiskTimes {
 
@@ -37,7 +36,7 @@ public final class DiskTimes {
     set(listeners.stream().filter(other -> !other.equals(listener)).toList());
   }
 
-  /** Lets the listeners hear of another store's requests, too. */
+  /** Reports another store's requests to the same listeners. */
   public synchronized void include(DiskTimes other) {
     others.add(other);
     other.set(listeners);

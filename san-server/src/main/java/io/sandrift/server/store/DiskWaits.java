@@ -7,9 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that waits for one disk. Callers say what they wait for, and only this table says how that
- * counts: for the {@link DiskWatch}, which notices a hang, and for the {@link DiskMeter}, which
- * tells how busy the disk is. Safe for all threads.
+ * Records each wait for one disk in the right counters. A caller says what kind of wait it has, and this class alone decides how that counts for the {@link DiskWatch}, which detects hangs, and for the {@link DiskMeter}, which measures how busy the disk is. Safe for all threads.
  */
 public final class DiskWaits {
 
@@ -25,7 +23,7 @@ public final class DiskWaits {
   /** Work that may have to wait for a sync, and so may take long. */
   public final Wait behindSync;
 
-  /** The same for a write that is watched already. The probe then keeps it from looking hung. */
+  /** The same for a write that hang detection counts already. The {@link WriteProbe} then keeps the disk from looking hung. */
   final Wait writeBehindSync;
 
   /** A record on its way to the write log. */

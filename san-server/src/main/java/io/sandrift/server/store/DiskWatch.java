@@ -12,8 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Notices a disk that hangs: reads, writes or syncs are under way, and none of them ends. A long
- * queue that moves is no hang, even if it is the kernel's: see {@link #noteDeviceWrites}.
+ * Detects a hung disk: reads, writes or syncs are in flight, and none of them completes in time. A long queue that makes progress isn't a hang, even if it is the kernel's queue: see {@link #noteDeviceWrites}.
  */
 public final class DiskWatch {
 
@@ -22,7 +21,7 @@ public final class DiskWatch {
   /** How long I/O may wait behind the kernel's writeback, while the device completes that. */
   private static final Duration BUSY_LIMIT = Duration.ofSeconds(10);
 
-  /** Counts on any thread. */
+  /** Counts the started and the completed operations of one kind. Any thread may call it. */
   static final class Progress {
     private final LongAdder begun = new LongAdder();
     private final LongAdder ended = new LongAdder();
@@ -30,7 +29,7 @@ public final class DiskWatch {
     private long seenEnded = -1;
     private long movedAt;
 
-    /** Of work that nobody watches. */
+    /** A counter that isn't checked for hangs. */
     static Progress unwatched() {
       return new Progress(LIMIT);
     }
@@ -65,10 +64,10 @@ public final class DiskWatch {
     }
   }
 
-  /** Those that don't end within their call. On an added disk, none does. */
+  /** The reads that don't complete within the submitting call. On an added disk, that is all of them. */
   final Progress reads = new Progress(LIMIT);
 
-  /** An added disk's reads that wait on its threads: cached ones go on beside a hang. */
+  /** An added disk's reads that wait on its threads: cached reads still complete during a hang. */
   final Progress misses = new Progress(LIMIT);
 
   final Progress writes = new Progress(LIMIT);
@@ -76,7 +75,7 @@ public final class DiskWatch {
   /** A healthy disk with much to write back takes its time. */
   final Progress syncs = new Progress(Duration.ofSeconds(30));
 
-  /** Each thread's calls of the store. One may hang while the others go on. */
+  /** Each thread's calls of the store. One may hang while the others continue. */
   private final Map<Thread, Progress> callers = new ConcurrentHashMap<>();
 
   // Guarded by this.
@@ -102,7 +101,7 @@ public final class DiskWatch {
     return syncs.isBusy();
   }
 
-  /** Submits a request, and watches the call. The caller watches what goes on after it. */
+  /** Submits a request, and watches the call. The caller must watch any work that continues after the call returns. */
   public void submit(Stage store, BlockRequest request) {
     Progress calls = callers.computeIfAbsent(Thread.currentThread(), any -> new Progress(LIMIT));
     calls.begin();
@@ -147,7 +146,7 @@ public final class DiskWatch {
     }
   }
 
-  /** To be asked several times a second. */
+  /** Whether all I/O makes progress. To be called several times a second. */
   synchronized boolean isWell(long now, int stretch) {
     callers.keySet().removeIf(thread -> !thread.isAlive());
     if (deviceWrites != seenDeviceWrites) {

@@ -40,12 +40,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One disk's extents. Opened once by its disk and closed by it; its methods are safe for all
- * threads.
+ * The storage engine of one disk: it keeps the volumes' stripe units in flat files, with an index in RocksDB, checksums and a write log. Its disk opens it once and closes it. Its methods are safe for all threads.
  *
- * <p>What is promised: a write that was completed survives the process; one that was flushed
- * survives the machine; a slot never shows one volume what another has written; bytes that the disk
- * has changed are not served.
+ * <p>It guarantees that a completed write survives a crash of the process, that a flushed write survives a power cut, that a reused slot never shows one volume the data of another, and that bytes which the disk has corrupted are not served.
+ *
+ * <p>See docs/decisions/0001-extents-in-flat-files-map-in-rocksdb.md.
  */
 public final class ExtentStore implements AutoCloseable {
 
@@ -111,7 +110,7 @@ public final class ExtentStore implements AutoCloseable {
 
   private final DiskMeter meter = new DiskMeter();
 
-  /** For {@link StoreOpener}, which enters what the index knows, and then starts it. */
+  /** For {@link StoreOpener}, which registers the index's volumes, and then starts it. */
   ExtentStore(
       Path directory,
       StoreOptions options,
@@ -300,8 +299,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /**
-   * Whether there is space beyond the reserve. If not, all is read and written over as before, and
-   * only what takes space is refused.
+   * Whether there is space beyond the reserve. If not, reads and overwrites still work, and only writes that need new space are refused.
    */
   public boolean hasRoom() {
     return space.disk().hasRoom(System.nanoTime());
@@ -353,7 +351,7 @@ public final class ExtentStore implements AutoCloseable {
     return damage;
   }
 
-  /** Ends the threads, makes everything durable, and lets go of the directory. */
+  /** Stops the threads, makes everything durable, and unlocks the directory. */
   @Override
   public void close() {
     synchronized (this) {
@@ -435,7 +433,7 @@ public final class ExtentStore implements AutoCloseable {
     return waits;
   }
 
-  /** Counts the writes of this run that have taken a way. */
+  /** The counter of the writes that have taken this path since the start. */
   public LongAdder writes(WriteWay way) {
     return Objects.requireNonNull(writes.get(way));
   }
@@ -558,7 +556,7 @@ public final class ExtentStore implements AutoCloseable {
         });
   }
 
-  /** Enters a volume that the index knows. */
+  /** Registers a volume that is in the index. */
   synchronized LineageStore enter(VolumeSummary summary, long syncedGeneration) {
     LineageStore volume = new LineageStore(this, summary, syncedGeneration);
     volumes.put(summary.id(), volume);
@@ -566,9 +564,9 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /**
-   * Begins to serve, once everything was read and found whole.
+   * Begins to serve, once everything was read and found intact.
    *
-   * @param used the slots that have an owner, for each family that has any
+   * @param used the slots that have an owner, for each pool that has any
    * @param replay null unless the last run has left a write log
    */
   void start(Map<SlotPool, BitSet> used, @Nullable LogReplay replay)

@@ -12,9 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layers of one 64 KiB grain within a range of keys, as they go from store to store. It names
- * no slot and nothing of other grains. Blocks of zeros are told by a mask, and in layer (0, 0) not
- * at all.
+ * All snapshot layers of one 64 KiB grain, in the format in which they are copied from one store to another. A long history is split into parts, each for a range of layer keys. It refers to no slot and to no other grain. Blocks of zeros are sent only as bits of a mask, and in layer (0, 0) not at all.
  *
  * <pre>
  *   first branch (8) number (8)    next branch (8) number (8), both 0 in the last part
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     then the low bits of the {@link BlockChecksum} (4) of each of those that is damaged
  * </pre>
  *
- * <p>It neither retains nor releases its buffer, and doesn't move its indices.
+ * <p>It neither retains nor releases its buffer, and doesn't move the buffer's indices.
  */
 public record GrainHistory(ByteBuf bytes) {
 
@@ -47,7 +45,7 @@ public record GrainHistory(ByteBuf bytes) {
    *
    * @param data the blocks that are held, one after the other
    * @param damaged those of them that are damaged at the source
-   * @param sums theirs, one after the other
+   * @param sums the checksums of the damaged blocks, one after the other
    */
   record Content(int held, int zeroed, ByteBuf data, int damaged, ByteBuf sums) {
     static final Content NONE = new Content(0, 0, Unpooled.EMPTY_BUFFER, 0, Unpooled.EMPTY_BUFFER);

@@ -9,11 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one step of a copy between stores carries: the histories of neighbouring grains of a unit.
- * Only the first may go on from an earlier part, and only the last may be unfinished.
+ * The data of one step of a copy between stores: a {@link GrainHistory} for each of some adjacent grains of a stripe unit. Only the first may continue an earlier part, and only the last may be incomplete.
  *
- * @param firstGrain its number within the unit
- * @param doubts the blocks that a power cut has left in doubt; no other server is told of them
+ * @param firstGrain its number within the stripe unit
+ * @param doubts the blocks that a power cut has left unverified; they are never sent to another server
  */
 public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Doubt> doubts) {
 
@@ -49,7 +48,7 @@ public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Doubt>
     return firstGrain + grains.size();
   }
 
-  /** Where a copy goes on that ends before this grain; null if it is through. */
+  /** Where the next part begins, for a copy that stops before grain {@code end}; null if the copy is complete. */
   public @Nullable Place nextBefore(int end) {
     GrainHistory.Cursor more = grains.get(grains.size() - 1).next();
     if (more != null) {

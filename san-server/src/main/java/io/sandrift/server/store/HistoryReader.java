@@ -22,7 +22,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** Reads one {@link HistoryPart}. Used once, by one thread, which waits for the disk. */
+/**
+ * Reads the data and snapshot layers of some grains into a {@link HistoryPart}, for a copy to another store. Used once, by one thread, which waits for the disk.
+ */
 final class HistoryReader {
   /** A part of this length takes no further grain. */
   private static final int ENOUGH_BYTES = 2 << 20;
@@ -97,7 +99,7 @@ final class HistoryReader {
     }
   }
 
-  /** Asks for all blocks at once, since each would otherwise take a turn at a busy disk. */
+  /** Asks for all blocks at once, since each would otherwise wait in a busy disk's queue by itself. */
   private void prefetch(UnitLayers layers) throws IOException {
     int offset = from.grain() * BlockMasks.GRAIN_BYTES;
     if (offset % (SlotPool.PREFETCH_BYTES / 2) == 0) {

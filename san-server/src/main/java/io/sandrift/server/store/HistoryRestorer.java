@@ -21,13 +21,9 @@ import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * Makes the layers of some grains what another store's {@link HistoryPart} says. Used once, by one
- * thread, which waits for the disk. Nobody writes the grains meanwhile.
+ * Applies a {@link HistoryPart} from another store, so that the grains get the same data and snapshot layers here. Used once, by one thread, which waits for the disk. Nobody writes the grains meanwhile.
  *
- * <p>Blocks that are equal aren't touched. Two stores may also show the same bytes from different
- * layers, since each merges in its own time. So blocks are first added, then rewritten, then
- * dropped, with a flush wherever a step relies on those before: a view that read the same in both
- * stores still does after a power cut at any moment. Most copies need no flush.
+ * <p>Blocks that are already equal aren't touched. Two stores may also hold the same bytes in different layers, since each merges layers at its own pace. So blocks are first added, then rewritten, then dropped, with a flush wherever a step relies on the earlier ones. A view that read the same data in both stores then still does so after a power cut at any moment. Most copies need no flush.
  */
 final class HistoryRestorer {
 

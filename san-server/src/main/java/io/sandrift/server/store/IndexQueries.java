@@ -23,10 +23,12 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** Answers from a volume's index alone, without a lock. Safe for all threads. */
+/**
+ * Computes the changed ranges between two snapshots, and the space that snapshots and partitions take, from a volume's index. It reads no data and takes no lock. Safe for all threads.
+ */
 final class IndexQueries {
 
-  /** Up to this size of a volume's slots, each is looked at for a size. */
+  /** Up to this total size of a volume's slots, space is counted exactly. Above it, it is estimated. */
   private static final long EXACT_BYTES = 4L << 30;
 
   private final UnitRecords records;

@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does a store's I/O on the calling thread, without a hand-off. Safe for all threads.
+ * Runs a store's I/O on the calling thread, which saves the hand-off to a thread pool. Safe for all threads.
  *
- * <p>An isolated store does that only through {@link LoopCalls}, so a hang stops no event loop.
- * While a loop has left one of its calls behind, all its I/O goes to its own threads.
+ * <p>An isolated store does that only through {@link LoopCalls}, so that a hung disk stops no event loop. While a loop has abandoned a hung call of this store, all of the store's I/O goes to the store's own threads.
+ *
+ * <p>See docs/decisions/0002-io-on-the-event-loop.md.
  */
 final class InlineIo {
   private static final Logger LOG = LoggerFactory.getLogger(InlineIo.class);
@@ -48,7 +49,7 @@ final class InlineIo {
     }
   }
 
-  /** The same as on an isolated store: only a loop tries it, between its turns. */
+  /** The same as on an isolated store: only a loop tries it, between two iterations. */
   void attemptOnLoop(
       Object subject, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
     Call call = new Call(() -> guarded(subject, work), then);
@@ -61,7 +62,7 @@ final class InlineIo {
   }
 
   /**
-   * Has the calling loop make a call between its turns, which may block.
+   * Has the calling loop make a call that may block, between two iterations.
    *
    * @param otherwise runs instead on other threads, and while a loop waits for this disk
    */

@@ -3,7 +3,9 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.IoStatus;
 import java.io.IOException;
 
-/** Ends work on a unit with a status whose cause needs no further line in the log. */
+/**
+ * Aborts work on a stripe unit with a given status. The cause needs no further log line.
+ */
 final class IoStatusException extends IOException {
 
   private final IoStatus status;

@@ -8,12 +8,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The threads that wait for one disk. Idle ones end. Safe for all threads. */
+/**
+ * The thread pools that do the blocking I/O of one disk. Idle threads exit. Safe for all threads.
+ */
 final class IoThreads implements Executor {
 
   /**
-   * How much I/O may wait for a thread; more of it is answered with UNAVAILABLE, and the initiator
-   * comes again.
+   * How much I/O may wait for a thread; more of it is answered with UNAVAILABLE, and the initiator retries.
    */
   private static final int MAX_WAITING_IO = 16 * 1024;
 

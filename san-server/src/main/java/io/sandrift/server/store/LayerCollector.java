@@ -17,16 +17,15 @@ import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * Gives back the space of a volume's deleted views, by the plans of {@link MergePlanner}. Units are
- * taken in batches, and no lock of theirs is held across a flush:
+ * The garbage collector for deleted snapshots and clones: it frees the blocks that no remaining view reads, and merges layers, as {@link MergePlanner} plans it. It handles stripe units in batches, and holds none of their locks across a flush:
  *
  * <pre>
  *   trim ─▶ flush ─▶ copy ─▶ flush ─▶ merge
  * </pre>
  *
- * <p>A unit with nothing left to do is marked, and not read again until its records change or a
- * view goes that may concern it. So a pass that was stopped goes on where it was. One thread at a
- * time.
+ * <p>A stripe unit with nothing left to do is marked as done. It isn't read again until its records change, or a view that may affect it is deleted. So an interrupted pass resumes where it stopped. One thread at a time.
+ *
+ * <p>See docs/decisions/0012-snapshots.md.
  */
 final class LayerCollector {
 
@@ -100,8 +99,7 @@ final class LayerCollector {
    * Whether no unit has a layer of these branches. Units that have one are looked at by the next
    * pass.
    *
-   * @param isFinal whether a yes must last: through a power cut, and against copies from other
-   *     stores
+   * @param isFinal whether a result of true must stay true, even after a power cut or a copy from another store
    */
   synchronized boolean isFreeOf(Set<Long> branches, boolean isFinal) {
     if (isFinal) {

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
 
-/** Reads and writes of a unit by a view's resolved map. Callers hold the unit's lock. */
+/**
+ * Reads and writes a stripe unit that has snapshot layers, using the view's {@link ResolvedUnit} to locate each block. Callers hold the stripe unit's lock.
+ */
 final class LayeredIo {
 
   private final UnitRecords records;

@@ -45,9 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One lineage's share of this store: a volume, its snapshots and their clones. Each request says by
- * its {@link View} which of them it means. Safe for all threads; reads and writes are done on the
- * calling thread while an {@link IoDispatcher} says that this doesn't make it wait.
+ * Serves the requests for one lineage (a volume with its snapshots and clones) on one disk. A request's {@link View} says which volume or snapshot it addresses. Safe for all threads. Reads and writes run on the calling thread as long as the {@link IoDispatcher} expects them not to block.
  *
  * <p>A thread that is in one of its methods must not be interrupted: that would close the files.
  */
@@ -112,7 +110,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /**
    * Takes it out of the index, and ends all use: every later request is answered with UNAVAILABLE,
-   * and none is under way when this returns, but for flushes, which end with that too.
+   * and none is in flight when this returns, except for flushes, which also end with UNAVAILABLE.
    */
   void retire() throws RocksDBException {
     io.retire();
@@ -153,7 +151,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   // ---- Requests.
 
-  /** For a partition with one copy, which has no marks. */
+  /** For a partition with one copy, which has no resync marks. */
   @Override
   public void submit(BlockRequest request) {
     if (request.operation() == BlockRequest.Operation.WRITE) {
@@ -171,7 +169,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     submitUnlogged(request);
   }
 
-  /** For a replica, which has chosen the way of its write itself. */
+  /** For a replica, which has chosen the path of its write itself. */
   public void submitUnlogged(BlockRequest request) {
     store.times().follow(id, request);
     switch (request.operation()) {
@@ -584,7 +582,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /**
    * Replaces the lost or doubted sectors that a view shows, in whichever layer they are, without
-   * blocking. Nobody may have written them since another copy's were salvaged.
+   * blocking. Nobody may have written them since the good sectors were read from the other copy.
    *
    * @param view gives null once the view is gone; then nothing is done
    */
@@ -599,7 +597,7 @@ public final class LineageStore implements Stage, ExtentUsage {
         () ->
             io.alone(
                 unit,
-                "mended",
+                "repaired",
                 () -> new UnitDamage(records, unit).repair(view.get(), offset, good)),
         status -> written(unit, offset, good.bytes().capacity(), status, completion));
   }
@@ -612,10 +610,10 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * Has the {@link SnapshotSeal} cover the points up to a number, in the background. To be repeated
+   * Has the {@link SnapshotSeal} cover the snapshots up to a number, in the background. To be repeated
    * now and then.
    *
-   * @param number no point up to it is still being taken
+   * @param number no snapshot up to it is still being taken
    */
   public void seal(long number) {
     if (records.seal().mayBeBelow(number)) {
@@ -636,7 +634,7 @@ public final class LineageStore implements Stage, ExtentUsage {
    *
    * @param live all views of the lineage; if there are none, nothing is done
    * @param number the lineage's, as of those views; units with newer layers are skipped
-   * @param goOn asked before each unit, with no unit locked: it may rest
+   * @param goOn asked before each unit, with no unit locked, so it may sleep
    * @return whether nothing is left to do
    */
   public boolean collect(Collection<View> live, long number, BooleanSupplier goOn) {

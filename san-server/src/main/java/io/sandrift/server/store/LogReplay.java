@@ -11,16 +11,13 @@ import java.util.Set;
 import org.rocksdb.RocksDBException;
 
 /**
- * Makes the writes that a crash has left in the write log durable in their places.
+ * Replays the write log after a crash: it writes the logged data to their slots, and syncs them.
  *
- * <p>After a power cut it writes them again. After a kill it does so too, but leaves out what later
- * unlogged changes have overwritten. It can't rely on the page cache: the kernel may have failed to
- * write a page and dropped it, and told only another program. An interrupted replay is repeated
- * whole.
+ * <p>After a power cut it repeats the logged writes. After a crash of the process it does so too, but skips the parts that later unlogged changes have overwritten. It can't rely on the page cache: the kernel may have failed to write a page, dropped it, and reported that only to another program. An interrupted replay is repeated from the beginning.
  *
- * <p>A failed sync doesn't tell which block the disk has refused. So the store is then opened once
- * more, with a <em>careful</em> replay that syncs each block by itself. A block on a bad sector
- * counts as damaged, and all else is served.
+ * <p>A failed sync doesn't tell which block the disk has refused. So the store is then opened once more, with a <em>careful</em> replay that syncs each block separately. A block on a bad sector counts as damaged, and everything else is served.
+ *
+ * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */
 enum LogReplay {
   QUICK,

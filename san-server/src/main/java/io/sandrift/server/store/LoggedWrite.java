@@ -8,8 +8,7 @@ import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.log.WriteLog;
 
 /**
- * A write that goes to the disk's log before it goes to its place. Its owner commits it, and then
- * either applies or abandons it. Safe for all threads.
+ * A write that goes to the disk's write log before it goes to its slot. The caller commits it, and then either applies or abandons it. Safe for all threads.
  *
  * <pre>
  *   appended ─commit─▶ written ─apply─▶ applied ─checkpoint─▶ retired
@@ -69,13 +68,13 @@ public final class LoggedWrite extends LogEntry {
       // A unit's first write needs no map, but its next access does.
       lineage.prefetchMap(record().unit());
     } else {
-      // A part may have been written, and only the record answers for its checksums.
+      // A part may have been written, and only the log record protects its checksums against a power cut.
       lineage.syncForWrite(synced -> abandon(() -> write.end(status)));
     }
   }
 
   /**
-   * Gives up a write that wasn't applied.
+   * Abandons a write that wasn't applied.
    *
    * @param then runs once no replay would write it, or the log can't be written
    */

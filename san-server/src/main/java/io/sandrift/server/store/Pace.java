@@ -4,15 +4,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Has work that frees space rest while others use its disk, and not while the disk is idle. For one
- * thread at a time.
+ * Throttles the background work that frees space: it pauses that work while reads or writes use the same disk, and lets it run at full speed on an idle disk. For one thread at a time.
  */
 final class Pace {
 
   /** A disk is busy for so long after a read or a write. */
   private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Shorter rests are added up, since a thread can't sleep that briefly. */
+  /** Shorter pauses are added up, since a thread can't sleep that briefly. */
   private static final long SHORTEST_REST_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -41,7 +40,7 @@ final class Pace {
     LockSupport.parkNanos(restAfter(began, System.nanoTime()));
   }
 
-  /** Twice the time of the work, so that hosts wait for one step at most. */
+  /** The pause after a step: twice the time of the work, so that hosts wait for one step at most. */
   long restAfter(long began, long now) {
     restNanos = isDiskBusy(now) ? restNanos + 2 * (now - began) : 0;
     if (restNanos < SHORTEST_REST_NANOS) {

@@ -3,8 +3,7 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.BlockRequest;
 
 /**
- * Counts the accesses that each partition of a lineage asks of one disk. Any thread counts without
- * a lock; a lost count costs only a little accuracy.
+ * Counts the disk accesses of each partition of a lineage on one disk, to show which partitions are hot. Any thread counts without a lock; a lost count costs only a little accuracy.
  */
 public final class PartitionHeat {
 

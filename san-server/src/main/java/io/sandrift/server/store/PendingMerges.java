@@ -15,14 +15,11 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The merges of a volume that wait for a sync, and the units that are kept from merging. Requests
- * go on meanwhile: a write in place is repeated in the merge's target, and any other change of a
- * grain calls its merge off. Safe for all threads; callers hold the unit's lock, and alone but for
- * pins.
+ * Tracks a volume's layer merges that are waiting for a sync, and the stripe units that are pinned against merging. Requests continue meanwhile: a write in place is repeated in the merge's target, and any other change of a grain cancels its merge. Safe for all threads. Callers hold the stripe unit's lock, exclusively except for pins.
  */
 final class PendingMerges {
 
-  /** A copy that takes longer from one part to the next counts as given up. */
+  /** A copy that takes longer from one part to the next counts as abandoned. */
   private static final long PIN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /** Far more than are folded while one copy is on its way. */
@@ -79,7 +76,7 @@ final class PendingMerges {
         }
       }
     } catch (IOException e) {
-      cancel(unit); // the write stands; the collector meets the error again, and tells
+      cancel(unit); // the write stands; the collector hits the error again, and reports it
     }
   }
 
@@ -131,7 +128,7 @@ final class PendingMerges {
     return pins.keySet().stream().anyMatch(this::isPinned);
   }
 
-  /** Has copies from other stores fail that have layers of these branches. By one thread. */
+  /** Rejects copies from other stores that contain layers of these branches. Called by one thread. */
   void refuse(Set<Long> branches) {
     for (Iterator<Long> oldest = refusedBranches.iterator();
         refusedBranches.size() > MAX_REFUSED_BRANCHES && oldest.hasNext(); ) {

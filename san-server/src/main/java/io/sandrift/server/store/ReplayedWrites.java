@@ -8,9 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lineage's logged writes that a replay after a kill would repeat. An unlogged change that
- * overlaps one needs an overwrite notice in the log before it is answered. Guarded by the {@link
- * LineageLog}.
+ * Tracks the logged writes of one lineage that a replay would repeat after a crash of the process. An unlogged change that overlaps one of them needs an overwrite notice in the log before it is acknowledged. Guarded by the {@link LineageLog}.
  */
 final class ReplayedWrites {
 

@@ -9,8 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cached maps of one volume's layered units. Safe for all threads; the user of an entry holds
- * its unit's lock. Of two readers that add a map at once, one may lose its own.
+ * Caches the {@link ResolvedUnit} block maps of one volume's stripe units that have snapshot layers. Safe for all threads; the user of an entry holds its stripe unit's lock. If two readers add a map at the same time, one of the maps may be dropped.
  */
 final class ResolvedCache {
 

@@ -33,14 +33,14 @@ final class SlotReclaimer implements AutoCloseable {
   /** Maximum zeros written for one sync, to keep the sync short. Holes don't count. */
   private static final int MOST_ZEROS_BYTES = 8 << 20;
 
-  /** After a round that failed. */
+  /** The delay after a failed attempt. */
   private static final long RETRY_MILLIS = 1000;
 
   private static final int HOLE_BYTES = 16 << 20;
   private static final int BUSY_HOLE_BYTES = 2 << 20;
   private static final int ZEROS_BYTES = 64 << 10;
 
-  /** The longest wait for more slots after a round, so that one sync serves them all. */
+  /** The longest wait for more slots after a batch, so that one sync serves them all. */
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Syncer syncer;
@@ -50,7 +50,7 @@ final class SlotReclaimer implements AutoCloseable {
   private final Thread thread = new Thread(this::run, "store-reclaim");
   private volatile boolean isClosed;
 
-  @SuppressWarnings("ThreadPriorityCheck") // a hint to the scheduler; nothing rests on it
+  @SuppressWarnings("ThreadPriorityCheck") // a hint to the scheduler; nothing depends on it
   SlotReclaimer(Syncer syncer, Pace pace) {
     this.pace = pace;
     this.syncer = syncer;
@@ -130,7 +130,7 @@ final class SlotReclaimer implements AutoCloseable {
     }
   }
 
-  /** Clears as many slots as one sync may serve; on a busy disk in small steps, with rests. */
+  /** Clears as many slots as one sync may serve; on a busy disk in small steps, with pauses. */
   private void clear(SlotPool slots, BitSet freed, BitSet cleared) throws IOException {
     int slotBytes = slots.slotBytes();
     int most = Math.max(1, MOST_ZEROS_BYTES / slotBytes);

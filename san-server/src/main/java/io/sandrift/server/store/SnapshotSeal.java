@@ -6,12 +6,9 @@ import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * Tells which of a lineage's snapshots keep their checksums through a power cut. Hosts can't write
- * a snapshot's blocks. So once those blocks and their sums are durable, a mismatch is damage,
- * whatever was written around them. Safe for all threads.
+ * Records which snapshots of a lineage have durable checksums, so that their checksums stay valid after a power cut. Hosts can't write a snapshot's blocks. So once those blocks and their checksums are durable, a mismatch is damage, even if nearby blocks were being written. Safe for all threads.
  *
- * <p>The seal is a number in the index: it covers the points up to that number. Merges and resyncs
- * do write such blocks, and so break the seal first.
+ * <p>The seal is a number in the index, and covers all snapshots up to that number. Merges and resyncs do write the blocks of snapshots, so they remove ("break") the seal first.
  */
 final class SnapshotSeal {
 
@@ -44,7 +41,7 @@ final class SnapshotSeal {
   }
 
   /**
-   * Seals the points up to a number, unless their blocks were rewritten since the last attempt.
+   * Seals the snapshots up to a number, unless their blocks were rewritten since the last attempt.
    *
    * @param makeDurable syncs the data and their checksums, or returns false
    */

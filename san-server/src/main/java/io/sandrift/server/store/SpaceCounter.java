@@ -23,10 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries each volume's {@link VolumeSpace} from one run to the next. After an orderly end the
- * saved sums hold. After a kill, a thread adds up the bits of each volume's slots. After a power
- * cut or another version, it first asks the file system for the holes. It reads no data, and the
- * store serves meanwhile, with the saved sums as estimates.
+ * Saves each volume's {@link VolumeSpace}, and restores or recounts it at the next start. After a clean shutdown, the saved totals are exact. After a crash of the process, a thread adds up the written-block bits of each volume's slots. After a power cut, or a run of another version, it first asks the file system for the holes. It reads no data, and the store serves requests meanwhile, with the saved totals as estimates.
  *
  * <pre>
  *   used   format (4), state (4), volumes (4); for each: id (16), slot bytes (8), written bytes (8);

@@ -1,13 +1,12 @@
 package io.sandrift.server.store;
 
 /**
- * A store's flushes since it was opened, and its unflushed bytes.
+ * The flush statistics of a store since it was opened, and its unflushed bytes.
  *
- * @param dirtyBytes written since the last flush of their volume; what the operating system has
- *     written back by itself meanwhile is not taken off
- * @param flushes syncs that ended, each for all flushes that waited for it
- * @param flushNanos the time that they took, all together
- * @param isStalled whether writes are slowed down or held back now
+ * @param dirtyBytes written since the last flush of their volume, including what the operating system has written back by itself since then
+ * @param flushes completed syncs, each of which served all flushes that waited for it
+ * @param flushNanos the total time of those syncs
+ * @param isStalled whether writes are throttled or blocked now
  */
 public record StoreActivity(long dirtyBytes, long flushes, long flushNanos, boolean isStalled) {
 

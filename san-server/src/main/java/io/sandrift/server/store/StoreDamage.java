@@ -19,8 +19,7 @@ import java.util.function.ToLongFunction;
 import org.rocksdb.RocksDBException;
 
 /**
- * The damage that reads and scrubs have found in a store, and the lineages that it affects. Safe
- * for all threads.
+ * Reports the damaged and the unverified blocks that reads and scrubs have found in a store, and the stripe units that they belong to. Safe for all threads.
  */
 public final class StoreDamage {
 
@@ -89,7 +88,7 @@ public final class StoreDamage {
         .map(its -> ranges);
   }
 
-  /** Believes the doubted blocks of a unit. Blocks. */
+  /** Accepts the unverified blocks of a stripe unit as good. Blocks. */
   public void believe(VolumeId lineage, long unit) {
     store
         .find(lineage)

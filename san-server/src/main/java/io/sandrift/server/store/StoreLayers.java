@@ -15,12 +15,14 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state that the layers of all volumes in a store share. Safe for all threads. */
+/**
+ * The resources for snapshot layers that all volumes of a store share: the journal of layer records, the format version that announces it, and the threads that copy grains between stores. Safe for all threads.
+ */
 final class StoreLayers implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreLayers.class);
 
-  /** As many as joins keep under way. With fewer, a move gets no share of a busy disk. */
+  /** As many as resyncs keep in flight. With fewer, a move gets no share of a busy disk. */
   private static final int COPY_THREADS = 16;
 
   private static final int MAX_WAITING_COPIES = 16 * 1024;

@@ -25,13 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a store's {@link WriteLog}: opens it at the first small write, makes its checkpoints, and
- * ends it with the store. Safe for all threads.
+ * Manages the life cycle of a store's {@link WriteLog}: opens it at the first small write, runs its checkpoints, and closes it with the store. Safe for all threads.
  *
- * <p>A checkpoint syncs the data, checksums, index entries and resync marks of the applied records,
- * and then retires them. While the log may have records, the store's format shuts older versions
- * out. Retired records stay in the file, so that is emptied at each start and stop, once the store
- * is empty, and after a volume's deletion.
+ * <p>A checkpoint syncs the data, checksums, index entries and resync marks of the applied records, and then retires the records. While the log may have records, the store's format version keeps older releases from opening the store. Retired records leave hosts' data in the file, so the file is emptied at each start and stop, once the store is empty, and after a volume is deleted.
+ *
+ * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */
 public final class StoreLog {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLog.class);
@@ -40,7 +38,7 @@ public final class StoreLog {
   private static final Duration OPEN_AGAIN = Duration.ofSeconds(10);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
-  /** A disk gets a log only if it has room for so many. */
+  /** A disk gets a log only if its free space is at least this many times the log's size. */
   private static final int ROOM_IN_LOGS = 8;
 
   /** The resync marks of logged writes. Until they are saved, the records stand for them. */
@@ -118,7 +116,7 @@ public final class StoreLog {
     return isDamaged;
   }
 
-  /** To be called once this disk's copies have left their sets, before any is served. */
+  /** To be called once this disk's copies are recorded as out of sync, before any is served. */
   public void noteDamageReported() throws IOException {
     if (isDamaged) {
       setFormat(false);

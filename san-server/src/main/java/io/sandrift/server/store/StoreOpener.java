@@ -29,12 +29,11 @@ import org.rocksdb.AbstractEventListener;
 import org.rocksdb.RocksDBException;
 
 /**
- * Opens a store: first verifies the checksums of its index and the lengths of its files. What is
- * damaged is refused and left as it is. Used once, by one thread.
+ * Opens an {@link ExtentStore}, and recovers it after a crash. It first verifies the checksums of the index and the lengths of the files. A damaged store is refused and left unchanged. Used once, by one thread.
  */
 public final class StoreOpener {
 
-  /** A second record of the last run. It is asked once the directory is locked. */
+  /** A second source that may know of a failed sync in the last run. It is asked once the directory is locked. */
   public interface Witness {
     boolean hasNotedFailedSync(String storeId) throws IOException;
   }
@@ -282,7 +281,7 @@ public final class StoreOpener {
     }
   }
 
-  /** Lets the store begin, which cuts off what nobody owns. */
+  /** Starts the store, which truncates the extent files after their last used slots. */
   private void begin(ExtentStore store, ExtentIndex index, @Nullable LogReplay replay)
       throws StoreException {
     Map<SlotPool, BitSet> used = new HashMap<>();

@@ -52,7 +52,7 @@ final class StoreReads {
         && store.isCacheTrusted();
   }
 
-  /** Asks the gate again, since the reads that were queued before this one may have been slow. */
+  /** Asks the dispatcher again, since the reads that were queued before this one may have been slow. */
   private @Nullable IoStatus attempt(BlockRequest request) {
     return store.gate().isInline() ? readAtOnce(store.gate(), request) : null;
   }

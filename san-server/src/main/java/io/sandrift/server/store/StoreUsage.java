@@ -1,11 +1,11 @@
 package io.sandrift.server.store;
 
 /**
- * What a store holds now, in bytes.
+ * The capacity and the used space of a store, in bytes.
  *
  * @param capacity how much it may hold, as far as is known now
  * @param allocated in extents of volumes, less what was trimmed within them
- * @param reclaiming given back by volumes, but not fit for use yet
+ * @param reclaiming freed by volumes, but not yet reusable
  */
 public record StoreUsage(long capacity, long allocated, long reclaiming) {
 

@@ -32,24 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that makes writes durable. Flushes that arrive while it syncs are served together by
- * its next round: one {@code fdatasync} for each file that any of their volumes wrote to, and one
- * for the index's log, all at the same time. The log may overtake the data, as it always can by the
- * kernel's writeback. Only the end of a {@link FlushGenerations generation} must follow them, so a
- * round with new blocks in layers syncs the log afterwards.
+ * The thread that executes a store's flushes, with group commit. Flushes that arrive during a sync are served together by the next batch: one {@code fdatasync} for each file that any of their volumes wrote to, and one for the index's log, all in parallel. The index's log may become durable before the data, as it always can through the kernel's writeback. Only the end of a {@link FlushGenerations generation} must follow the data, so a batch with new blocks in snapshot layers syncs the index's log afterwards.
  *
- * <p>Volumes share files. So while others have much unsynced data, a round that changes no map
- * syncs only the slots from the lowest to the highest that its own volumes wrote.
+ * <p>Volumes share files. So while other volumes have much unsynced data, a batch that changes no extent map syncs only the range from the lowest to the highest slot that its own volumes wrote.
  *
- * <p>Logged writes leave no mark that their checksums may be stale. So those are synced with the
- * data, before the writes' records go, and before newer layers become durable, which a replay would
- * write instead.
+ * <p>Logged writes leave no mark that their checksums may be stale. So their checksums are synced with the data: before the writes' records are retired, and before newer layers become durable, since a replay would then write to those layers instead.
  *
- * <p>An index without space keeps its changes, and the next flush tries again.
+ * <p>An index that is out of space keeps its changes, and the next flush tries again.
  *
- * <p>A failed {@code fdatasync} is final. The kernel has dropped the pages that it couldn't write,
- * and would report success the next time; so from then on every flush of this store fails until it
- * is opened anew, and no initiator is told that its data are safe when they may not be.
+ * <p>A failed {@code fdatasync} is final. The kernel has dropped the pages that it couldn't write, and would report success the next time. So from then on every flush of this store fails until it is reopened, and no initiator is told that its data are safe when they may not be.
  */
 final class Syncer implements AutoCloseable {
 
@@ -179,7 +170,7 @@ final class Syncer implements AutoCloseable {
     if (isClosed) {
       completion.done(IoStatus.UNAVAILABLE);
     } else if (isFailed) {
-      // Looked at last: a sync that has taken the marks, and failed, is no reason to be content.
+      // Checked after the dirty marks: a failed sync has cleared them too, without making anything durable.
       completion.done(IoStatus.MEDIUM_ERROR);
     } else if (isDurable) {
       completion.done(IoStatus.OK);
@@ -321,7 +312,7 @@ final class Syncer implements AutoCloseable {
         noteSynced(ended);
         rethrow(tryIndex(index::syncLog));
       }
-      // Another thread's sync may have been told of what this flush's data met.
+      // Another thread's sync may have received the write error for this flush's data.
       return isFailed ? IoStatus.MEDIUM_ERROR : IoStatus.OK;
     } catch (IOException e) {
       return IoStatus.MEDIUM_ERROR;
@@ -336,7 +327,7 @@ final class Syncer implements AutoCloseable {
     }
   }
 
-  /** Not if the log is to say that a generation is durable, or that a new file exists. */
+  /** Whether the index's log may be synced in parallel with the data. Not if it is to record that a generation is durable, or that a new file exists. */
   private boolean mayLogOvertake(List<FileSync> files, Collection<Long> generations) {
     return generations.stream().allMatch(generation -> generation == FlushGenerations.NONE)
         && files.stream()
@@ -368,8 +359,7 @@ final class Syncer implements AutoCloseable {
   }
 
   /**
-   * Makes files durable, and waits for that. A failure is all flushes' failure from then on,
-   * whoever asked: clients' data may be among what was lost, and the kernel tells it only once.
+   * Makes files durable, and waits for that. After a failure all flushes fail, whoever requested this sync: clients' data may be among what was lost, and the kernel tells it only once.
    */
   void syncFiles(Map<SlotPool, Set<Integer>> files) throws IOException {
     List<FileSync> all = new ArrayList<>();

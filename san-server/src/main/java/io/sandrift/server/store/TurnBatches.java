@@ -10,8 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Gathers the reads of an event loop's turn. Each loop has its own batch, since one that they
- * shared would wait for the slowest. Safe for all threads.
+ * Collects the reads of one event loop iteration into a batch. Each loop has its own batch, since a shared one would wait for the slowest loop. Safe for all threads.
  */
 final class TurnBatches<R> {
   private final InlineIo inline;
@@ -22,7 +21,7 @@ final class TurnBatches<R> {
   private final Map<LoopCalls, List<R>> batches = new ConcurrentHashMap<>();
 
   /**
-   * @param inCall may block, and takes out the reads that it sees to. It is skipped where {@link
+   * @param inCall may block, and removes the reads that it handles. It is skipped where {@link
    *     InlineIo} makes no call.
    * @param then gets the rest. On a thread that drives no loop, it gets each read at once.
    */

@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Finds and repairs the damaged and the doubted blocks of one unit. It works by views, not layers:
- * each store merges layers at its own pace, but a view reads the same in all stores. Used by one
- * thread, which holds the unit's lock.
+ * Finds and repairs the damaged and the unverified blocks of one stripe unit. It addresses blocks by view, not by layer: each store merges layers at its own pace, but a view reads the same in all stores. Used by one thread, which holds the stripe unit's lock.
  */
 final class UnitDamage {
 
@@ -48,7 +46,7 @@ final class UnitDamage {
         views, place -> slots.isDamaged(mainExtent, place.slot, place.offset, BlockMasks.BYTES));
   }
 
-  /** The blocks that stay doubted, once those are condemned that can't have been written. */
+  /** The blocks that remain unverified, after those of sealed snapshots have been marked as damaged. */
   List<DamagedRange> doubts(Map<Long, View> views) throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     for (View view : views.values()) {
@@ -66,7 +64,7 @@ final class UnitDamage {
     }
   }
 
-  /** Ends the doubts about a range, for which no other copy can be asked. */
+  /** Resolves a range's unverified blocks without another copy: those of sealed snapshots are damaged, and the others are accepted. */
   void decideAlone(View view, int offset, int length) throws IOException, RocksDBException {
     ResolvedUnit map = records.resolve(unit, view, false);
     condemnSealed(map, offset, length);
@@ -79,7 +77,7 @@ final class UnitDamage {
     }
   }
 
-  /** Believes all doubted blocks in the unit's slots, also those that no view shows. */
+  /** Accepts all unverified blocks in the unit's slots, also those that no view shows. */
   void believeAll() throws IOException, RocksDBException {
     if (mainExtent != UnitMap.NONE) {
       slots.believe(mainExtent, Patch.MAIN, 0, records.unitBytes());

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Digests one unit for a comparison with another store. Used by one thread, which holds its lock.
+ * Computes hashes of one stripe unit's grains, to compare them with the replica in another store. Used by one thread, which holds the stripe unit's lock.
  */
 final class UnitDigests {
   private static final int BLOCKS_PER_GRAIN = BlockMasks.GRAIN_BYTES / BlockMasks.BYTES;

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * One change of a unit's layers. Data are written at once and records at {@link #commit}, so no
- * record refers to data that didn't fit on the disk. Closing without a commit returns the slots
- * taken. For one thread, which holds the unit's lock exclusively.
+ * A transaction on the snapshot layers of one stripe unit. Data are written at once and index records at {@link #commit}, so no record refers to data that didn't fit on the disk. Closing it without a commit frees the slots that it has allocated. For one thread, which holds the stripe unit's lock exclusively.
  */
 final class UnitEdit implements AutoCloseable {
 

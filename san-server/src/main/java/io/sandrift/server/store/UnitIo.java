@@ -28,14 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does I/O on one unit of a volume, on the calling thread: takes the unit's lock, chooses the plain
- * or the layered path, and turns failures into statuses. Safe for all threads.
+ * Reads and writes a volume's stripe units on the calling thread: it takes the stripe unit's lock, chooses {@link PlainIo} or {@link LayeredIo}, and turns failures into statuses. Safe for all threads.
  *
- * <p>Writers hold the lock exclusively. The kernel copies cached pages without locking, so a
- * concurrent read of the same block could otherwise see a partial write.
+ * <p>Writers hold the lock exclusively. The kernel copies cached pages without locking, so a concurrent read of the same block could otherwise see a partial write.
  *
- * <p>An event loop must not wait for the index. So it looks a unit up once, under its lock, and
- * goes on with what it has found, even if that is evicted meanwhile.
+ * <p>An event loop must not wait for the index. So it looks a stripe unit up once, under its lock, and keeps using the result, even if that is evicted from the cache meanwhile.
  */
 final class UnitIo {
 

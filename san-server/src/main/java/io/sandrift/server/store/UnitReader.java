@@ -13,9 +13,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a unit's blocks in ascending order, for a copy or a check. The kernel reads nothing ahead
- * for reads from the disk, so this class does that for the main extent. Used by one thread, which
- * holds the unit's lock.
+ * Reads a stripe unit's blocks in ascending order, for a copy or a comparison. The kernel does no readahead for reads that bypass the page cache, so this class does it for the main extent. Used by one thread, which holds the stripe unit's lock.
  */
 final class UnitReader implements AutoCloseable {
 

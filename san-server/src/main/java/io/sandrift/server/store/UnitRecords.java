@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * The records of one volume's units, kept equal in the index and in memory. Memory caches each
- * unit's main extent and whether it has layer records; the records are read when they are needed.
- * Safe for all threads; callers hold the unit's lock, exclusively if they change it.
+ * The metadata of one volume's stripe units: each one's main extent and snapshot layers. It keeps the index and the caches in memory consistent. Memory caches each stripe unit's main extent and whether it has layer records; the layer records are read on demand. Safe for all threads. Callers hold the stripe unit's lock, exclusively if they change it.
  */
 final class UnitRecords {
 
@@ -51,7 +49,7 @@ final class UnitRecords {
   }
 
   /**
-   * @param synced the last generation that was
+   * @param synced the last flush generation that was synced
    */
   UnitRecords(ExtentStore store, VolumeSummary summary, long synced) {
     this.store = store;
@@ -130,7 +128,7 @@ final class UnitRecords {
   }
 
   /**
-   * Condemns a doubted block that can't have been written. Goes by the map's own view, since a
+   * Marks an unverified block as damaged if it belongs to a sealed snapshot, and so can't have been written. Goes by the map's own view, since a
    * cached map may be from before the newest snapshot.
    */
   void condemnIfSealed(long mainExtent, ResolvedUnit map, int offset)

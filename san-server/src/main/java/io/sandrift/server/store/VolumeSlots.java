@@ -21,11 +21,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots of one volume: all its reads and writes of extent files go through here, and are marked
- * for the next flush. Safe for all threads; callers hold the unit's lock.
+ * Allocates, frees, reads and writes the slots of one volume. All of the volume's I/O on extent files passes through here, and each write is recorded for the next flush. Safe for all threads; callers hold the stripe unit's lock.
  *
- * <p>A place is given by the unit's {@code mainExtent}, the {@code slot} of a {@link Patch}, and an
- * {@code offset} from the unit's start.
+ * <p>A location is given by the stripe unit's {@code mainExtent}, the {@code slot} of a {@link Patch}, and an {@code offset} from the stripe unit's start.
  */
 final class VolumeSlots {
 
@@ -54,7 +52,7 @@ final class VolumeSlots {
     this.isLogged = true;
   }
 
-  /** The same slots for logged writes of whole blocks, which wait for no mark. */
+  /** The same slots for logged writes of whole blocks, which needn't wait for a stale-checksum mark. */
   VolumeSlots logged() {
     return new VolumeSlots(this);
   }

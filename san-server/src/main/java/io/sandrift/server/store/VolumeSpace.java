@@ -3,7 +3,7 @@ package io.sandrift.server.store;
 import io.sandrift.server.store.checksum.BlockChecksum;
 
 /**
- * The space that one volume takes in a store, which it adds to the store's. Safe for all threads.
+ * Tracks the disk space that one volume takes in a store, and keeps the store's total up to date. Safe for all threads.
  */
 final class VolumeSpace {
 

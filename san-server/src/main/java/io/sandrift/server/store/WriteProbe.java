@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a slow disk from one that hangs. A sync may take half a minute, but a disk that works takes
- * a write meanwhile. So one byte is written now and then, as long as syncs are under way.
+ * Distinguishes a slow disk from a hung one during long syncs. A sync may take half a minute, but a working disk still accepts a write meanwhile. So this writes one byte periodically, as long as syncs are in progress.
  */
 public final class WriteProbe implements AutoCloseable {
 

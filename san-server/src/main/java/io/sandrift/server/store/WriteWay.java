@@ -3,8 +3,7 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.BlockRequest;
 
 /**
- * The way that a write takes to one disk, and the reason for it. {@link #choose} alone decides
- * that.
+ * The path that a write takes to one disk, with the reason for it. Only {@link #choose} makes that decision.
  *
  * <ul>
  *   <li>A <em>cached</em> write goes to the page cache, once its resync marks are durable.
@@ -12,6 +11,8 @@ import io.sandrift.server.block.BlockRequest;
  *   <li>A <em>synced</em> write is cached, and then all its copies sync at once.
  *   <li>A <em>flushed</em> write is cached, and its sender flushes. Such writes share their syncs.
  * </ul>
+ *
+ * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */
 public enum WriteWay {
   /** It has no marks to wait for. */
@@ -54,8 +55,8 @@ public enum WriteWay {
   public static final int DISK_IS_SHORT = 1 << 6;
 
   /**
-   * Chooses by the sum of the facts. Only trying tells {@link #UNMARKED} and a refusal of the log.
-   * So a caller leaves those out at first, and asks again if the way has failed for one of them.
+   * Chooses the path for a bitwise OR of the facts. Only trying tells {@link #UNMARKED} and a refusal of the log.
+   * So a caller leaves those out at first, and asks again if the path has failed for one of them.
    */
   public static WriteWay choose(int facts) {
     boolean isLarge = has(facts, LARGE);

@@ -1,5 +1,5 @@
 /**
- * The extent store: the bytes of the partitions that one server owns, in files of one directory.
+ * The extent store: the storage engine that keeps the partitions of one disk in the files of one directory.
  *
  * <pre>
  *   lock            held while the store is open

@@ -1,8 +1,8 @@
 package io.sandrift.server.disks.drive;
 
 /**
- * What is wrong with a drive's medium.
+ * A warning, derived from SMART data, that a drive is failing or worn.
  *
- * @param isFailing whether its copies should leave; otherwise it is only worn
+ * @param isFailing whether its replicas should be moved away; otherwise it is only worn
  */
 public record SmartWarning(boolean isFailing, String reason) {}

@@ -38,10 +38,12 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.data.Stat;
 
-/** A catalog in memory that can be read and changed by lineage. For one thread; no I/O. */
+/**
+ * An editable copy of the catalog in memory, from which a recovery assembles the new catalog lineage by lineage. For one thread; no I/O.
+ */
 final class CatalogDraft {
 
-  /** The characters of a taken name that are kept; the rest is room for a suffix. */
+  /** The characters of a taken name that are kept; the rest is left for a suffix. */
   private static final int NAME_CHARACTERS_KEPT = 50;
 
   private final NavigableMap<String, SavedZnode> znodes;

@@ -28,7 +28,9 @@ import org.apache.zookeeper.CreateMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The recovery at a server that waits because ZooKeeper is empty or old. */
+/**
+ * Implements {@code sandrift cluster recover} on a server that waits because ZooKeeper is empty or outdated. It rebuilds the catalog from the copies that the waiting servers have saved on their disks.
+ */
 public final class CatalogRebuild implements CatalogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogRebuild.class);
   private static final String LOCKS = ZnodeTree.RECOVERY_LOCK.path();
@@ -58,7 +60,7 @@ public final class CatalogRebuild implements CatalogRecovery {
   }
 
   /**
-   * Whether the server must go on waiting. If so, this keeps its report in ZooKeeper.
+   * Whether the server must keep waiting. If so, this keeps its report in ZooKeeper.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */

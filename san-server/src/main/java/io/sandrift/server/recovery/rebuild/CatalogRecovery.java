@@ -4,7 +4,9 @@ import io.sandrift.load.membership.ServerId;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What {@code sandrift cluster recover} asks of a server. Safe for all threads; blocks. */
+/**
+ * The server side of {@code sandrift cluster recover}: previews a recovery of the catalog, or carries it out. Safe for all threads; blocks.
+ */
 public interface CatalogRecovery {
   /**
    * Changes nothing.

@@ -15,8 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The recovery at a running server. ZooKeeper needs no rebuilding there; the recovery only stops
- * the wait for servers that haven't checked it.
+ * Implements {@code sandrift cluster recover} on a running server. ZooKeeper needs no rebuild then. The command only ends the wait for absent servers that haven't compared ZooKeeper with their disks.
  */
 public final class CheckWaiver implements CatalogRecovery {
   private final CatalogGuard guard;

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.SavedCatalog;
 
 /**
- * What a waiting server's disk says.
+ * The saved catalog and the counter that a waiting server submits for a recovery of the catalog.
  *
  * @param isAhead whether it contradicts the ZooKeeper that is there now
  */

@@ -23,8 +23,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * The waiting servers' reports in ZooKeeper. Each is compressed, and cut into ephemeral znodes
- * {@code <server>.<number>}. The znode {@code <server>} comes last, and holds their count. Blocks.
+ * Exchanges each waiting server's {@link DiskReport} through ZooKeeper. A report is compressed, and split into ephemeral znodes {@code <server>.<number>}. The znode {@code <server>} is written last, and holds their count. Blocks.
  */
 final class DiskReports {
   private static final String ROOT = ZnodeTree.RECOVERY.path();

@@ -22,13 +22,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Merges the copies of one generation into the newest catalog. Pure.
+ * Merges the servers' saved catalogs of one generation into the newest catalog. Pure.
  *
- * <p>Within one history, the copy with the highest transaction id is the newest, and so is each
- * map. But stale servers may have run with the restored ZooKeeper before a newer disk contradicted
- * it. What they changed forms a second history, whose transaction ids mean nothing in the first.
- * The contradicting disks have the first, whatever any clock says. The second begins at the
- * earliest change that the first can't have had.
+ * <p>Within one history, the copy with the highest transaction id is the newest, and the same holds for each partition map. But stale servers may have run with the restored ZooKeeper before a newer disk contradicted it. Their changes form a second history, whose transaction ids can't be compared with those of the first. The disks that contradict ZooKeeper hold the first history, whatever any clock says. The second begins at the earliest change that can't belong to the first.
  */
 final class NewestCatalog {
   private final CatalogDraft draft;

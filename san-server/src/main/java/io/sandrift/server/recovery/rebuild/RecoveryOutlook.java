@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What {@code sandrift cluster recover} would do.
+ * The preview of {@code sandrift cluster recover}: what it would do to each server and volume, and what prevents it.
  *
  * @param reason why something is to be done; empty if nothing is
  * @param obstacle why it can't be done now, and what to do; empty if it can
@@ -35,7 +35,7 @@ public record RecoveryOutlook(
     MISSING,
     /** It was declared off. */
     OFF,
-    /** It answers, but its disk is old, new or damaged. Its copies are given up. */
+    /** It answers, but its disk is old, new or damaged. Its replicas are declared lost. */
     OLD_DISK
   }
 

@@ -33,9 +33,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The catalog that the servers' disks describe, and whose copies still count in it. Pure.
+ * The plan for a recovery of the catalog, computed from the servers' saved copies: the znodes to write, and the servers whose replicas remain valid. Pure.
  *
- * @param counters for ZooKeeper; that of a server whose copies are given up is ahead of its disk
+ * @param counters for ZooKeeper; that of a server whose replicas are declared lost is ahead of its disk
  * @param current the servers whose disks count
  */
 record RecoveryPlan(

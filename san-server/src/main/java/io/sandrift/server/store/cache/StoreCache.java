@@ -6,8 +6,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values within a limit of heap. Any value may go at any time; those unused since the last round go
- * first (CLOCK). Safe for all threads. A lookup takes no lock and allocates nothing.
+ * A cache with a heap limit, which the stores of all disks share for their extent maps. Any value may be evicted at any time; those that weren't used since the last sweep go first (the CLOCK algorithm). Safe for all threads. A lookup takes no lock and allocates nothing.
  */
 public final class StoreCache {
 
@@ -31,7 +30,7 @@ public final class StoreCache {
     final long key;
     volatile Object value;
 
-    /** A removed entry keeps it, so that a lookup which has got here goes on. */
+    /** A removed entry keeps it, so that a lookup which has reached the entry can continue. */
     volatile @Nullable Entry next;
 
     int bytes;

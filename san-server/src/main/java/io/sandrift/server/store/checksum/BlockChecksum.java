@@ -7,24 +7,20 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
- * What is known of one block of an extent file, as a long. Pure.
+ * Encodes the checksum and the state of one 4 KiB block of an extent file in a long. Pure.
  *
  * <pre>
- *   kind      low 32 bits
- *   none      0                                            the block is believed
- *   whole     its CRC32C xor its CRC32
- *   old       its CRC32C                                   as versions up to 0.6 write it
- *   damaged   a bit for each lost sector (8), a sum (24)   a power cut doesn't make it good
- *   doubted   the sum from before a power cut              the block may have been written since
+ *   kind         low 32 bits
+ *   none         0                                                 the block is assumed to be good
+ *   whole        its CRC32C xor its CRC32
+ *   old          its CRC32C                                        as versions up to 0.6 write it
+ *   damaged      a bit for each lost sector (8), a checksum (24)   a power cut doesn't make it good
+ *   unverified   the checksum from before a power cut              the block may have been written since
  * </pre>
  *
- * <p>One CRC isn't enough: a block in which each changed record is followed by its own CRC32C has
- * the same CRC32C in all its versions. ext4's superblock and PostgreSQL's pg_control are such
- * blocks. A damaged or doubted sum may have been of either kind, and matches if either does.
+ * <p>One CRC isn't enough: a block in which each changed record is followed by its own CRC32C has the same CRC32C in all its versions. ext4's superblock and PostgreSQL's pg_control are such blocks. A damaged or unverified checksum may have been of either kind, and matches if either does.
  *
- * <p>On disk a seal stands for the kind: a hash of kind, low bits and the block's number. So a sum
- * that has rotted itself counts as none, and casts no doubt on good data. Versions before 0.5 take
- * a doubted sum for none, and versions before 0.7 a whole one.
+ * <p>On disk, the kind is stored as a <em>seal</em>: a hash of the kind, the low bits and the block's number. So a checksum that is itself corrupt counts as none, and doesn't make good data look damaged. Versions before 0.5 read an unverified checksum as none, and versions before 0.7 do the same with the kind "whole".
  */
 public final class BlockChecksum {
 
@@ -130,7 +126,7 @@ public final class BlockChecksum {
     return ((sum ^ crc) & bits) == 0 || ((sum ^ oldOf(crc)) & bits) == 0;
   }
 
-  /** Whether the sum comes with a block that is neither known to be good, nor believed. */
+  /** Whether the sum comes with a block that is damaged or unverified. */
   public static boolean isFlawed(long sum) {
     return isDamaged(sum) || isDoubted(sum);
   }

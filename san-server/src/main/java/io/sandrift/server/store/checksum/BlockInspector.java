@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the blocks of one extent file are good, damaged or doubted, and keeps the result.
+ * Decides whether the blocks of one extent file are good, damaged or doubted, and records the result.
  * Safe for all threads.
  *
  * <p>Only a read from the disk, of just that block, makes a block count as damaged, or as good
@@ -332,7 +332,7 @@ final class BlockInspector {
   }
 
   /**
-   * Ends the doubts about blocks that were a hole a moment ago. A write since has ended its own.
+   * Marks unverified blocks as good that were a hole a moment ago. A write since then has done so for its own blocks.
    */
   private void believeHole(long position, int count) throws IOException {
     int first = blockAt(position);

@@ -17,24 +17,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An extent file that gives back what was written, or fails. Safe for all threads.
+ * An extent file with a checksum for each 4 KiB block: a read returns what was written, or fails. Safe for all threads.
  *
- * <p>A change marks its region, takes its blocks' sums away, changes the data, and puts the new
- * sums. So a kill leaves no wrong sum, and a power cut leaves them only in marked regions. A
- * damaged block keeps its sum until the new data are durable: else a crash could make its old bytes
- * pass for good.
+ * <p>A write marks its region in the {@link StaleChecksumMap}, removes its blocks' checksums, changes the data, and stores the new checksums. So a crash of the process leaves no wrong checksum, and a power cut leaves wrong ones only in marked regions. A damaged block keeps its checksum until the new data are durable; otherwise a crash could make its old bytes look good.
  *
- * <p>After a power cut, the sums of marked regions are <em>doubted</em>. A block that matches such
- * a sum is good. One that doesn't was either written just before the cut, or has rotted. It stays
- * doubted until the caller {@linkplain #believe believes} it, {@linkplain #condemn condemns} it, or
- * {@linkplain #replaceDoubted replaces} it.
+ * <p>After a power cut, the blocks of marked regions are <em>unverified</em>. A block that matches its checksum is good. One that doesn't was either written just before the power cut, or is corrupt. It stays unverified until the caller {@linkplain #believe accepts} it, {@linkplain #condemn marks it as damaged}, or {@linkplain #replaceDoubted replaces} it.
  *
- * <p>After a failed sync, Linux may drop pages that it couldn't write, and then reads their older
- * bytes, which match their older sums. So from then on, spans with unsynced changes can't be read,
- * and no block is taken for damaged.
+ * <p>After a failed sync, Linux may drop the pages that it couldn't write, and then reads their older bytes, which match their older checksums. So from then on, spans with unsynced changes can't be read, and no block is declared damaged.
  *
- * <p>A change holds the lock of its span, the blocks whose sums share a page. A read takes it only
- * to have the {@link BlockInspector} look again at a block that didn't match.
+ * <p>A write holds the lock of its <em>span</em>, the blocks whose checksums share a page. A read takes that lock only to have the {@link BlockInspector} recheck a block that didn't match.
  */
 public final class CheckedFile implements ExtentFile {
 
@@ -274,9 +265,9 @@ public final class CheckedFile implements ExtentFile {
 
   /**
    * As {@link #salvage}, but a bad sector is damage too: its block reads as zeros, with the sum of
-   * what it held. That lets a copy go on.
+   * what it held. That lets a copy continue.
    *
-   * @throws IOException if the whole disk fails, which may pass, and is no reason to give data up
+   * @throws IOException if the whole disk fails, which may be temporary, and is no reason to declare data lost
    */
   public long @Nullable [] rescue(ByteBuffer destination, long position, ReadSource source)
       throws IOException {
@@ -341,7 +332,7 @@ public final class CheckedFile implements ExtentFile {
 
   // ---- Doubted blocks. Each call leaves a block alone that isn't doubted, or matches its sum.
 
-  /** Takes a block to have been written before the power cut. */
+  /** Accepts an unverified block as good, on the assumption that it was written just before the power cut. */
   public void believe(long position) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     synchronized (locks.of(position)) {
@@ -351,7 +342,7 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
-  /** Takes a block to have rotted, since it can't have been written. */
+  /** Marks an unverified block as damaged, for a caller that knows that it wasn't written. */
   public void condemn(long position) throws IOException {
     synchronized (locks.of(position)) {
       long sum = rescueBlock(position, ByteBuffer.allocate(BLOCK_BYTES));
@@ -544,7 +535,7 @@ public final class CheckedFile implements ExtentFile {
         sums.put(first + i, after[i]);
       } else {
         after[i] = BlockChecksum.mismatched(after[i]);
-        inspector.noteDamage(at, "takes no write");
+        inspector.noteDamage(at, "can't be written");
         marks.noteDamaged(upkeep::flawedRegions);
         sums.putDurably(first + i, after[i]);
       }
@@ -736,7 +727,7 @@ public final class CheckedFile implements ExtentFile {
     return true;
   }
 
-  /** The data alone: the marks answer for the sums. */
+  /** Syncs only the data. Unsynced checksums are covered by the stale-checksum marks. */
   @Override
   public void sync() throws IOException {
     dataFile.sync();

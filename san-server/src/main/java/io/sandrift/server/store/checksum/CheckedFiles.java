@@ -12,8 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a store's extent files with their sums, and doubts the sums that the last run may have
- * outdated.
+ * Opens the extent files of a store as {@link CheckedFile}s, and holds the state that they share. After a power cut, opening a file marks the checksums that may be stale as unverified.
  */
 public final class CheckedFiles {
 
@@ -114,7 +113,7 @@ public final class CheckedFiles {
     }
   }
 
-  /** Opens a file, once in a run. What it doubts is doubted durably. */
+  /** Opens a file, once in a run. Blocks that it marks as unverified are marked durably. */
   public CheckedFile open(Path path) throws IOException {
     boolean isEmpty = layer.length(path) <= 0;
     if (isEmpty || !areSumsKept.getAsBoolean()) {

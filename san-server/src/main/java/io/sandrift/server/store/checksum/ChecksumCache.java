@@ -7,8 +7,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recently used sums of all stores' files, which saves short reads and writes a system call. It
- * holds nothing that the files lack. Safe for all threads, and never locked during I/O.
+ * Caches recently used checksums for the files of all stores, which saves short reads and writes a system call. It is write-through, so it holds nothing that the files lack. Safe for all threads, and never locked during I/O.
  */
 final class ChecksumCache {
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Bytes of an extent file are not what was written there. It was logged when it was first found.
+ * Thrown when data in an extent file don't match their checksums. The mismatch was logged when it was first found.
  */
 public final class ChecksumException extends IOException {
 

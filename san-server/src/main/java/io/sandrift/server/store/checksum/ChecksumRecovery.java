@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.util.BitSet;
 
 /**
- * Keeps one extent file's checksums valid across power cuts. After a power cut it doubts the
- * checksums of marked regions; in normal operation it clears the marks of idle regions. After
- * startup, the {@link Scrubber} asks for those regions, and the {@link ChecksumMarkClearer} does
- * the rest.
+ * Keeps one extent file's checksums valid across power cuts. After a power cut it marks the blocks of marked regions as unverified. In normal operation it syncs the checksums, and clears the marks of idle regions. After startup, the {@link Scrubber} fetches the unverified regions from it, and the {@link ChecksumMarkClearer} calls the rest.
  */
 public final class ChecksumRecovery {
 
@@ -101,7 +98,7 @@ public final class ChecksumRecovery {
     }
   }
 
-  /** Returns what the page has then. A full disk that can't write in place gives the sums up. */
+  /** Returns what the page has then. A full disk that can't write in place drops the checksums. */
   private long[] replace(int page, long[] found) throws IOException {
     try {
       sums.put(page * ChecksumFile.BLOCKS_PER_PAGE, found);

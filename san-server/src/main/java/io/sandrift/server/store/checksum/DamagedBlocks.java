@@ -7,8 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The blocks of one extent file that are known to be unreadable, or those that are doubted. Safe
- * for all threads.
+ * A set of blocks of one extent file. Each file has one set for its damaged blocks, and one for its unverified blocks. Safe for all threads.
  */
 public final class DamagedBlocks {
 

@@ -8,8 +8,7 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * The data of a {@link CheckedFile}, without their sums. It knows which spans a failed sync may
- * have left with older bytes, and refuses to read those. Safe for all threads.
+ * The data part of a {@link CheckedFile}, without the checksums. It tracks the spans that a failed sync may have left with older bytes, and refuses to read those. Safe for all threads.
  */
 final class DataFile {
 

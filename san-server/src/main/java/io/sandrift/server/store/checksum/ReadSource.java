@@ -1,6 +1,8 @@
 package io.sandrift.server.store.checksum;
 
-/** Where a read gets its blocks. */
+/**
+ * Whether a read may be served from the page cache, or must come from the disk.
+ */
 public enum ReadSource {
   /** The page cache, if it has them. Enough for a reader that only wants good data. */
   CACHE,

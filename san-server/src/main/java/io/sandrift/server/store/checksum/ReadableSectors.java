@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * The readable 512-byte sectors of a range. Not changed once it is handed on.
+ * The data that one replica could read of a range, with the state of each 512-byte sector. A repair combines those of several replicas. Not changed once it is handed on.
  *
  * <p>Its methods decide which copy of a block wins. A CRC finds damage, but never proves that two
  * blocks are the same version: ext4 ends some blocks with their own CRC32C, so that all their

@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** A file of one sector that ends with its CRC32C, so that a torn or rotten one is known. */
+/**
+ * Reads and writes a one-sector record that ends with its CRC32C, so that a torn or corrupt one is detected.
+ */
 public final class SealedSector {
 
   private static final int CONTENT_BYTES = BlockChecksum.SECTOR_BYTES - Integer.BYTES;

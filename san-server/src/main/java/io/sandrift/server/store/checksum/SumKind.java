@@ -4,7 +4,9 @@ import io.sandrift.server.store.file.Zeros;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
-/** Which of a block's sums stands for it when servers compare their copies. */
+/**
+ * The checksum algorithm that servers use when they compare their replicas.
+ */
 public enum SumKind {
   /** What servers up to version 0.6 store, and so must be used with them. */
   CRC32C,

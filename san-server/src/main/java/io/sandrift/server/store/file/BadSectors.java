@@ -5,10 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Tells a bad sector from a disk that fails as a whole. Only the first is a reason to give data up,
- * since the second may pass.
+ * Retries a failed read or write, and distinguishes a bad sector from a disk that fails as a whole. Only a bad sector is a reason to declare data lost, since the failure of a whole disk may be temporary.
  *
- * @param probe a file on the same disk that has no data
+ * @param probe a scratch file on the same disk, used to test whether the disk works
  */
 public record BadSectors(FileLayer layer, Path probe) {
   private static final int ATTEMPTS = 3;

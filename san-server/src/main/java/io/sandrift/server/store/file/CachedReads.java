@@ -9,8 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Reads that never wait for a disk, on 64-bit Linux. Linked apart from the other calls, since older
- * C libraries lack this one: the first use then throws a {@link LinkageError}.
+ * Reads from the page cache without ever waiting for the disk, by preadv2 with RWF_NOWAIT on 64-bit Linux. It is linked separately from the other system calls, since older C libraries lack this one: the first use then throws a {@link LinkageError}.
  */
 final class CachedReads {
 

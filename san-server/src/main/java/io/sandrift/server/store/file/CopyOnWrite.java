@@ -2,7 +2,9 @@ package io.sandrift.server.store.file;
 
 import java.util.Set;
 
-/** The file systems that write everything to new places, so that every write needs space. */
+/**
+ * Recognizes copy-on-write file systems, on which even an overwrite needs free space.
+ */
 public final class CopyOnWrite {
   private static final Set<String> TYPES = Set.of("btrfs", "zfs", "bcachefs", "nilfs2");
 

@@ -7,7 +7,9 @@ import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A blocking read of any range through a descriptor with O_DIRECT, which wants whole pages. */
+/**
+ * Does a blocking read of an arbitrary range through a descriptor with O_DIRECT, which itself accepts only whole, aligned pages.
+ */
 final class DirectRead {
 
   private static final int PAGE_BYTES = 4096;

@@ -9,11 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the file system has room beyond the reserve, which is there for the extent index, the
- * ZooKeeper inside and the logs. Safe for all threads; time comes in as {@link System#nanoTime}.
+ * Tracks whether a store's file system has free space beyond the reserve. The reserve is kept for the extent index, the embedded ZooKeeper and the logs. Safe for all threads; callers pass the time as {@link System#nanoTime}.
  *
- * <p>Every write asks, so the answer is cached: for a second at most, and never long enough for
- * writes to reach the reserve.
+ * <p>Every write asks, so the answer is cached: for a second at most, and never long enough for writes to reach the reserve.
  */
 public final class DiskSpace {
 
@@ -45,7 +43,7 @@ public final class DiskSpace {
     look(now);
   }
 
-  /** A lack of space that Sandrift has found itself. The system tells of one only in words. */
+  /** An out-of-space error that Sandrift has detected itself. The operating system's can be recognized only by its message. */
   public static final class Lacking extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -68,8 +66,7 @@ public final class DiskSpace {
   }
 
   /**
-   * Whether more than half of the reserve is there, for writes that can't be told to take space or
-   * not.
+   * Whether more than half of the reserve is there, for writes that may or may not need new space.
    */
   public boolean hasHalfTheReserve(long now) {
     return roomBytes(now) > -reserveBytes / 2;

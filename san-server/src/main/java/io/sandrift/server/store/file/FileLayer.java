@@ -8,8 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file system as a store and its ledger see it. The tests have one of their own, which forgets
- * what was not synced and fills up when it is told to.
+ * The file system interface through which a store and the replicas' metadata do all file I/O. Tests use an implementation that drops unsynced data, and runs out of space on demand.
  */
 public interface FileLayer {
 

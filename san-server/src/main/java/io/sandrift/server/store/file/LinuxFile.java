@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file's holes, writeback and cached pages, which Java has no calls for: a second descriptor of a
- * file that is open already. Safe for all threads. Calls after {@link #close} fail, or do nothing.
+ * The Linux system calls on a file that Java lacks: punching and finding holes, starting writeback, and controlling the page cache. It holds a second descriptor of a file that is already open. Safe for all threads. Calls after {@link #close} fail, or do nothing.
  */
 final class LinuxFile implements AutoCloseable {
 
@@ -67,7 +66,7 @@ final class LinuxFile implements AutoCloseable {
   private static final int EINTR = 4;
   private static final int ENXIO = 6;
 
-  /** EPERM, ENODEV, ENOSYS and EOPNOTSUPP: what those say that have no holes, or may not. */
+  /** EPERM, ENODEV, ENOSYS and EOPNOTSUPP: the call isn't supported here, or isn't permitted. */
   private static final Set<Integer> REFUSALS = Set.of(1, 19, 38, 95);
 
   /** ENOMEM, ENFILE and EMFILE: an open that failed for these may succeed later. */

@@ -6,8 +6,7 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * The equal of fdatasync(2) for a part of a file, which Linux offers only as msync(2). The mapping
- * is never touched, so it causes no page fault.
+ * Syncs a range of a file, as fdatasync(2) does for a whole file. Linux offers that only as msync(2). The mapping is never touched, so it causes no page fault.
  */
 final class RangeSync {
 

@@ -13,12 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the last run's unsynced writes may be lost: after a reboot or a possible remount
- * without an orderly stop, and after a failed sync. The store, the ledger and the notices to hosts
- * all go by this one answer. Safe for all threads.
+ * Records how a store's last run ended, and decides from that whether unsynced writes may be lost. They may be after a reboot or a possible remount without a clean shutdown, and after a failed sync. The store, the replicas' metadata and the loss notices to hosts all use this one answer. Safe for all threads.
  *
- * <p>The file is one sector of lines. One that is missing counts as a loss. One that is empty or
- * damaged counts as a failed sync.
+ * <p>The file is one sector of text lines. A missing file counts as a loss. An empty or damaged file counts as a failed sync.
  *
  * <pre>
  *   closed | sync failed | running BOOT-ID
@@ -100,8 +97,7 @@ public final class RunRecord {
   }
 
   /**
-   * Whether this start has found a loss, or an earlier one that ended before it had drawn all
-   * conclusions.
+   * Whether this start has found a loss, or an earlier start has found one and ended before it had recorded it everywhere.
    */
   public synchronized boolean hasUnreportedLoss() {
     return hasUnreportedLoss;

@@ -9,8 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that only holds space for the records beside it. Freeing data begins with writing such
- * records, so a disk that is completely full could otherwise never be emptied.
+ * A ballast file that reserves disk space for metadata, and is deleted when the disk runs full. Freeing data begins with writing metadata, so a completely full disk could otherwise never be emptied.
  */
 public final class SpareFile {
   private static final Logger LOG = LoggerFactory.getLogger(SpareFile.class);
@@ -29,7 +28,7 @@ public final class SpareFile {
     this.path = path;
   }
 
-  /** Runs a write. If that fails, gives the space up and runs it once more. */
+  /** Runs a write. If that fails, releases the space and runs it once more. */
   public void writeOrRelease(Write write) throws IOException {
     try {
       write.run();
@@ -41,7 +40,7 @@ public final class SpareFile {
     }
   }
 
-  /** Gives the space up, and returns whether any was held. */
+  /** Releases the space, and returns whether any was held. */
   public boolean release() throws IOException {
     return Files.deleteIfExists(path);
   }

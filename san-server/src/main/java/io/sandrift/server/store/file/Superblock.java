@@ -10,10 +10,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code store.json} says.
+ * The contents of {@code store.json}, which identifies a store and its on-disk format.
  *
  * @param format the version of the directory's layout
- * @param id which store it is
+ * @param id the store's unique id
  */
 public record Superblock(int format, String id) {
 

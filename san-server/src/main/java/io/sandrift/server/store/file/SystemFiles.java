@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The operating system's files. */
+/**
+ * The {@link FileLayer} that uses the operating system's real files.
+ */
 public final class SystemFiles implements FileLayer {
   private static final Logger LOG = LoggerFactory.getLogger(SystemFiles.class);
   private static final int PAGE_BYTES = 4096;

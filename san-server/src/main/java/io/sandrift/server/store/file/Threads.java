@@ -1,8 +1,7 @@
 package io.sandrift.server.store.file;
 
 /**
- * Waiting for a thread's end without being interrupted, and without ever interrupting one: that
- * would close its files.
+ * Joins a thread uninterruptibly. The store never interrupts its threads, since an interrupt would close their files.
  */
 public final class Threads {
 

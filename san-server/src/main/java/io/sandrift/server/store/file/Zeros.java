@@ -2,7 +2,9 @@ package io.sandrift.server.store.file;
 
 import java.nio.ByteBuffer;
 
-/** Zeros to write from, shared by all. */
+/**
+ * A shared read-only buffer of zeros, for writes and comparisons.
+ */
 public final class Zeros {
 
   private static final int BYTES = 256 * 1024;

@@ -17,12 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The extent map on disk. Safe for all threads.
+ * The persistent index of a store, in RocksDB: it maps each volume's stripe units to their slots and snapshot layers. Safe for all threads.
  *
  * <p>{@link IndexKeys} lists its records.
  *
- * <p>Each change is in a log, and so in the operating system's hands, when the call returns: it
- * survives the process. {@link #sync} makes it survive the machine.
+ * <p>When a call returns, its change has been written to a log file, so it survives a crash of the process. {@link #sync} makes it survive a power cut.
+ *
+ * <p>See docs/decisions/0001-extents-in-flat-files-map-in-rocksdb.md.
  */
 public final class ExtentIndex implements AutoCloseable {
 

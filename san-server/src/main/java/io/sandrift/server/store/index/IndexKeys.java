@@ -13,7 +13,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * The records of the {@link ExtentIndex}.
+ * Encodes and decodes the RocksDB keys of the {@link ExtentIndex}, which has these records:
  *
  * <pre>
  * 'v' volume (16)                                → slot size (4)   a volume of this store

@@ -8,9 +8,7 @@ import org.rocksdb.Options;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * The memory outside the heap that the indexes of all disks share, for as long as the process runs.
- * Blocks, the tables' own indexes and write buffers all count against it. To be used once RocksDB
- * is loaded.
+ * Configures the off-heap memory that the RocksDB indexes of all disks share, for as long as the process runs. Cached blocks, the tables' own indexes and write buffers all count against it. To be used only after RocksDB is loaded.
  */
 final class IndexMemory {
 

@@ -10,9 +10,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * In-memory state of the units that may have layer records: a {@link NumberFilter} of their layers,
- * and whether the collector is done with them. Any thread reads; a thread that changes an entry
- * holds its unit's lock.
+ * Caches which stripe units of a volume may have snapshot layers. For each it keeps a {@link NumberFilter} of the layers, and whether the garbage collector is done with it. Any thread reads; a thread that changes an entry holds its stripe unit's lock.
  */
 public final class LayeredUnits {
 

@@ -10,11 +10,9 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * Finds a damaged record type that would make RocksDB read a log forever: that of a recycled log.
- * Sandrift never recycles logs, so such a type is always damage.
+ * Scans a RocksDB write-ahead log for a corrupt record type that would make RocksDB read the log forever: a type of a recycled log. Sandrift never recycles logs, so such a type is always damage.
  *
- * <p>A log is made of blocks of 32 KiB, and they of records: checksum (4), length (2), type (1),
- * content. A record that isn't whole ends its block, here as there.
+ * <p>A log consists of 32 KiB blocks, and a block of records: checksum (4), length (2), type (1), content. An incomplete record ends its block, both here and in RocksDB.
  */
 final class LogFrames {
 

@@ -10,8 +10,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Makes an {@link IndexSummary} from all records, and checks that they fit together. Changes
- * nothing.
+ * Builds an {@link IndexSummary} by reading all records of the index, and checks that they are consistent. Changes nothing.
  */
 final class SummaryBuilder {
   private final IndexSummary summary;

@@ -3,8 +3,7 @@ package io.sandrift.server.store.index;
 import java.util.Arrays;
 
 /**
- * The values of a run of units, packed: a disk has only some of a volume's partitions, and pays
- * only for their units. Immutable.
+ * One page of a {@link UnitMap}: the values of 512 consecutive stripe units. A disk has only some of a volume's partitions, so the page is packed, and absent values take only a bit. Immutable.
  */
 final class UnitPage {
   static final int UNITS = 512;

@@ -3,7 +3,9 @@ package io.sandrift.server.store.layer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Masks of a grain's blocks: bit 0 is the first block. Offsets are bytes from the unit's start. */
+/**
+ * Functions on bit masks that select 4 KiB blocks within a 64 KiB grain. Bit 0 is the first block. Offsets are bytes from the stripe unit's start.
+ */
 public final class BlockMasks {
 
   public static final int BYTES = 4096;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A layer as the value of its record.
+ * Encodes and decodes a {@link Layer} as the value of its index record.
  *
  * <pre>
  *   count (2), and for each patch: grain (1) slot + 1 (4) zeroed (2) held (2)

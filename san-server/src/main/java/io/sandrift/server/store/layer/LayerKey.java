@@ -2,7 +2,9 @@ package io.sandrift.server.store.layer;
 
 import io.sandrift.volume.lineage.View;
 
-/** Which layer of a unit. Of two layers that a view includes, the greater one is the newer. */
+/**
+ * Identifies a snapshot layer within a stripe unit. Of two layers that a view includes, the one with the greater key is the newer.
+ */
 public record LayerKey(long branch, long number) implements Comparable<LayerKey> {
 
   /** The data written before the first snapshot. Every view includes this layer. */

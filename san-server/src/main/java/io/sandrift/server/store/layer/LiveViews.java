@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** All views of a lineage, each known by its place in their list. For one thread. */
+/**
+ * The existing views of a lineage (its volumes, snapshots and clones), each identified by its index in a list. It tells which views read a layer. For one thread.
+ */
 public final class LiveViews {
 
   private final List<View> views;
@@ -56,7 +58,7 @@ public final class LiveViews {
   }
 
   /**
-   * The key that a layer with readers would have if the deleted points had never been taken, and
+   * The key that a layer with readers would have if the deleted snapshots had never been taken, and
    * the deleted branches never begun. So the branches that {@link
    * io.sandrift.volume.lineage.FoldRules} would fold end up without layers.
    */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Three steps that drop from a grain the blocks that no view needs. No step changes the data of a
+ * The garbage collection plan for one grain: three steps that drop the blocks that no view needs, and merge its snapshot layers. No step changes the data of a
  * live view, and each must be durable before the next.
  *
  * @param trimmed step one: the patches without the unread blocks

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Plans how a grain is merged after views are deleted. Blocks that no view reads are dropped.
+ * Plans the garbage collection of a grain's layers after snapshots or clones are deleted. Blocks that no view reads are dropped.
  * Layers with the same readers are merged. An empty place in the main slot goes to the oldest layer
  * with data. A unit that all views see alike ends up wholly in its main extent. None of this takes
  * a new slot.
@@ -120,7 +120,7 @@ public final class MergePlanner {
     }
 
     copy(Patch.NO_SLOT, slot, (isWhole ? BlockMasks.ALL : heldSoFar(slot)) & ~held);
-    // The newest layer's branch, so that it goes on writing in place.
+    // The newest layer's branch, so that it keeps writing in place.
     LayerKey key = views.lowestKeyFor(node.layers.get(node.layers.size() - 1).key());
     merged.put(key, isWhole ? Patch.WHOLE : new Patch(slot, held, zeroed));
   }

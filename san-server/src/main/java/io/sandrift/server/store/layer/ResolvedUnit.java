@@ -8,8 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unit as one view reads and writes it. The layers that the view can't write are flattened, so
- * that neither size nor speed depends on how many they are. Immutable.
+ * The block map of a stripe unit for one view: it tells from which slot each block is read, and to which layer it is written. The layers that the view can't write are flattened, so that neither size nor speed depends on their number. Immutable.
  */
 public final class ResolvedUnit {
 
@@ -123,8 +122,8 @@ public final class ResolvedUnit {
   }
 
   /**
-   * The number of the layer that a byte is written to. The layer of a deleted point gets no new
-   * blocks, so that it can be merged while writes go on.
+   * The number of the layer that a byte is written to. The layer of a deleted snapshot gets no new
+   * blocks, so that it can be merged while writes continue.
    */
   public long targetAt(int offset) {
     Layer layer = openLayerAt(offset);

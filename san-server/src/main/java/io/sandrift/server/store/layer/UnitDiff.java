@@ -5,7 +5,9 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where two views of a unit differ: in the blocks that they don't read from the same layer. */
+/**
+ * Finds the blocks of a stripe unit in which two views differ: those that they don't read from the same layer.
+ */
 public final class UnitDiff {
 
   /**

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * All layers of a unit.
+ * All snapshot layers of one stripe unit.
  *
  * @param layers in the order of their keys
  */

@@ -3,9 +3,7 @@ package io.sandrift.server.store.log;
 import java.time.Duration;
 
 /**
- * Recognises a disk that is short of accesses, as a hard disk or a cloud's may be: its checkpoints
- * are slow for their size, and hold the log up. Times are in nanoseconds. Pure, and safe for all
- * threads.
+ * Detects a disk that is limited by IOPS, as a hard disk or a cloud disk may be: its checkpoints are slow for their size, and stall the write log. Small durable overwrites then bypass the log. Times are in nanoseconds. Pure, and safe for all threads.
  */
 public final class CheckpointStalls {
 

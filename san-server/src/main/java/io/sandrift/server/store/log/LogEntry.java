@@ -3,7 +3,9 @@ package io.sandrift.server.store.log;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A record of a {@link WriteLog}, from its appending until a checkpoint retires it. */
+/**
+ * The in-memory state of one record of a {@link WriteLog}, from when it is appended until a checkpoint retires it.
+ */
 public abstract class LogEntry {
   private final LogRecord record;
 

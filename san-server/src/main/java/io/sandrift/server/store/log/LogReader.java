@@ -11,11 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads the log that a crash has left. Used by one thread.
+ * Reads the write log after a crash, and distinguishes its normal end from damage. Used by one thread.
  *
- * <p>Only one batch is written at a time, so a power cut tears only the last, which was never
- * acknowledged. Each batch tells what lay behind it. So behind the last whole batch lies either
- * just that, or the beginning of a torn batch, and behind this what it tells. All else is damage.
+ * <p>Only one batch is written at a time, so a power cut can tear only the last one, which was never acknowledged. Each batch records the checksum of the old page that followed it. So the last complete batch must be followed either by that old page, or by a torn batch and then the old page that the torn batch records. Anything else is damage.
  *
  * <pre>
  *   whole  whole  old          the end
@@ -137,7 +135,7 @@ public final class LogReader {
     return header.isLive();
   }
 
-  /** To be called before the replay goes on: the next replay might not notice the loss. */
+  /** To be called before the replay continues: the next replay might not notice the loss. */
   public void noteLostWrite() throws IOException {
     if (!hasLostWrite) {
       setState(State.LIVE_AND_DAMAGED);

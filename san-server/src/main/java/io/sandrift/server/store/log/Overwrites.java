@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The overwrite notices of a log, and what they leave of its writes. Used by one thread. */
+/**
+ * Collects the overwrite notices of a write log, and computes which parts of each logged write a replay must still repeat. Used by one thread.
+ */
 final class Overwrites {
 
   private record Unit(VolumeId lineage, long number) {}

@@ -5,8 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads a log from the disk, front to back. The kernel reads nothing ahead for such reads, so this
- * class does. Beside a bad sector it reads only what is asked for. Used by one thread.
+ * Reads the write log's file sequentially from the disk, with readahead. The kernel does none for reads that bypass the page cache. Near a bad sector it reads only the requested range. Used by one thread.
  */
 final class ReadAhead {
 

@@ -21,17 +21,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records to the ring. Those that arrive during one access share the next. Safe for all
- * threads; one at a time retires records.
+ * The write-ahead log of one disk: it appends records to a ring in a file, with group commit. Records that arrive during one disk write share the next. Safe for all threads; only one at a time retires records.
  *
- * <p>An event loop that commits begins the access asynchronously, and ends it too, so no other
- * thread is woken. Where that can't be done, the log's thread makes the access.
+ * <p>An event loop that commits submits the disk write asynchronously, and also completes it, so no other thread is woken. Where that isn't possible, the log's own thread writes.
  *
- * <p>Nobody waits for room, so two servers' full rings can't block each other: a record that
- * doesn't fit is refused. Each record reserves a page for its revocation, which thus always fits.
+ * <p>Nobody waits for free space in the ring, so two servers' full rings can't block each other: a record that doesn't fit is refused. Each record reserves a page for its revocation, so that always fits.
  *
- * <p>A broken invariant is a fault of the program. The log then keeps its records and takes no
- * more, so that writes go on without it.
+ * <p>A broken invariant is a bug. The log then keeps its records and accepts no more, so that writes continue without it.
+ *
+ * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */
 public final class WriteLog<E extends LogEntry> {
 
@@ -40,7 +38,7 @@ public final class WriteLog<E extends LogEntry> {
 
   private static final int LONG_BATCH_BYTES = 128 << 10;
 
-  /** They then stay out for the time of so many batches: a mix of both ways pays for both. */
+  /** They then stay out for the time of so many batches: a mix of both paths pays for both. */
   private static final int CROWDED_BATCHES = 200;
 
   private static final long LONGEST_CROWDED_NANOS = Duration.ofSeconds(10).toNanos();
@@ -55,7 +53,7 @@ public final class WriteLog<E extends LogEntry> {
 
   /** The store that has the log. */
   public interface Owner {
-    /** Has the calling loop make a call after its turn. If it can't, the other task runs. */
+    /** Has the calling loop make a call after its current iteration. If it can't, the other task runs. */
     void callOnLoop(Runnable call, Runnable otherwise);
 
     /** Told of each access. Must not block. */
@@ -204,7 +202,7 @@ public final class WriteLog<E extends LogEntry> {
     return entry.revoked;
   }
 
-  /** Has what was appended written, after the turn of the calling loop. Doesn't wait. */
+  /** Has what was appended written, after the calling loop's current iteration. Doesn't wait. */
   public void commit() {
     if (isDue()) {
       owner.callOnLoop(this::begin, this::handOver);
@@ -444,8 +442,7 @@ public final class WriteLog<E extends LogEntry> {
   }
 
   /**
-   * Writes what was appended, and closes the file. Later revocations fail. It outwaits a hung
-   * access, which could otherwise land in the ring of the next run.
+   * Writes what was appended, and closes the file. Later revocations fail. It waits for a hung disk write, which could otherwise land in the ring of the next run.
    */
   public void close(Duration limit) throws IOException {
     CompletableFuture<?> lastOnLoop;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The progress of a scrub. Pure. A place is a byte position across all extent files. A pass starts
+ * The saved position and schedule of a scrub's pass over a store. Pure. A place is a byte position across all extent files. A pass starts
  * where the last one stopped and wraps around, so repeated restarts starve no file.
  *
  * @param place the next place to check

@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store's scrub is doing.
+ * The status of a store's scrub, as it is reported to administrators.
  *
  * @param doneBytes of the pass under way; 0 if there is none
  * @param totalBytes the length of all extent files, with their holes

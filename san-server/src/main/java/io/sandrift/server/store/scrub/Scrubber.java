@@ -29,9 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that reads all extent files at a steady pace, to find damage before a user does and to
- * give sums to the blocks that have none. Its place is kept in a file. Its methods are safe for all
- * threads.
+ * The thread that reads all extent files of a store at a steady rate and verifies their checksums. It finds damage before a host does, and computes checksums for the blocks that have none. It saves its position in a file. Its methods are safe for all threads.
  */
 public final class Scrubber {
 
@@ -69,7 +67,7 @@ public final class Scrubber {
   private volatile boolean isClosed;
 
   /**
-   * Whether regions still lack the sums that a power cut took. Only this run knows which, so the
+   * Whether regions that a power cut has left unverified still wait to be checked. Only this run knows which, so the
    * record meanwhile asks the next run for a whole pass.
    */
   private volatile boolean owesSums;
@@ -88,7 +86,7 @@ public final class Scrubber {
   }
 
   /**
-   * Goes on where the last run stopped. Called once.
+   * Resumes where the last run stopped. Called once.
    *
    * @param interval from the beginning of one pass to the next; zero for none but those asked for
    */
@@ -165,7 +163,7 @@ public final class Scrubber {
           scrubNextFile(scratch);
         } else if (pass().isDue(interval, clock.millis())) {
           begin(0);
-        } else if (!isClosed) { // a rest between steps may have used up the wake-up
+        } else if (!isClosed) { // a pause between steps may have used up the wake-up
           long millis =
               Math.min(LONGEST_SLEEP_MILLIS, pass().millisUntilDue(interval, clock.millis()));
           LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));

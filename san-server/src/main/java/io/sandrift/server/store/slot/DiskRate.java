@@ -2,7 +2,9 @@ package io.sandrift.server.store.slot;
 
 import java.time.Duration;
 
-/** How fast the disk has taken requests lately. Pure. Used by one thread. */
+/**
+ * Estimates how many write requests a second a disk completes, from recent writeback batches. Pure. Used by one thread.
+ */
 final class DiskRate {
   /** The weight that is left to the past at each batch. */
   private static final double DECAY = 0.98;

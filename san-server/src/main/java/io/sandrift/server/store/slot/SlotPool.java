@@ -28,17 +28,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All slots of one size: where they lie in files, and which of them may be given out. Safe for all
- * threads.
+ * Allocates the slots of one size in a store's extent files, maps each slot to its file and offset, and reads and writes it there. Safe for all threads.
  *
  * <pre>
  *   never used ──take──▶ in use ──free──▶ freed ──cleared and synced──▶ clean ──take──▶ in use
  * </pre>
  *
- * <p>What is clean is known in memory only, a bit for each slot. After a start all slots without an
- * owner count as freed: to punch a hole where there is one writes nothing. The files are cut off
- * behind the last slot that the index knows: so no slot can be taken for zeros that some write,
- * whose index entry was lost with the power, has filled.
+ * <p>Only memory records which slots are clean, with a bit for each. After a start, all slots without an owner count as freed; punching a hole that already exists writes nothing. The files are truncated after the last slot that the index knows. Otherwise a slot could be assumed to hold zeros, although it was filled by a write whose index entry a power cut has lost.
  */
 public final class SlotPool implements Closeable {
 
@@ -72,7 +68,7 @@ public final class SlotPool implements Closeable {
   /** About how much of the disk they take. Guarded by this. */
   private long freedDataBytes;
 
-  /** Where the search for slots to clear goes on. Guarded by this. */
+  /** Where the search for slots to clear continues. Guarded by this. */
   private int nextFreed;
 
   /** The slots that read as zeros and may be taken. Guarded by this. */
@@ -154,7 +150,7 @@ public final class SlotPool implements Closeable {
 
   /**
    * After a power cut, before any write: the sums of a logged write may have outlasted its slot and
-   * the file's length, and would condemn the next owner's zeros.
+   * the file's length, and would make the next owner's zeros look damaged.
    */
   public synchronized void dropSumsBehindSlots() throws IOException {
     if (position(fresh) > 0) {
@@ -375,7 +371,7 @@ public final class SlotPool implements Closeable {
             .isAnyIn((int) ((position(slot) + offset) / BLOCK_BYTES), length / BLOCK_BYTES);
   }
 
-  /** Believes the doubted ones among whole blocks; see {@link CheckedFile#believe}. */
+  /** Accepts the unverified blocks in a range of whole blocks; see {@link CheckedFile#believe}. */
   public void believe(long slot, int offset, int length) throws IOException {
     for (int at = offset;
         at < offset + length && isDoubted(slot, at, offset + length - at);
@@ -513,7 +509,7 @@ public final class SlotPool implements Closeable {
 
   // ---- Counting space; see WrittenBlocks.
 
-  /** Says, at the start, that these slots are in no volume's sum. */
+  /** Says, at the start, that these slots are in no volume's total. */
   public void setUncounted(BitSet slots) {
     for (long first = 0; first < slots.length(); first += slotsPerFile) {
       written(first).setUncounted(slots.get((int) first, (int) first + slotsPerFile));

@@ -15,12 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which blocks of one extent file take space. The file {@code written-SIZE-N} has a bit for each,
- * and none is kept in memory. The bits serve only to count: no read, write or copy goes by them. So
- * they are synced only at the end, and a failure fails no request. Safe for all threads.
+ * A bitmap of the blocks of one extent file that take disk space. It is kept in the file {@code written-SIZE-N}, and not in memory. The bits are used only for space accounting: no read, write or copy depends on them. So they are synced only at shutdown, and their failure fails no request. Safe for all threads.
  *
- * <p>A slot is <em>uncounted</em> while its volume's sum lacks it, and its changes are then told to
- * nobody. So a volume can be counted while it is written.
+ * <p>A slot is <em>uncounted</em> while its volume's total doesn't include it, and its changes are then not reported. So a volume can be counted while it is being written.
  */
 final class WrittenBlocks implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(WrittenBlocks.class);
@@ -84,7 +81,7 @@ final class WrittenBlocks implements Closeable {
     return read(slot * slotBlocks, (slot + 1) * slotBlocks);
   }
 
-  /** Returns by how many bytes the sum of the slot's volume changes. */
+  /** Returns by how many bytes the total of the slot's volume changes. */
   synchronized int set(int slot, int from, int to, boolean isWritten) {
     if (from >= to) {
       return 0;
