@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A disk at the other end of an iSCSI session. Safe for all threads; many requests may be in flight
+ * A remote disk, read and written through an iSCSI session. Safe for all threads; many requests may be in flight
  * at once, and concurrent requests are not ordered.
  *
  * <pre>{@code

@@ -3,7 +3,7 @@ package io.sandrift.client;
 import io.sandrift.iscsi.text.SessionParameters;
 
 /**
- * Describes a device and its session.
+ * The identity, size and limits of an iSCSI device, and the parameters of its session.
  *
  * @param portal the session's current portal, host:port
  * @param vendor from the INQUIRY data, without trailing spaces, like product and revision

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Opens devices and lists targets. Safe for all threads. Closing the initiator closes the devices
+ * An iSCSI initiator, and the entry point of this library: it opens {@link BlockDevice}s and discovers targets. Safe for all threads. Closing the initiator closes the devices
  * that it opened.
  */
 public final class Initiator implements AutoCloseable {

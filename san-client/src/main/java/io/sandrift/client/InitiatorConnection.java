@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends and receives the PDUs of one connection of an initiator's session. Writes are batched, so
  * that one system call sends many PDUs: replies go out once all received PDUs are handled, and
- * other PDUs at the end of the event loop's turn. Confined to its event loop.
+ * other PDUs after the event loop's current tasks. Confined to its event loop.
  */
 final class InitiatorConnection extends ChannelInboundHandlerAdapter {
 

@@ -45,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An initiator's session: one nexus for as long as the device is open, over successive connections.
+ * The state machine of an iSCSI session at the initiator: it logs in, follows redirections, sends commands and reconnects. It keeps one I_T nexus for as long as the device is open, over successive connections.
  * Confined to its event loop, except for the methods that say otherwise.
  *
  * <pre>
@@ -170,7 +170,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     return opened;
   }
 
-  /** Sends a request as soon as there is room for it. */
+  /** Sends a request as soon as the queue depth and the command window allow. */
   void submit(ScsiRequest request) {
     eventLoop.execute(
         () -> {

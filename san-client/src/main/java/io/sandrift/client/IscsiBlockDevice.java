@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
 
-/** A disk on a session of Sandrift's own initiator engine. Safe for all threads. */
+/** The default {@link BlockDevice}, which turns each call into SCSI commands on an {@link InitiatorSession}. Safe for all threads. */
 final class IscsiBlockDevice implements BlockDevice {
 
   /** Longer requests are split into commands of this length, which run concurrently. */

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the portal to try next. Pure; owned by one session.
+ * Chooses the portal at which an initiator tries to log in next. Does no I/O; owned by one session.
  *
  * <p>The portals are tried in order, round after round. A temporary redirection applies only to the
  * current attempt: the next attempt begins at the list again, because the target may have moved

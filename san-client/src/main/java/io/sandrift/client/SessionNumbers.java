@@ -22,7 +22,7 @@ final class SessionNumbers {
     expStatSn = firstExpStatSn;
   }
 
-  /** Whether the command window has room for another command. */
+  /** Whether the command window allows another command. */
   boolean isWindowOpen() {
     return !SerialNumber.isBefore(maxCmdSn, cmdSn);
   }

@@ -20,16 +20,13 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk over jSCSI. One request is under way at a time, and each has a deadline: after an error
- * jSCSI may hang for good, so that it is then given up, with its threads, and built anew for the
- * next request.
+ * A {@link BlockDevice} that uses the jSCSI library as its initiator. One request is in flight at a time, and each has a deadline. jSCSI may hang forever after an error, so its instance and threads are then abandoned, and the next request creates new ones.
  *
- * <p>Redirections, CHAP, digests, flush and unmap it does not have. Redirections are resolved by a
- * login of our own engine beforehand; for the rest there is an error that says so.
+ * <p>jSCSI doesn't support redirections, CHAP, digests, flush or unmap. A login with the default engine resolves redirections beforehand; the other features fail with an error that says so.
  */
 public final class JscsiBlockDevice implements BlockDevice {
 
-  /** The most that one call moves: jSCSI allocates it whole. */
+  /** The maximum size of one call to jSCSI, which allocates a buffer for all of it. */
   private static final int CALL_BYTES = 256 * 1024;
 
   /** A target may ping a session that was idle for longer, and jSCSI fails on a ping. */
@@ -54,7 +51,7 @@ public final class JscsiBlockDevice implements BlockDevice {
    * Opens a device.
    *
    * @param probe makes the login that finds out where the target is now, and what the device is
-   * @throws IOException when the device can't be had, or not with this engine; the message says
+   * @throws IOException if the device can't be opened, or not with this engine; the message says
    *     which
    */
   public static BlockDevice open(Initiator probe, DeviceUrl url, InitiatorOptions options)
@@ -214,7 +211,7 @@ public final class JscsiBlockDevice implements BlockDevice {
     return outcome;
   }
 
-  /** jSCSI, logged in. On the calls' thread. */
+  /** Returns jSCSI's initiator, after logging in if necessary. Runs on the thread of {@code calls}. */
   private org.jscsi.initiator.Initiator engine() throws Exception {
     org.jscsi.initiator.Initiator open = engine;
     if (open != null && System.nanoTime() - usedAtNanos > IDLE_LIMIT_NANOS) {
@@ -236,7 +233,7 @@ public final class JscsiBlockDevice implements BlockDevice {
     return open;
   }
 
-  /** Has jSCSI do something, within the deadline; gives it up if that fails. */
+  /** Runs a call to jSCSI with the command timeout, and abandons the jSCSI instance if the call fails. */
   private <T> T call(Callable<T> work) throws IOException {
     Future<T> outcome = calls.submit(work);
     try {

@@ -1,7 +1,7 @@
 package io.sandrift.iscsi.codec;
 
 /**
- * Makes a socket receive into the {@link ReceiveBuffers} of its {@link PduDecoder}. Each connection
+ * A Netty receive buffer allocator that makes a socket receive into the {@link ReceiveBuffers} of its {@link PduDecoder}. Each connection
  * has its own instance.
  */
 public final class PduReceiveAllocator extends ReceiveAllocator {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * | header | data | header | da.. | ...... | .... | ...... |
- *                              ^ the next receive goes on here
+ *                              ^ the next receive continues here
  * </pre>
  *
  * <p>Pending data keep their whole buffer allocated. So the buffer size follows the size of recent

@@ -10,8 +10,8 @@ import io.netty.buffer.ByteBuf;
  * 16  initiator task tag    20 CID    24 CmdSN    28 ExpStatSN
  * </pre>
  *
- * @param transit the initiator is ready to go on to {@code nextStage}
- * @param more the text goes on in the next request (the C bit)
+ * @param transit the initiator is ready to proceed to {@code nextStage}
+ * @param more the text continues in the next request (the C bit)
  * @param nextStage meaningful with {@code transit}; else as {@code currentStage}
  * @param tsih 0 for a new session, else the session to add a connection to
  * @param connectionId the CID, 0 to 65535

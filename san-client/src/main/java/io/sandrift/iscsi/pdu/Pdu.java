@@ -3,7 +3,7 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/** One protocol data unit. */
+/** One iSCSI protocol data unit (PDU): a message between an initiator and a target. */
 public sealed interface Pdu permits InitiatorPdu, TargetPdu {
 
   Opcode opcode();

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
  *
  * <pre>
  *  1  F R W 0 0 ATTR     8 LUN    16 initiator task tag    20 expected data transfer length
- * 24  CmdSN             28 ExpStatSN                       32 CDB (16 bytes; longer ones go on in an AHS)
+ * 24  CmdSN             28 ExpStatSN                       32 CDB (16 bytes; longer ones continue in an AHS)
  * </pre>
  *
  * @param last no unsolicited Data-Out follows (the F bit)

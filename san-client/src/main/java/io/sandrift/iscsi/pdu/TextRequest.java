@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBuf;
  * pairs.
  *
  * @param last the initiator has no more to say (the F bit)
- * @param more the text goes on in the next request (the C bit)
+ * @param more the text continues in the next request (the C bit)
  */
 public record TextRequest(
     boolean immediate,

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
  * Text Response (RFC 7143 clause 11.11): laid out as {@link TextRequest}, with StatSN, ExpCmdSN and
  * MaxCmdSN from 24.
  *
- * @param targetTransferTag other than {@link BasicHeader#RESERVED_TAG} when the exchange goes on
+ * @param targetTransferTag other than {@link BasicHeader#RESERVED_TAG} when the exchange continues
  */
 public record TextResponse(
     boolean last,

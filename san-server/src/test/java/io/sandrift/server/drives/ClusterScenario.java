@@ -31,8 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A volume with one to three copies: rounds of commands and faults, each followed by a calm in
- * which everything is checked.
+ * A randomized fault test of a volume with one to three replicas on simulated machines. It alternates rounds of commands and injected faults with fault-free phases, in which everything recovers and is checked.
  */
 @SuppressWarnings("try")
 final class ClusterScenario implements Scenario {
@@ -118,7 +117,7 @@ final class ClusterScenario implements Scenario {
     }
   }
 
-  /** A report of a loss may have been on its way, so a new session begins with none owed. */
+  /** A report of a loss may have been on its way, so a new session begins with none pending. */
   private void logOut() {
     if (session != null && server.isUp()) {
       session.release().run();
@@ -155,7 +154,7 @@ final class ClusterScenario implements Scenario {
     endStorm();
   }
 
-  /** Perhaps keeps one copy away until the next calm. Returns the machines of the others. */
+  /** May keep one replica's server down until the next fault-free phase. Returns the machines of the others. */
   private List<Machine> withoutOnePerhaps() {
     List<Machine> others = new ArrayList<>(site.holders());
     if (others.size() > 1 && random.nextInt(3) > 0) {
@@ -167,8 +166,7 @@ final class ClusterScenario implements Scenario {
   }
 
   /**
-   * Cuts the power once, during durable writes of one size to a volume that has been idle. In a
-   * storm, earlier writes and restarts have mostly marked everything for a resync.
+   * Cuts the power once, during durable writes of one size to a volume that has been idle. In a round of many faults, earlier writes and restarts have mostly marked everything for a resync.
    */
   private void cutOnce() {
     int sectors = site.holders().size() > 1 ? DriveFile.PAGE / ExpectedData.SECTOR : 256;

@@ -29,7 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One disk with the only copy of a volume, and no network. Nothing here waits for a lease, so a
+ * A randomized fault test of one disk that has the only replica of a volume, without a network. Nothing here waits for a lease, so a
  * fault costs a fifth of one in a {@link ClusterScenario}, and no other copy hides a loss.
  */
 final class DiskScenario implements Scenario {
@@ -146,7 +146,7 @@ final class DiskScenario implements Scenario {
               blocks, host.unreadableBlocks(name, device(snapshot.getKey()), snapshot.getValue()));
     }
     mayHaveUnverifiedBlocks &= blocks > 0;
-    // A sync that was under way may have failed since the start.
+    // A sync that was in flight may have failed since the start.
     if (blocks > drive.destroyedBlocks() && run.store.isHealthy()) {
       throw new AssertionError(
           blocks + " blocks can't be read, but the drive has destroyed " + drive.destroyedBlocks());
@@ -155,7 +155,7 @@ final class DiskScenario implements Scenario {
   }
 
   /**
-   * Has a run be under way. Returns false if the store says that it lacks acknowledged writes.
+   * Makes sure that the process is running. Returns false if the store says that it lacks acknowledged writes.
    *
    * @param endsFailedRun whether a store is restarted after a failed sync
    */

@@ -26,7 +26,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** A drive with its file system, in memory. Safe for all threads. */
+/**
+ * A simulated drive with its file system and page cache, in memory, into which tests inject {@link Fault}s. Safe for all threads.
+ */
 final class Drive {
   private static final Duration HANG = Duration.ofMillis(1500);
   private static final Duration WHILE = Duration.ofMillis(300);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
-/** Runs a {@link Scenario} for each seed. A failure leaves its story in {@code target/drives}. */
+/** Runs a {@link Scenario} for each seed. A failure leaves its log in {@code target/drives}. */
 @Tag("S12")
 @Tag("gate")
 class FailingDrivesIT {

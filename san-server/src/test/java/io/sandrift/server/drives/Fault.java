@@ -1,6 +1,6 @@
 package io.sandrift.server.drives;
 
-/** What can happen to a {@link Drive} at any access. */
+/** The faults that can be injected into a {@link Drive} at any access. */
 enum Fault {
   /** The process ends, and the page cache stays. */
   KILL,

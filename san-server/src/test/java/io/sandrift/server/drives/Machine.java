@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A machine with one or two drives, and its administrator: a thread that starts the server after
+ * A simulated machine with one or two drives, and its administrator: a thread that starts the server after
  * each crash, and restarts it when a disk has failed. Safe for all threads.
  */
 final class Machine {
@@ -56,7 +56,7 @@ final class Machine {
     administrator.join(Duration.ofMinutes(2).toMillis());
   }
 
-  /** Keeps the server down until the next calm, once it has ended. */
+  /** Keeps the server down until the next fault-free phase, once it has ended. */
   void stayAway() {
     isAway = true;
   }

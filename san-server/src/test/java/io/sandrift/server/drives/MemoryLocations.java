@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
-/** Which drive has each partition of a machine, as ZooKeeper would know it. */
+/** An in-memory fake of ZooKeeper's records of which drive holds each of a machine's partitions. */
 final class MemoryLocations {
   private final Set<Integer> disks;
   private final Map<VolumeId, Locations> saved = new ConcurrentHashMap<>();

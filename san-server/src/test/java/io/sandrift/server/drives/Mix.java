@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The few kinds of commands and faults of one round. With all kinds at once, large writes would
+ * Randomly selects a few kinds of commands and faults for one round of a test, and generates them. With all kinds at once, large writes would
  * hide what small ones have lost, and crashes would leave no time for other faults.
  */
 final class Mix {

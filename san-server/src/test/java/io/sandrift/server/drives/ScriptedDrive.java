@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Like a {@link Drive}, it consists of {@link DriveFile}s. But it fails when a test says so. */
+/** A simulated drive that fails exactly where a test says so. Like a {@link Drive}, it consists of {@link DriveFile}s. */
 public final class ScriptedDrive implements FileLayer {
   private static final int SECTOR_BYTES = 512;
 

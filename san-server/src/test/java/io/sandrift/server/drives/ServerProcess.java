@@ -25,7 +25,7 @@ import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * One run of a {@link Machine}'s server. After a crash its threads go on until it is closed, but
+ * One simulated process of a {@link Machine}'s server, from start to crash. After a crash its threads keep running until it is closed, but
  * reach neither the drives, nor ZooKeeper, nor another server.
  */
 final class ServerProcess implements AutoCloseable {

@@ -32,7 +32,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 
-/** The machines of one scenario, and their volume. It is the lock of all their drives. */
+/** The simulated cluster of one scenario: its machines, and their volume. This object is also the lock of all their drives. */
 final class Site {
 
   static final int PARTITIONS = 2;

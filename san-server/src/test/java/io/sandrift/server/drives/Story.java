@@ -13,7 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
-/** The steps and faults of one scenario, with what its servers have logged. For all threads. */
+/** The log of one scenario: its steps and faults, and what its servers have logged. Safe for all threads. */
 final class Story {
   private static final InheritableThreadLocal<Story> OF_THREAD = new InheritableThreadLocal<>();
 

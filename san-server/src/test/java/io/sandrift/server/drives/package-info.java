@@ -1,5 +1,5 @@
 /**
- * The rig for failing drives: up to three servers in the test's process, with the real store, write
+ * The test harness for drive faults: up to three servers in the test's process, with the real store, write
  * log, ledger, checksums, replication and snapshots, on drives in memory.
  *
  * <pre>
