@@ -119,7 +119,7 @@ final class DiskMover {
                     disks.takingCopies().stream().map(disks::fullness).toList()));
   }
 
-  /** Whether a move of the planner is under way. On any thread. */
+  /** Whether a move of the planner is in progress. On any thread. */
   boolean isFollowingPlan() {
     return isFollowingPlan;
   }
@@ -305,7 +305,7 @@ final class DiskMover {
     long bytes = served.isEmpty() ? 0 : reported.get(0).meanBytes();
     if (!rebuilds.admits(id, served.keySet(), bytes)) {
       throw new StoreException(
-          "the other disks lack room for "
+          "the other disks lack free space for "
               + new ByteSize(served.size() * bytes)
               + "; replace this one, or add a disk");
     }
@@ -371,7 +371,7 @@ final class DiskMover {
   private boolean drain(DiskWork work, Disk disk, VolumeId id) throws StoreException {
     if (!disks.locationsOf(id).uses(work.number)) {
       throw new StoreException(
-          "ZooKeeper doesn't say whether its data here count; to give them up, unmount the disk and remove it");
+          "ZooKeeper doesn't say whether its data on this disk are in use; to discard them, unmount the disk and remove it");
     }
     BooleanSupplier isWanted = () -> !registry.takesCopies(work.number);
     if (!isWanted.getAsBoolean()) {
@@ -388,7 +388,7 @@ final class DiskMover {
     Map<Integer, Integer> targets =
         DiskBalance.toDrain(sizes, sites, pin.isEmpty() ? disks.classOf(work.number) : pin, random);
     if (targets.isEmpty()) {
-      throw new StoreException("no other disk of this server has room; add one, or free space");
+      throw new StoreException("no other disk of this server has enough free space; add one, or free space");
     }
     move(work, disk, id, targets, isWanted);
     return true;

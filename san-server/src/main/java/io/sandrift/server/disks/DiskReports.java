@@ -93,7 +93,7 @@ final class DiskReports {
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "it keeps copies of %s that 'sandrift volume recover' hasn't seen, and that may be newer than the data in use; to give them up, drain the disk, unmount it and remove it, or delete the volume"
+            "it keeps copies of %s that 'sandrift volume recover' hasn't seen, and that may be newer than the data in use; to discard them, drain the disk, unmount it and remove it, or delete the volume"
                 .formatted(Words.listed(names)));
   }
 
@@ -169,8 +169,8 @@ final class DiskReports {
       return new Condition(
           State.FAILED,
           disk.isFirst()
-              ? "see dmesg; mend it, and restart the server"
-              : "see dmesg; if it was pulled and put back, run 'sandrift disk mount'. Or else remove it, or run 'umount -l %s', mend it, and mount it"
+              ? "see dmesg; repair it, and restart the server"
+              : "see dmesg; if it was pulled and put back, run 'sandrift disk mount'. Or else remove it, or run 'umount -l %s', repair it, and mount it"
                   .formatted(path));
     }
     if (entry.use() == DiskList.Use.DRAINING) {

@@ -34,7 +34,7 @@ final class DiskWork {
   /** Why copies can't leave the disk. */
   volatile @Nullable String problem;
 
-  /** The open disk, if that is known to have no leftovers. */
+  /** The open disk, if that is known to have no orphaned copies. */
   volatile @Nullable Disk swept;
 
   private long restsUntil = Long.MIN_VALUE;

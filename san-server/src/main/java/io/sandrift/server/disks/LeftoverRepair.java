@@ -31,7 +31,7 @@ final class LeftoverRepair {
   private final LongFunction<Recency> recency;
 
   /**
-   * @param recency of the leftover's block at an offset in the volume
+   * @param recency of the orphaned copy's block at an offset in the volume
    */
   LeftoverRepair(
       Location location,
@@ -48,7 +48,7 @@ final class LeftoverRepair {
 
   /**
    * @param beforeUnit throws to stop
-   * @throws StoreException if the leftover must stay
+   * @throws StoreException if the orphaned copy must stay
    */
   void run(StripeLayout layout, int partition, PartitionCopier.Step beforeUnit)
       throws StoreException {
@@ -85,7 +85,7 @@ final class LeftoverRepair {
         BlockingReads.await(
             oldDisk, then -> leftover.salvage(view, unit, offset, GRAIN_BYTES, then));
     ReadableSectors both = here.withOutdated(old, at -> known.get(at / BlockMasks.BYTES));
-    // A doubted block stays as it is: hosts may be writing a part of it.
+    // An unverified block stays as it is: hosts may be writing a part of it.
     ReadableSectors good = new ReadableSectors(both.bytes(), both.lost(), here.doubted());
     if (!both.lost().equals(here.lost())) {
       IoStatus status =

@@ -41,7 +41,7 @@ record Leftovers(
     work.swept = isDone ? disk : null;
   }
 
-  /** Returns whether the lineage has no leftover there that must be looked at again. */
+  /** Returns whether the lineage has no orphaned copy there that must be looked at again. */
   boolean sweep(DiskWork work, Disk disk, VolumeId id, Relocation.Arrival arrival) {
     KnownLineage known = copies.volumes().known().find(id).orElse(null);
     if (known == null) {
@@ -53,7 +53,7 @@ record Leftovers(
       if (FaultHandler.reportIfBug("Freeing orphaned data", e)) {
         work.fail(kept(known.spec(), "see the server's log: " + e), clock.getAsLong());
       }
-      LOG.debug("Leftovers of volume {} are freed later: {}", id, e.toString());
+      LOG.debug("Orphaned copies of volume {} are freed later: {}", id, e.toString());
       return false;
     }
   }

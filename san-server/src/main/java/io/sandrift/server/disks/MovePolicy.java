@@ -19,7 +19,7 @@ public final class MovePolicy {
     DRAINING,
     /** They wait for a disk that doesn't work. */
     AWAITED,
-    /** They are rebuilt, as far as other servers have them and there is room. */
+    /** They are rebuilt, as far as other servers have them and there is space. */
     DEAD,
     /** They are rebuilt, since the disk is never opened again. */
     GIVEN_UP
@@ -42,7 +42,7 @@ public final class MovePolicy {
     SHED_IF_FULL
   }
 
-  /** What becomes of a copy. A released one loses its location, and is a leftover from then on. */
+  /** What becomes of a copy. A released one loses its location, and its data are orphaned from then on. */
   public enum Step {
     KEEP,
     MOVE,

@@ -152,7 +152,7 @@ final class Relocation {
     }
   }
 
-  /** Only the source knows which of its doubted blocks can't have been written. */
+  /** Only the source knows which of its unverified blocks can't have been written. */
   private void condemnSealed(Location source) throws StoreException {
     StoreDamage damage = source.disk().store().damage();
     VolumeId id = extents.spec().id();
@@ -252,7 +252,7 @@ final class Relocation {
   }
 
   /**
-   * Repairs a partition at its location from its leftover on a disk, which may be erased
+   * Repairs a partition at its location from its orphaned copy on a disk, which may be erased
    * afterwards.
    *
    * @param goOn runs often, and throws to stop

@@ -49,7 +49,7 @@ enum LineageVerdict {
         yield "the snapshots of "
             + names
             + " were changed in a restored ZooKeeper that lacked changes known to this server. To keep this server's,"
-            + " restore that copy again and start this server first. To give up its snapshots, clones and rollbacks, "
+            + " restore that copy again and start this server first. To discard its snapshots, clones and rollbacks, "
             + (wrong.isEmpty()
                 ? ""
                 : "delete " + Words.listed(wrong) + " (they would show wrong data), ")

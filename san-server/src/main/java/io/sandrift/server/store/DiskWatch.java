@@ -46,7 +46,7 @@ public final class DiskWatch {
       ended.increment();
     }
 
-    /** Whether some of this work is under way. */
+    /** Whether some of this work is in progress. */
     boolean isBusy() {
       long endedNow = ended.sum(); // first, so that work which ends meanwhile hides no other
       return begun.sum() != endedNow;
@@ -91,7 +91,7 @@ public final class DiskWatch {
     deviceWrites = count;
   }
 
-  /** Whether reads, writes or syncs are under way. */
+  /** Whether reads, writes or syncs are in progress. */
   public boolean isBusy() {
     return reads.isBusy() || writes.isBusy() || syncs.isBusy();
   }

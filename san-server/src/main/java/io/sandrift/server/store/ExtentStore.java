@@ -372,7 +372,7 @@ public final class ExtentStore implements AutoCloseable {
     ioThreads.shutdown();
     try {
       if (!ioThreads.awaitEnd(30) || !isQuiet) {
-        LOG.warn("some I/O was still under way after 30 s; the disk may be failing");
+        LOG.warn("some I/O was still in flight after 30 s; the disk may be failing");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

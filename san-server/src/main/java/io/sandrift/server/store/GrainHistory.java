@@ -54,7 +54,7 @@ public record GrainHistory(ByteBuf bytes) {
       return held | zeroed;
     }
 
-    /** The sum of a block if it is damaged, else none. */
+    /** The checksum of a block if it is damaged, else none. */
     long damageAt(int offset) {
       int block = BlockMasks.at(offset);
       return (damaged & block) == 0

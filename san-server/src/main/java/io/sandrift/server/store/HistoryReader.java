@@ -166,7 +166,7 @@ final class HistoryReader {
   /**
    * Appends the blocks that aren't zeros, and returns which they are.
    *
-   * @param damage takes in the sums of the damaged ones, by their bit
+   * @param damage takes in the checksums of the damaged ones, by their bit
    */
   private int appendRun(
       UnitReader reader,

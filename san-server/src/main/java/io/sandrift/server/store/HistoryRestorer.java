@@ -102,7 +102,7 @@ final class HistoryRestorer {
     return status;
   }
 
-  /** A block that is doubted at the source is doubted here. */
+  /** A block that is unverified at the source is unverified here. */
   private void doubt() throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     for (HistoryPart.Doubt doubt : part.doubts()) {
@@ -243,7 +243,7 @@ final class HistoryRestorer {
     }
   }
 
-  /** A block that has rotted at the source is kept if it provably is what the source's was. */
+  /** A block that has become corrupt at the source is kept if it provably is what the source's was. */
   private boolean isWanted(ByteBuffer block, int offset, GrainHistory.Content content) {
     long damage = content.damageAt(offset);
     if (damage != BlockChecksum.NONE) {

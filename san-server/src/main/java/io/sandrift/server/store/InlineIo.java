@@ -92,7 +92,7 @@ final class InlineIo {
     }
   }
 
-  /** Lets no more work begin, and waits for that under way. Returns false if some hasn't ended. */
+  /** Lets no more work begin, and waits for the work in flight. Returns false if some hasn't ended. */
   boolean close(long limitSeconds) {
     isClosed = true;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds);

@@ -581,7 +581,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * Replaces the lost or doubted sectors that a view shows, in whichever layer they are, without
+   * Replaces the lost or unverified sectors that a view shows, in whichever layer they are, without
    * blocking. Nobody may have written them since the good sectors were read from the other copy.
    *
    * @param view gives null once the view is gone; then nothing is done

@@ -163,7 +163,7 @@ final class SlotReclaimer implements AutoCloseable {
     }
   }
 
-  /** Ends after the step under way and its sync; what waits is found again at the next start. */
+  /** Ends after the step in progress and its sync; what waits is found again at the next start. */
   @Override
   public void close() {
     if (!isClosed) {

@@ -59,17 +59,17 @@ public final class StoreDamage {
     return units(lineage, CheckedFile::damage, SlotPool::isDamaged);
   }
 
-  /** How many blocks a power cut has left in doubt. */
+  /** How many blocks a power cut has left unverified. */
   public long doubtedBlocks() {
     return sum(file -> file.doubts().count());
   }
 
-  /** Whether the scrubber has yet to read regions that a power cut has left in doubt. */
+  /** Whether the scrubber has yet to read regions that a power cut has left unverified. */
   public boolean hasUnchecked() {
     return sum(file -> file.upkeep().hasUnchecked() ? 1 : 0) > 0;
   }
 
-  /** As {@link #units}, for doubted blocks. */
+  /** As {@link #units}, for unverified blocks. */
   public SortedSet<Long> doubtedUnits(VolumeId lineage) throws StoreException {
     return units(lineage, CheckedFile::doubts, SlotPool::isDoubted);
   }

@@ -96,7 +96,7 @@ final class StoreLayers implements AutoCloseable {
     copyThreads.shutdown();
     try {
       if (!copyThreads.awaitTermination(30, TimeUnit.SECONDS)) {
-        LOG.warn("some copies were still under way after 30 s; the disk may be failing");
+        LOG.warn("some copies were still in progress after 30 s; the disk may be failing");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -143,7 +143,7 @@ final class Syncer implements AutoCloseable {
     return syncNanos.sum();
   }
 
-  /** Whether a sync has been under way for longer than a busy disk needs. */
+  /** Whether a sync has been in progress for longer than a busy disk needs. */
   boolean isStuck() {
     Long since = syncingSince;
     return since != null && System.nanoTime() - since > STUCK_NANOS;

@@ -70,7 +70,7 @@ final class UnitDigests {
   }
 
   /**
-   * One word for each grain, or 0 if it has a damaged or doubted block. It goes by views and not by
+   * One word for each grain, or 0 if it has a damaged or unverified block. It goes by views and not by
    * layers, since each store merges layers in its own time.
    *
    * @param readsData whether the data of the volumes and the newest snapshots are read from the
@@ -124,7 +124,7 @@ final class UnitDigests {
     return ByteBuffer.wrap(all.digest()).getLong() | 1;
   }
 
-  /** What one slot has of one grain. Its methods give null for a damaged or doubted block. */
+  /** What one slot has of one grain. Its methods give null for a damaged or unverified block. */
   private final class SlotGrain {
 
     private final UnitReader reader;

@@ -76,7 +76,7 @@ final class UnitIo {
     return locks;
   }
 
-  /** All later work ends with UNAVAILABLE, and none is under way when this returns. */
+  /** All later work ends with UNAVAILABLE, and none is in progress when this returns. */
   void retire() {
     isRetired = true;
     locks.awaitHolders();

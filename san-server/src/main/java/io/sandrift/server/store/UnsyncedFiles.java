@@ -28,7 +28,7 @@ final class UnsyncedFiles {
   private final AtomicLong flushesEnded = new AtomicLong();
 
   /**
-   * @param bytesOfStore the sum of {@link #bytes} over all volumes
+   * @param bytesOfStore the total of {@link #bytes} over all volumes
    */
   UnsyncedFiles(LongAdder bytesOfStore) {
     this.bytesOfStore = bytesOfStore;

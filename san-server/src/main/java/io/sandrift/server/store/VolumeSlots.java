@@ -197,7 +197,7 @@ final class VolumeSlots {
         : family(slot).rescue(number(mainExtent, slot), within(slot, offset), destination, source);
   }
 
-  /** The stored sums of a grain's blocks; see {@link CheckedFile#storedChecksums}. */
+  /** The stored checksums of a grain's blocks; see {@link CheckedFile#storedChecksums}. */
   long[] storedChecksums(long mainExtent, int slot, int grain) throws IOException {
     int offset = grain * BlockMasks.GRAIN_BYTES;
     return slot == Patch.NO_SLOT

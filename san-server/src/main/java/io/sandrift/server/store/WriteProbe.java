@@ -29,7 +29,7 @@ public final class WriteProbe implements AutoCloseable {
     this.watch = watch;
   }
 
-  /** Probes until no sync is under way. */
+  /** Probes until no sync is in progress. */
   public void wake() {
     probes.wake();
   }
@@ -42,7 +42,7 @@ public final class WriteProbe implements AutoCloseable {
     try (FileLayer.ExtentFile file = layer.open(path)) {
       file.write(ByteBuffer.allocate(1), 0);
     } catch (IOException e) {
-      LOG.debug("{} takes no write: {}", path, e.toString());
+      LOG.debug("{} can't be written: {}", path, e.toString());
     } finally {
       watch.writes.end();
     }

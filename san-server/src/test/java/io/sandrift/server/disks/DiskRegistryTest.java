@@ -58,7 +58,7 @@ class DiskRegistryTest {
     }
   }
 
-  /** Without a location, it would stay in its set, get an empty one, and read as zeros. */
+  /** Without a location, it would stay in its in-sync set, get an empty one, and read as zeros. */
   @Test
   void aPartitionThatLeftInADroppedHistoryKeepsItsRecordedLocation() throws Exception {
     SavedCatalog own = savedWith(Locations.of(List.of(2, Locations.NONE), 2));

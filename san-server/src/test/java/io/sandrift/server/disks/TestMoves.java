@@ -11,7 +11,9 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** Moves between disks for tests of other packages. */
+/**
+ * Lets the tests of other packages move partitions between disks.
+ */
 public final class TestMoves {
   private TestMoves() {}
 

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** One run of a store whose real files, those of its index above all, are copied at a crash. */
+/**
+ * A test harness that runs a store on real files, and simulates a crash by copying them, above all those of the index.
+ */
 public final class CopiedStore {
   /** So small that some fifty writes call for a checkpoint. */
   private static final int LOG_BYTES = 1280 << 10;

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A terabyte is deleted by a process whose heap has room for its extent map and little more. It is
- * killed on the way, and the next one has to go on from there.
+ * A terabyte is deleted by a process whose heap has space for its extent map and little more. It is
+ * killed midway, and the next one has to continue from there.
  */
 @Tag("S11")
 @Tag("long")

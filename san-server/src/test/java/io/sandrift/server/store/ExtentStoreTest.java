@@ -260,7 +260,7 @@ class ExtentStoreTest {
   private static void awaitQuietly(CountDownLatch latch) throws IOException {
     try {
       if (!latch.await(20, TimeUnit.SECONDS)) {
-        throw new IOException("nobody let this go on");
+        throw new IOException("nobody let this continue");
       }
     } catch (InterruptedException e) {
       throw new IOException(e);

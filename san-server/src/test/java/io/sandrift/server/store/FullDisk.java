@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** A disk that becomes full under files that are being written. */
+/**
+ * Simulates a disk that fills up while files are being written.
+ */
 public final class FullDisk {
 
   private FullDisk() {}

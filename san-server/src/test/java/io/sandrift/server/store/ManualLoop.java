@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** The thread of an event loop, whose calls the test makes itself. */
+/**
+ * A fake event loop thread, whose queued calls the test runs by hand.
+ */
 final class ManualLoop extends Thread implements LoopCalls {
   private final List<Call> calls = new ArrayList<>();
 

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What a store leaves in its directory when its process is killed, and what becomes of it. */
+/**
+ * A test fixture for the directory that a store leaves when its process is killed. Tests use it to check how the store then starts.
+ */
 final class StoppedStore {
 
   private StoppedStore() {}

@@ -47,7 +47,7 @@ public final class BlockChecksum {
   private BlockChecksum() {}
 
   /**
-   * Both sums of the block at an index: the old one in the high half, and the present one in the
+   * Both checksums of the block at an index: the old one in the high half, and the present one in the
    * low half. The buffer is left as it was.
    */
   public static long crc(ByteBuffer bytes, int index) {
@@ -59,14 +59,14 @@ public final class BlockChecksum {
     return castagnoli.getValue() << Integer.SIZE | (castagnoli.getValue() ^ ieee.getValue());
   }
 
-  /** A partly lost block gets the old sum, since it may be sent to a server of version 0.6. */
+  /** A partly lost block gets the old checksum, since it may be sent to a server of version 0.6. */
   static long of(long crc, int lostSectors) {
     return lostSectors == 0
         ? WHOLE | (crc & LOW_BITS)
         : DAMAGED | ((long) lostSectors << 24) | (oldOf(crc) & SHORT_CRC);
   }
 
-  /** The sum that version 0.6 gives a good block. */
+  /** The checksum that version 0.6 gives a good block. */
   static long oldOf(long crc) {
     return OLD | crc >>> Integer.SIZE;
   }
@@ -75,7 +75,7 @@ public final class BlockChecksum {
     return (sum & ~LOW_BITS) == OLD;
   }
 
-  /** Whether the sum is that of a good block with this CRC. */
+  /** Whether the checksum is that of a good block with this CRC. */
   static boolean verifies(long sum, long crc) {
     return sum == of(crc, 0) || sum == oldOf(crc);
   }
@@ -87,7 +87,7 @@ public final class BlockChecksum {
     return isDamaged(sum) ? sum : DAMAGED | (sum & SHORT_CRC);
   }
 
-  /** The sum of a damaged block, from the low bits that another store has sent. */
+  /** The checksum of a damaged block, from the low bits that another store has sent. */
   public static long damaged(int lowBits) {
     return DAMAGED | (lowBits & LOW_BITS);
   }
@@ -96,7 +96,7 @@ public final class BlockChecksum {
     return (sum & ~LOW_BITS) == DAMAGED;
   }
 
-  /** What a power cut leaves of a sum. A damaged block stays damaged. */
+  /** What a power cut leaves of a checksum. A damaged block stays damaged. */
   static long doubted(long sum) {
     return sum == NONE || isDamaged(sum) ? sum : DOUBTED | (sum & LOW_BITS);
   }
@@ -114,7 +114,7 @@ public final class BlockChecksum {
     return sum == doubted(OF_ZEROS) || sum == doubted(OLD_OF_ZEROS);
   }
 
-  /** Whether a block with this CRC has all that the sum was made of. */
+  /** Whether a block with this CRC has all that the checksum was made of. */
   static boolean matches(long sum, long crc) {
     if (isDoubted(sum)) {
       return matchesEither(sum, crc, LOW_BITS);
@@ -126,7 +126,7 @@ public final class BlockChecksum {
     return ((sum ^ crc) & bits) == 0 || ((sum ^ oldOf(crc)) & bits) == 0;
   }
 
-  /** Whether the sum comes with a block that is damaged or unverified. */
+  /** Whether the checksum comes with a block that is damaged or unverified. */
   public static boolean isFlawed(long sum) {
     return isDamaged(sum) || isDoubted(sum);
   }

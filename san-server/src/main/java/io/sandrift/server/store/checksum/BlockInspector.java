@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the blocks of one extent file are good, damaged or doubted, and records the result.
+ * Decides whether the blocks of one extent file are good, damaged or unverified, and records the result.
  * Safe for all threads.
  *
  * <p>Only a read from the disk, of just that block, makes a block count as damaged, or as good
@@ -29,7 +29,7 @@ final class BlockInspector {
   /** A disk that fails altogether is not to fill the log. */
   private static final int MAX_LOGGED = 100;
 
-  /** A block's stored sum, and the CRC of the bytes that a read has given. */
+  /** A block's stored checksum, and the CRC of the bytes that a read has given. */
   private record Reading(long sum, long crc) {
     boolean isIntact() {
       return BlockChecksum.lostSectors(sum, crc) == 0;
@@ -66,7 +66,7 @@ final class BlockInspector {
     return doubts;
   }
 
-  /** How many blocks, and pages of sums, were found damaged in this run. */
+  /** How many blocks, and pages of checksums, were found damaged in this run. */
   long foundBlocks() {
     return found.get() + sums.damagedPages();
   }
@@ -75,7 +75,7 @@ final class BlockInspector {
    * Reads a block while nobody writes it, and notes what it finds.
    *
    * @param source whether a good block in the cache is enough
-   * @return its sum if it is damaged or stays doubted, else none
+   * @return its checksum if it is damaged or stays unverified, else none
    * @throws IOException if it can't be read
    */
   long inspect(long position, ByteBuffer into, ReadSource source) throws IOException {
@@ -180,7 +180,7 @@ final class BlockInspector {
         return null;
       }
     } catch (IOException e) {
-      LOG.debug("the block at byte {} of {} takes no write", position, data.path(), e);
+      LOG.debug("the block at byte {} of {} can't be written", position, data.path(), e);
       return null;
     }
     if (!damage.isAnyIn(blockAt(position), 1) && found.incrementAndGet() <= MAX_LOGGED) {
@@ -295,8 +295,8 @@ final class BlockInspector {
   }
 
   /**
-   * Gives the present kind of sum to good blocks that have an old sum, a doubted one or none, all
-   * in one write. Returns the sums that the blocks have afterwards.
+   * Gives the present kind of checksum to good blocks that have an old checksum, an unverified one or none, all
+   * in one write. Returns the checksums that the blocks have afterwards.
    *
    * @param changes of the span's lock, from before the blocks were read
    */
@@ -353,7 +353,7 @@ final class BlockInspector {
     }
   }
 
-  /** To be called when blocks have got these sums. */
+  /** To be called when blocks have got these checksums. */
   void noteChanged(int first, long[] after) {
     if (doubts.isAnyIn(first, after.length)) {
       noteDoubts(first, after);
@@ -367,7 +367,7 @@ final class BlockInspector {
     }
   }
 
-  /** On a full disk the blocks stay without sums, so that they can still be written over. */
+  /** On a full disk the blocks stay without checksums, so that they can still be written over. */
   void providePage(long position) throws IOException {
     int page = CheckedFile.spanAt(position);
     if (!sums.hasPage(page) && disk.hasRoom()) {

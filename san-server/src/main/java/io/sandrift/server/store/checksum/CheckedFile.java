@@ -65,7 +65,7 @@ public final class CheckedFile implements ExtentFile {
     return damage;
   }
 
-  /** The doubted blocks. Those that match their sums leave it when they are first read. */
+  /** The unverified blocks. Those that match their checksums are removed from this set when they are first read. */
   public DamagedBlocks doubts() {
     return doubts;
   }
@@ -78,7 +78,7 @@ public final class CheckedFile implements ExtentFile {
   // ---- Reading.
 
   /**
-   * @throws ChecksumException if a sector of it is lost, or a block is doubted
+   * @throws ChecksumException if a sector of it is lost, or a block is unverified
    */
   @Override
   public void read(ByteBuffer destination, long position) throws IOException {
@@ -100,7 +100,7 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
-  /** Also leaves a block that doesn't match its sum to {@link #read}, which may wait for locks. */
+  /** Also leaves a block that doesn't match its checksum to {@link #read}, which may wait for locks. */
   @Override
   public boolean readCached(ByteBuffer destination, long position) throws IOException {
     int wanted = destination.remaining();
@@ -118,7 +118,7 @@ public final class CheckedFile implements ExtentFile {
    * Begins a read of whole blocks past the page cache, while nobody changes them.
    *
    * @param then borrows the blocks; gets null if {@link #read} has to look at them
-   * @return false if this file can't be read so, or the sums aren't cached: an event loop ends the
+   * @return false if this file can't be read so, or the checksums aren't cached: an event loop ends the
    *     read, and must not wait for them
    */
   public boolean readDirectly(
@@ -137,12 +137,12 @@ public final class CheckedFile implements ExtentFile {
             blocks -> then.accept(blocks != null && areSound(blocks, expected) ? blocks : null));
   }
 
-  /** After a failed sync, even blocks that match their sums may be outdated. */
+  /** After a failed sync, even blocks that match their checksums may be outdated. */
   private boolean areSound(ByteBuffer blocks, long[] expected) {
     return !disk.hasSyncFailed() && matching(blocks, 0, expected) == expected.length;
   }
 
-  /** How many blocks from an index on match their sums, up to the first that doesn't. */
+  /** How many blocks from an index on match their checksums, up to the first that doesn't. */
   private static int matching(ByteBuffer blocks, int index, long[] expected) {
     for (int i = 0; i < expected.length; i++) {
       if (expected[i] != BlockChecksum.NONE
@@ -196,11 +196,11 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * Finds the first block from {@code from} on that doesn't match its sum; {@code length} if all
+   * Finds the first block from {@code from} on that doesn't match its checksum; {@code length} if all
    * do.
    *
    * @param start the buffer's index of the bytes at {@code position}, from which the others count
-   * @param mayWait if not, a sum that isn't cached doesn't match
+   * @param mayWait if not, a checksum that isn't cached doesn't match
    */
   private int firstMismatch(
       ByteBuffer blocks, int start, long position, int from, int length, boolean mayWait)
@@ -237,7 +237,7 @@ public final class CheckedFile implements ExtentFile {
   /**
    * Reads whole blocks, damaged or not.
    *
-   * @return the sum of each damaged or doubted block, and none for the others; null if all are good
+   * @return the checksum of each damaged or unverified block, and none for the others; null if all are good
    */
   public long @Nullable [] salvage(ByteBuffer destination, long position) throws IOException {
     return salvage(destination, position, ReadSource.CACHE);
@@ -264,7 +264,7 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * As {@link #salvage}, but a bad sector is damage too: its block reads as zeros, with the sum of
+   * As {@link #salvage}, but a bad sector is damage too: its block reads as zeros, with the checksum of
    * what it held. That lets a copy continue.
    *
    * @throws IOException if the whole disk fails, which may be temporary, and is no reason to declare data lost
@@ -296,7 +296,7 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * The {@link BlockChecksum} of a block. Reads the block only if its sum is missing or in doubt.
+   * The {@link BlockChecksum} of a block. Reads the block only if its checksum is missing or unverified.
    */
   public long checksum(long position) throws IOException {
     long sum = sums.get(blockAt(position), 1)[0];
@@ -311,7 +311,7 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * Checks whole blocks of one span on the disk, as many as the buffer holds, and gives sums to
+   * Checks whole blocks of one span on the disk, as many as the buffer holds, and gives checksums to
    * those that have none, or an old one.
    *
    * @return false if there was nothing to read
@@ -320,7 +320,7 @@ public final class CheckedFile implements ExtentFile {
     return inspector.scrub(position, scratch);
   }
 
-  /** Gives a block the doubted sum that it has at its source. */
+  /** Gives a block the unverified checksum that it has at its source. */
   public void doubt(long position, long sum) throws IOException {
     synchronized (locks.of(position)) {
       doubts.set(blockAt(position), true);
@@ -330,7 +330,7 @@ public final class CheckedFile implements ExtentFile {
     marks.askForUpkeep();
   }
 
-  // ---- Doubted blocks. Each call leaves a block alone that isn't doubted, or matches its sum.
+  // ---- Unverified blocks. Each call leaves a block alone that isn't unverified, or matches its checksum.
 
   /** Accepts an unverified block as good, on the assumption that it was written just before the power cut. */
   public void believe(long position) throws IOException {
@@ -380,7 +380,7 @@ public final class CheckedFile implements ExtentFile {
         && !damage.isAnyIn(blockAt(position), blocksIn(position, length));
   }
 
-  /** Has the disk fetch the page of a block's sum, which a write needs even if it knows the sum. */
+  /** Has the disk fetch the page of a block's checksum, which a write needs even if it knows the checksum. */
   public void prefetchSum(long position) {
     sums.prefetch(spanAt(position), 1);
   }
@@ -391,8 +391,8 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * The part of a damaged block that the write doesn't cover stays lost, and a doubted block stays
-   * doubted unless it is written whole.
+   * The part of a damaged block that the write doesn't cover stays lost, and an unverified block stays
+   * unverified unless it is written whole.
    */
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
@@ -429,7 +429,7 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * Writes whole blocks of one span as {@link #salvage} gave them: what was lost or doubted there
+   * Writes whole blocks of one span as {@link #salvage} gave them: what was lost or unverified there
    * is so here.
    */
   public void writeSalvaged(ByteBuffer source, long position, long[] damaged) throws IOException {
@@ -599,7 +599,7 @@ public final class CheckedFile implements ExtentFile {
     return fitAHole(position, position + length) && data.isHole(position, length);
   }
 
-  /** Whether both the sums and the file system say that whole blocks are a hole. */
+  /** Whether both the checksums and the file system say that whole blocks are a hole. */
   @Override
   public boolean isKnownHole(long position, long length) throws IOException {
     return fitAHole(position, position + length)
@@ -639,7 +639,7 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
-  /** Without their sums, a power cut could bring their bad bytes back as good ones. */
+  /** Without their checksums, a power cut could bring their bad bytes back as good ones. */
   private void zeroDamaged(long position, int length) throws IOException {
     long[] before = sums.get(blockAt(position), length / BLOCK_BYTES);
     for (int i = 0; i < before.length; i++) {
@@ -649,7 +649,7 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
-  /** Takes the sums from whole blocks of one span, which are about to become zeros. */
+  /** Takes the checksums from whole blocks of one span, which are about to become zeros. */
   private void forget(long position, int length) throws IOException {
     prepare(position);
     locks.of(position).noteChange();
@@ -693,7 +693,7 @@ public final class CheckedFile implements ExtentFile {
     data.truncate(size);
   }
 
-  /** Forgets the sums from a block on, while nobody else uses the file. */
+  /** Forgets the checksums from a block on, while nobody else uses the file. */
   public void dropSums(long from, long end) throws IOException {
     for (long at = from; at < end; at += lengthInSpan(at, SPAN_BYTES)) {
       if (sums.hasPage(spanAt(at))) {
@@ -712,7 +712,7 @@ public final class CheckedFile implements ExtentFile {
     return data.isSolid(position, length);
   }
 
-  /** Whether the sums show that each block that a range touches has other bytes than zeros. */
+  /** Whether the checksums show that each block that a range touches has other bytes than zeros. */
   public boolean hasData(long position, int length) throws IOException {
     return length == lengthInSpan(position, length)
         && areAllOfData(sums.get(blockAt(position), blocksIn(position, length)));

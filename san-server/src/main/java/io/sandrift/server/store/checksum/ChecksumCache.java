@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChecksumCache {
 
-  /** A line has the sums of 256 KiB. */
+  /** A line has the checksums of 256 KiB. */
   static final int LINE_BLOCKS = 64;
 
   private static final int LINE_BYTES = 48 + LINE_BLOCKS * Long.BYTES;
@@ -22,7 +22,7 @@ final class ChecksumCache {
 
   static final ChecksumCache SHARED = new ChecksumCache();
 
-  /** Reads the sums of one line from the file; null if it may not wait for that. */
+  /** Reads the checksums of one line from the file; null if it may not wait for that. */
   interface Loader {
     long @Nullable [] load(int first) throws IOException;
   }
@@ -49,7 +49,7 @@ final class ChecksumCache {
     return first % LINE_BLOCKS + count <= LINE_BLOCKS;
   }
 
-  /** The sums of blocks {@linkplain #isInOneLine in one line}; null if the loader gives none. */
+  /** The checksums of blocks {@linkplain #isInOneLine in one line}; null if the loader gives none. */
   long @Nullable [] get(Object file, int first, int count, Loader loader) throws IOException {
     int number = first / LINE_BLOCKS;
     int place = placeOf(file, number);
@@ -74,7 +74,7 @@ final class ChecksumCache {
   /**
    * To be called after each write to a file.
    *
-   * @param isWritten false if the write has failed, so that the file's sums are unknown
+   * @param isWritten false if the write has failed, so that the file's checksums are unknown
    */
   void changed(Object file, int first, long[] sums, boolean isWritten) {
     for (int at = first, end = first + sums.length; at < end; ) {

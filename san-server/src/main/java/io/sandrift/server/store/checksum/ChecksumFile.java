@@ -48,7 +48,7 @@ final class ChecksumFile implements Closeable {
   private final ChecksumCache cache;
   private final Path path;
 
-  /** The pages in which a read has found entries that are no sums. */
+  /** The pages in which a read has found entries that are no checksums. */
   private final Set<Integer> damagedPages = ConcurrentHashMap.newKeySet();
 
   /** Stands for the file in the cache, which outlives it. */
@@ -71,7 +71,7 @@ final class ChecksumFile implements Closeable {
     return damagedPages.size();
   }
 
-  /** Without its page a block has no sum, and takes none. */
+  /** Without its page a block has no checksum, and takes none. */
   boolean hasPage(int page) throws IOException {
     if (stateOf(page) == NOT_LOOKED_AT) {
       lookAt(page);
@@ -127,7 +127,7 @@ final class ChecksumFile implements Closeable {
     }
   }
 
-  /** Forgets the sums of whole pages, and gives their space back if that can be done. */
+  /** Forgets the checksums of whole pages, and gives their space back if that can be done. */
   void dropPages(int first, int count) throws IOException {
     boolean isPunched = file.punch((long) first * PAGE_BYTES, (long) count * PAGE_BYTES);
     for (int page = first; page < first + count; page++) {
@@ -210,7 +210,7 @@ final class ChecksumFile implements Closeable {
     }
   }
 
-  /** Whether a sum was put since the last sync began. */
+  /** Whether a checksum was put since the last sync began. */
   boolean isChanged() {
     return isChanged;
   }

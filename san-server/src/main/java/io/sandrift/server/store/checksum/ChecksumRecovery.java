@@ -26,7 +26,7 @@ public final class ChecksumRecovery {
   private volatile boolean hasSyncFailed;
 
   /**
-   * @param awaitWrites returns when the writes under way have ended
+   * @param awaitWrites returns when the writes in progress have ended
    */
   ChecksumRecovery(
       ChecksumFile sums,
@@ -42,7 +42,7 @@ public final class ChecksumRecovery {
   }
 
   /**
-   * Before the first read or write. Reads no data, and only the sums of regions that have flaws, or
+   * Before the first read or write. Reads no data, and only the checksums of regions that have flaws, or
    * were marked at a power cut.
    *
    * @param length of the extent file; what lies behind it was never flushed, and is zeros
@@ -112,7 +112,7 @@ public final class ChecksumRecovery {
     }
   }
 
-  /** The regions with damaged or doubted blocks. */
+  /** The regions with damaged or unverified blocks. */
   BitSet flawedRegions() {
     BitSet regions = damage.regions();
     regions.or(doubts.regions());
@@ -124,12 +124,12 @@ public final class ChecksumRecovery {
     return !unchecked.isEmpty();
   }
 
-  /** Whether this start has found the whole file without sums. */
+  /** Whether this start has found the whole file without checksums. */
   public boolean lacksSums() {
     return lacksSums;
   }
 
-  /** The next region whose sums a power cut has left in doubt, or -1. Each is named once. */
+  /** The next region whose checksums a power cut has left unverified, or -1. Each is named once. */
   public synchronized int takeUnchecked() {
     int region = unchecked.nextSetBit(0);
     if (region >= 0) {
@@ -175,13 +175,13 @@ public final class ChecksumRecovery {
     return hasSyncFailed;
   }
 
-  /** Syncs the sums of logged writes. */
+  /** Syncs the checksums of logged writes. */
   public void syncUnmarkedSums() throws IOException {
     marks.saveIfNew();
     syncChangedSums();
   }
 
-  /** Syncs the sums, unless none has changed since the last time. */
+  /** Syncs the checksums, unless none has changed since the last time. */
   public synchronized void syncChangedSums() throws IOException {
     if (sums.isChanged() || hasSyncFailed) {
       syncSums();

@@ -16,8 +16,8 @@ import java.util.function.IntFunction;
  *
  * @param bytes from index 0 to its capacity; lost sectors have what the disk gave, or zeros
  * @param doubted readable sectors whose blocks don't match a {@linkplain BlockChecksum#isDoubted
- *     doubted} sum
- * @param flaws of the lost or doubted blocks that lie wholly in the range, by their first sectors;
+ *     unverified} checksum
+ * @param flaws of the lost or unverified blocks that lie wholly in the range, by their first sectors;
  *     only the store that has read them knows these
  */
 public record ReadableSectors(
@@ -26,7 +26,7 @@ public record ReadableSectors(
   public static final int BYTES = BlockChecksum.SECTOR_BYTES;
   private static final int IN_BLOCK = BlockChecksum.BLOCK_BYTES / BYTES;
 
-  /** So few neighbouring bytes have no room for a change, the CRC that hides it, and damage. */
+  /** So few adjacent bytes can't contain a real change, the CRC that hides it, and damage as well. */
   private static final int SMALL_DAMAGE_BYTES = 16;
 
   /**
@@ -58,7 +58,7 @@ public record ReadableSectors(
     return bytes.capacity() / BYTES;
   }
 
-  /** The sectors that are lost or doubted. */
+  /** The sectors that are lost or unverified. */
   public BitSet flawed() {
     BitSet flawed = (BitSet) lost.clone();
     flawed.or(doubted);
@@ -66,7 +66,7 @@ public record ReadableSectors(
   }
 
   /**
-   * Adds what a copy in sync has: good sectors, and doubted blocks that match the lost ones' sums.
+   * Adds what a copy in sync has: good sectors, and unverified blocks that match the lost ones' checksums.
    */
   public ReadableSectors with(ReadableSectors other) {
     ReadableSectors both = withOutdated(other, offset -> Recency.SAME);
@@ -112,7 +112,7 @@ public record ReadableSectors(
   }
 
   /**
-   * Whether a block matches a damaged one's sum, and equals that block but for a few bytes in one
+   * Whether a block matches a damaged one's checksum, and equals that block but for a few bytes in one
    * place. Zeros show nothing, since they stand for a block that can't be read.
    */
   public static boolean isUndamagedForm(ByteBuffer block, ByteBuffer damaged, long sum) {
@@ -123,7 +123,7 @@ public record ReadableSectors(
         && block.slice(behind, rest).equals(damaged.slice(behind, rest));
   }
 
-  /** Takes the doubted blocks as they are. */
+  /** Accepts the unverified blocks as good. */
   public ReadableSectors believed() {
     return new ReadableSectors(bytes, lost, new BitSet(), flaws);
   }

@@ -6,7 +6,7 @@ package io.sandrift.server.store.checksum;
 public enum Recency {
   /** Neither copy has changed the block since they were equal. */
   SAME,
-  /** It has the last acknowledged write, or one that was under way. */
+  /** It has the last acknowledged write, or one that was in progress. */
   ACKNOWLEDGED,
   /** It has the last flushed write, or a later one. */
   FLUSHED,

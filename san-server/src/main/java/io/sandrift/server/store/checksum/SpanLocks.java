@@ -3,14 +3,14 @@ package io.sandrift.server.store.checksum;
 import java.util.Arrays;
 
 /**
- * The locks of an extent file's spans. A span is the blocks whose sums share a page, and many spans
+ * The locks of an extent file's spans. A span is the blocks whose checksums share a page, and many spans
  * share a lock. Safe for all threads.
  */
 final class SpanLocks {
 
   private static final int LOCKS = 256;
 
-  /** Held while a span's data or sums change. */
+  /** Held while a span's data or checksums change. */
   static final class Lock {
 
     /** Guarded by this. */

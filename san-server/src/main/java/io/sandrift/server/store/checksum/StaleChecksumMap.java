@@ -155,7 +155,7 @@ public final class StaleChecksumMap implements Closeable {
     return (BitSet) damaged.clone();
   }
 
-  /** Notes durably which regions have damaged or doubted blocks now. */
+  /** Notes durably which regions have damaged or unverified blocks now. */
   synchronized void noteDamaged(Supplier<BitSet> now) throws IOException {
     BitSet regions = now.get();
     if (!regions.equals(damaged)) {

@@ -15,13 +15,13 @@ public enum SumKind {
 
   private static final int CRC32C_OF_ZEROS = CRC32C.of(Zeros.buffer(BlockChecksum.BLOCK_BYTES));
 
-  /** The sum of a good block. */
+  /** The checksum of a good block. */
   public int of(ByteBuffer block) {
     long crc = BlockChecksum.crc(block, 0);
     return (int) (this == CRC32C ? BlockChecksum.oldOf(crc) : BlockChecksum.of(crc, 0));
   }
 
-  /** The same from a block's stored sum; empty if the block must be read for that. */
+  /** The same from a block's stored checksum; empty if the block must be read for that. */
   public OptionalInt from(long stored) {
     if (stored == BlockChecksum.OF_ZEROS) {
       return OptionalInt.of(this == CRC32C ? CRC32C_OF_ZEROS : (int) stored);

@@ -246,7 +246,7 @@ public final class AioQueue {
   private static void logOnce(String reason) {
     if (LOGGED.add(reason)) {
       LOG.info(
-          "Small writes and uncached reads take a slower way than asynchronous I/O: {}", reason);
+          "Small writes and uncached reads take a slower path than asynchronous I/O: {}", reason);
     }
   }
 

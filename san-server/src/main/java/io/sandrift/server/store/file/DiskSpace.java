@@ -106,7 +106,7 @@ public final class DiskSpace {
     } else if (found > reserveBytes / 8 && isSaidFull) {
       // Not at once, as it may go up and down by a few blocks many times a second.
       isSaidFull = false;
-      LOG.info("the disk of {} has room again: {} MiB", directory, found >> 20);
+      LOG.info("the disk of {} has free space again: {} MiB", directory, found >> 20);
     }
   }
 }

@@ -215,7 +215,7 @@ public final class IndexDatabase implements AutoCloseable {
         + directory
         + " can't be opened: "
         + e.getMessage()
-        + ". Nothing was changed. If the disk is full or a file's permissions are wrong, mend that"
+        + ". Nothing was changed. If the disk is full or a file's permissions are wrong, fix that"
         + " and start again; if files are damaged, restore the whole data directory from a backup";
   }
 
@@ -434,7 +434,7 @@ public final class IndexDatabase implements AutoCloseable {
     }
   }
 
-  /** Whether the log's entries would find room in a table, as opening puts them there. */
+  /** Whether the log's entries would find space in a table, as opening puts them there. */
   private boolean hasRoom() {
     try {
       return layer.usableBytes(directory) >= reopeningBytes()

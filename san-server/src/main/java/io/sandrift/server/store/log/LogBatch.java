@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 final class LogBatch {
   static final int MOST_BYTES = 512 << 10;
 
-  /** No page has it, since their sums are odd. */
+  /** No page has it, since their checksums are odd. */
   static final int SUM_OF_NO_PAGE = 2;
 
   private static final int LENGTH = 4;
@@ -87,7 +87,7 @@ final class LogBatch {
   /**
    * Completes the batch for a position, and returns its pages.
    *
-   * @param pageSums the sum of each page of the ring
+   * @param pageSums the checksum of each page of the ring
    */
   ByteBuffer seal(LogHeader header, long position, int[] pageSums) {
     bytes.putInt(LENGTH, length()).putLong(SALT, header.salt()).putLong(POSITION, position);
@@ -98,7 +98,7 @@ final class LogBatch {
     return bytes.slice(0, LogHeader.inPages(length()));
   }
 
-  /** Gives this batch's pages their sums, which are unknown unless it was written. */
+  /** Gives this batch's pages their checksums, which are unknown unless it was written. */
   void notePages(LogHeader header, long position, int[] pageSums, boolean isWritten) {
     int stored = LogHeader.inPages(length());
     int first = header.pageOf(position);
@@ -132,12 +132,12 @@ final class LogBatch {
     return begins(header, position) && bytes.getInt(0) == crc(header);
   }
 
-  /** Whether what was read has that sum, or the sum is unknown. */
+  /** Whether what was read has that checksum, or the checksum is unknown. */
   boolean hasSum(int sum) {
     return sum == 0 || sum == sumOfPage(bytes, 0);
   }
 
-  /** The sum of the page behind the batch that was read; 0 if it is unknown. */
+  /** The checksum of the page behind the batch that was read; 0 if it is unknown. */
   int nextSum() {
     return bytes.getInt(CONTENT) == NEXT_SUM_MARK ? bytes.getInt(CONTENT + Integer.BYTES) : 0;
   }

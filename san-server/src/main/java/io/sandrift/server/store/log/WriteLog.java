@@ -125,7 +125,7 @@ public final class WriteLog<E extends LogEntry> {
    * that what the ring holds is known. All pages get the same random bytes: a failing drive may
    * give zeros or ones.
    *
-   * @return the sum of each page
+   * @return the checksum of each page
    */
   public static int fill(ExtentFile file, int ringBytes) throws IOException {
     byte[] page = new byte[PAGE_BYTES];
@@ -143,7 +143,7 @@ public final class WriteLog<E extends LogEntry> {
     return LogBatch.sumOfPage(filler, 0);
   }
 
-  /** Copies a write into the next batch, unless there is no room. {@link #commit} must follow. */
+  /** Copies a write into the next batch, unless there is no space. {@link #commit} must follow. */
   public synchronized boolean append(E entry, ByteBuffer data) {
     LogRecord record = entry.record();
     int needed = LogBatch.mostBytesOf(record) + PAGE_BYTES;
@@ -430,7 +430,7 @@ public final class WriteLog<E extends LogEntry> {
       return "a checkpoint would retire a record that isn't settled";
     }
     return reservedBytes < (long) PAGE_BYTES * inRing.size()
-        ? "a record has no room for its revocation"
+        ? "a record has no space for its revocation"
         : null;
   }
 

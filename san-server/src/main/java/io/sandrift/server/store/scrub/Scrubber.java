@@ -105,7 +105,7 @@ public final class Scrubber {
   }
 
   /**
-   * Has every block checked from now on, also those that a pass under way has seen. Waits for a
+   * Has every block checked from now on, also those that a pass in progress has seen. Waits for a
    * sync.
    *
    * @param bytesPerSecond 0 for the usual pace
@@ -118,7 +118,7 @@ public final class Scrubber {
     LockSupport.unpark(thread);
   }
 
-  /** Tells one listener of the pass under way, and of each that begins; it must not block. */
+  /** Tells one listener of the pass in progress, and of each that begins; it must not block. */
   public void watch(Runnable listener) {
     onBegin = listener;
     if (pass().isRunning()) {
@@ -174,7 +174,7 @@ public final class Scrubber {
           begin(0); // the failed region isn't named again
         }
         FaultHandler.reportIfBug("The scrub", e);
-        LOG.error("the scrub has failed, and goes on in a minute; check the disk", e);
+        LOG.error("the scrub has failed, and continues in a minute; check the disk", e);
         if (!isClosed) {
           LockSupport.parkNanos(RETRY_NANOS);
         }
@@ -185,7 +185,7 @@ public final class Scrubber {
     }
   }
 
-  /** Regions whose sums a power cut has left in doubt come first. */
+  /** Regions whose checksums a power cut has left unverified come first. */
   private void checkAfterPowerCut(CheckedFile file, ByteBuffer scratch) throws IOException {
     for (int region = file.upkeep().takeUnchecked();
         region >= 0;
@@ -258,7 +258,7 @@ public final class Scrubber {
     return asked > 0 ? asked : usualRate;
   }
 
-  /** All that lack sums are among them. */
+  /** All that lack checksums are among them. */
   private List<CheckedFile> openFiles() {
     return families.get().stream().flatMap(family -> family.openFiles().values().stream()).toList();
   }
@@ -296,7 +296,7 @@ public final class Scrubber {
         pass.set(ScrubPass.read(saved));
       }
     } catch (IOException e) {
-      LOG.warn("{} can't be read, so the scrub has lost its place", record, e);
+      LOG.warn("{} can't be read, so the scrub has lost its position", record, e);
     }
   }
 
@@ -306,7 +306,7 @@ public final class Scrubber {
       ScrubPass saved = owesSums ? pass().begun(0, clock.millis()) : pass();
       SealedSector.write(file, saved.writeTo(SealedSector.empty()));
     } catch (IOException e) {
-      LOG.warn("the scrub's place can't be kept in {}: {}", record, e.getMessage());
+      LOG.warn("the scrub's position can't be saved in {}: {}", record, e.getMessage());
     }
   }
 }

@@ -149,7 +149,7 @@ public final class SlotPool implements Closeable {
   }
 
   /**
-   * After a power cut, before any write: the sums of a logged write may have outlasted its slot and
+   * After a power cut, before any write: the checksums of a logged write may have outlasted its slot and
    * the file's length, and would make the next owner's zeros look damaged.
    */
   public synchronized void dropSumsBehindSlots() throws IOException {
@@ -363,7 +363,7 @@ public final class SlotPool implements Closeable {
             .isAnyIn((int) ((position(slot) + offset) / BLOCK_BYTES), length / BLOCK_BYTES);
   }
 
-  /** Whether any of these whole blocks is doubted. Reads nothing. */
+  /** Whether any of these whole blocks is unverified. Reads nothing. */
   public boolean isDoubted(long slot, int offset, int length) {
     CheckedFile file = files.get(fileIndexOf(slot));
     return file != null
@@ -701,7 +701,7 @@ public final class SlotPool implements Closeable {
   private synchronized CheckedFile open(int index) throws IOException {
     CheckedFile file = files.get(index);
     if (file == null) {
-      // Opening would make a new file and drop the sums, so that lost data read as zeros.
+      // Opening would make a new file and drop the checksums, so that lost data read as zeros.
       if (length(index) > 0 && opener.look(path(index)).length() == 0) {
         throw new IOException(
             path(index) + " was removed or emptied while the server ran; put it back");

@@ -120,7 +120,7 @@ public final class Writeback implements Runnable {
     }
   }
 
-  /** Has {@link #run} return after the batch under way. */
+  /** Has {@link #run} return after the batch in progress. */
   public void stop() {
     isStopped = true;
     LockSupport.unpark(thread);

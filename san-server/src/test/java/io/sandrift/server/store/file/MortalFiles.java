@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Files whose process dies between any two changes, or whose disk fills up in the middle of a
- * write.
+ * A file layer for tests that simulates a crash of the process between any two changes, or a disk that fills up in the middle of a write.
  */
 public final class MortalFiles implements FileLayer {
 

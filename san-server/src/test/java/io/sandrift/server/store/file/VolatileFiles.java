@@ -17,10 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A file layer in memory whose power can be cut: what was written after a file's last sync is then
- * lost, but for a random part of its pages that the kernel happened to have written back. It also
- * fills up, fails, and takes its time, when the test says so; but only for extent files, and not
- * for the small one that says what was synced.
+ * An in-memory file layer that simulates power cuts. What was written after a file's last sync is then lost, except for a random subset of its pages, which the kernel happened to have written back. On request it also fills up, fails or responds slowly, but only for extent files, and not for the small file that records what was synced.
  */
 public final class VolatileFiles implements FileLayer {
 
