@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * An address to listen at.
+ * A host and a port, as a setting gives them for an address to listen on or to advertise.
  *
  * @param host a name, an IPv4 address, or an IPv6 address without its brackets
  * @param port 0 to 65535; 0 asks for any free port

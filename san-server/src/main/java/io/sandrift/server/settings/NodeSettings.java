@@ -2,7 +2,9 @@ package io.sandrift.server.settings;
 
 import java.util.Map;
 
-/** The values that one server runs with. Immutable. */
+/**
+ * The effective value of every setting for one server, after all sources have been read. Immutable.
+ */
 public final class NodeSettings {
 
   private final Map<Setting<?>, Object> values;

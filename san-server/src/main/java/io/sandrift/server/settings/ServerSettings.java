@@ -10,8 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Every setting of a server, in the order in which {@code --help-settings} shows them. Limits bound
- * what anybody who can reach a portal can make the server spend.
+ * Declares every server setting with its type, default and description, in the order in which {@code --help-settings} shows them. The {@code limits.*} settings bound the resources that anybody who can reach a portal can make the server use.
  */
 public final class ServerSettings {
 
@@ -59,7 +58,7 @@ public final class ServerSettings {
           "portals.group",
           SettingType.listOrNone(SettingType.addressWithPort(), 4),
           List.of(),
-          "Addresses that some live server always holds, and redirects logins from; the same at all servers.");
+          "Floating addresses that one live server always holds, and redirects logins from; the same at all servers.");
 
   public static final Setting<String> PORTALS_GROUP_MODE =
       declare(
@@ -76,7 +75,7 @@ public final class ServerSettings {
               "such as eth0; empty: the one in the address's network",
               Pattern.compile("[^\\s/]{0,15}")),
           "",
-          "Interface on which the holder adds and announces it.");
+          "Interface on which a server adds and announces a group portal's address.");
 
   public static final Setting<String> PORTALS_GROUP_HOOK =
       declare(
@@ -113,7 +112,7 @@ public final class ServerSettings {
           "peer.patience",
           SettingType.duration(Duration.ofMillis(100), Duration.ofMinutes(5)),
           Duration.ofSeconds(15),
-          "Time that a command waits for a server that can't be reached before it is told BUSY.");
+          "Time that a command waits for an unreachable server before it fails with BUSY.");
 
   public static final Setting<Duration> PEER_SILENCE =
       declare(
@@ -202,7 +201,7 @@ public final class ServerSettings {
               "names of types of service, with commas; empty: all",
               Pattern.compile("([a-z0-9-]{1,31}(,[a-z0-9-]{1,31})*)?")),
           "",
-          "Types of service whose volumes' clients this server takes.");
+          "Service classes whose clients this server accepts.");
 
   public static final Setting<HostPort> ADMIN_ADDRESS =
       declare(
@@ -327,7 +326,7 @@ public final class ServerSettings {
           "zookeeper.session-timeout",
           SettingType.duration(Duration.ofSeconds(2), Duration.ofMinutes(2)),
           Duration.ofSeconds(10),
-          "Silence after which the cluster takes this server for dead.");
+          "Time without contact after which the cluster considers this server dead.");
 
   public static final Setting<String> STORE_DISKS =
       declare(
@@ -348,7 +347,7 @@ public final class ServerSettings {
           "store.overcommit",
           SettingType.count("percent", 1, 1_000_000),
           100,
-          "Warn when thin volumes and their copies are promised more than this much of the space; set it alike on all servers.");
+          "Warn when thin volumes and their copies are provisioned beyond this share of the space; the same at all servers.");
 
   public static final Setting<Long> STORE_RESERVE =
       declare(
@@ -383,7 +382,7 @@ public final class ServerSettings {
           "store.io-threads",
           SettingType.count("threads", 1, 256),
           8,
-          "Threads that wait for each disk when it is slow.");
+          "Threads for the blocking I/O of each disk.");
 
   public static final Setting<Duration> STORE_SCRUB_INTERVAL =
       declare(
@@ -460,7 +459,7 @@ public final class ServerSettings {
           "replication.unsure-wait",
           SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(365)),
           Duration.ofMinutes(5),
-          "Time that a copy which lost unflushed writes waits for the other copies, before it goes on from its flushed data.");
+          "Time that a copy which lost unflushed writes waits for the other copies, before it continues from its flushed data.");
 
   public static final Setting<Integer> LIMIT_CONNECTIONS =
       declare(
@@ -475,7 +474,7 @@ public final class ServerSettings {
           "limits.sessions",
           SettingType.count("sessions", 1, 65_535),
           16_384,
-          "Most sessions at a time; one address can have seven eighths of them at the most.");
+          "Maximum number of sessions; one address can have at most seven eighths of them.");
 
   public static final Setting<Integer> LIMIT_DISCOVERIES =
       declare(
@@ -489,7 +488,7 @@ public final class ServerSettings {
           "limits.discovery-time",
           SettingType.duration(Duration.ofMillis(100), Duration.ofHours(1)),
           Duration.ofSeconds(30),
-          "Time that a discovery session may stay.");
+          "Maximum duration of a discovery session.");
 
   public static final Setting<String> LIMIT_PROXIES =
       declare(
@@ -534,7 +533,7 @@ public final class ServerSettings {
           "limits.queued-commands",
           SettingType.count("commands", 1, 4096),
           128,
-          "Command window of a session: the most commands that it may have under way.");
+          "Command window of a session: the maximum number of its commands in flight.");
 
   public static final Setting<Long> LIMIT_BYTES_IN_FLIGHT =
       declare(
@@ -548,21 +547,21 @@ public final class ServerSettings {
           "iscsi.first-burst",
           SettingType.segment(512, (1 << 24) - 1),
           256 << 10,
-          "Most unsolicited data of one command that is agreed to (FirstBurstLength).");
+          "Maximum unsolicited data of one command (FirstBurstLength).");
 
   public static final Setting<Integer> ISCSI_MAX_BURST =
       declare(
           "iscsi.max-burst",
           SettingType.segment(512, (1 << 24) - 1),
           1 << 20,
-          "Longest data sequence that is agreed to (MaxBurstLength).");
+          "Maximum length of a data sequence (MaxBurstLength).");
 
   public static final Setting<Integer> ISCSI_MAX_OUTSTANDING_R2T =
       declare(
           "iscsi.max-outstanding-r2t",
           SettingType.count("R2Ts", 1, 256),
           8,
-          "Most R2Ts of one command at a time that are agreed to (MaxOutstandingR2T).");
+          "Maximum number of outstanding R2Ts of one command (MaxOutstandingR2T).");
 
   public static final Setting<List<String>> ISCSI_DIGESTS =
       declare(

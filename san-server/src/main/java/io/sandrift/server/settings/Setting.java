@@ -4,8 +4,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * One setting, declared once: what the file, the environment and the flags call it, what it may be,
- * and what it is for. {@link ServerSettings} has them all.
+ * The definition of one server setting: its names in the file, the environment and the flags, its accepted values, its default and its description. {@link ServerSettings} declares them all.
  *
  * @param <T> the type of its value
  */

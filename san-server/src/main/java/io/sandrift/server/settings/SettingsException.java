@@ -2,7 +2,9 @@ package io.sandrift.server.settings;
 
 import java.util.List;
 
-/** Settings that a server can't start with; the message lists every mistake. */
+/**
+ * Thrown when a server's settings are invalid. The message lists every mistake.
+ */
 public final class SettingsException extends Exception {
 
   private final transient List<String> problems;

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Shows backup jobs as operations. */
+/**
+ * Presents backup, restore and verification jobs as entries of {@code /v1/operations}.
+ */
 public final class BackupOperations implements OperationSource {
 
   private final Backups backups;
@@ -36,7 +38,7 @@ public final class BackupOperations implements OperationSource {
 
   @Override
   public Known find(String id) {
-    // The copy in memory answers while ZooKeeper is away, but may lack a job that has just begun.
+    // The copy in memory answers while ZooKeeper is unreachable, but may lack a job that has just begun.
     Optional<BackupJob> job =
         backups.jobs().stream()
             .filter(each -> each.operation().equals(id))

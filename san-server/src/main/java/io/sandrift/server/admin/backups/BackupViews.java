@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The JSON of targets, schedules, backups and standby volumes. It never has a secret. */
+/**
+ * Builds the admin API's JSON for backup targets, schedules, backups and standby volumes. The JSON never contains a secret.
+ */
 final class BackupViews {
 
   private final Backups backups;

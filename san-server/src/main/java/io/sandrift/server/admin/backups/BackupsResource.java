@@ -51,8 +51,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * {@code /v1/backups} and {@code /v1/backup-*}. Restores are for admins, because a backup's data
- * pass no access list.
+ * Serves {@code /v1/backups} and {@code /v1/backup-*}: manages backup targets and schedules, and starts backups, restores and verifications.
+ *
+ * <p>Restores require the admin role, because no access list protects the data in a backup.
  */
 public final class BackupsResource implements AdminResource {
 

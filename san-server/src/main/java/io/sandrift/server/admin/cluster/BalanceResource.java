@@ -14,7 +14,9 @@ import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.volume.balance.Mode;
 import java.util.Map;
 
-/** {@code /v1/balance}: what the planner sees and does, and how much it may do. */
+/**
+ * Serves {@code /v1/balance}: shows the status of the planner, which moves data between servers and disks automatically, and sets the mode that limits what it may do.
+ */
 public final class BalanceResource implements AdminResource {
   private static final String PATH = "/v1/balance";
   private static final String ALLOW_ASIDE = "allowAside";

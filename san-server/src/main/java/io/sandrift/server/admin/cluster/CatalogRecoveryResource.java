@@ -18,7 +18,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** {@code /v1/cluster/recovery}: what a recovery of the catalog would do, and doing it. */
+/**
+ * Serves {@code /v1/cluster/recovery}: previews or runs a rebuild of the catalog in ZooKeeper from the copies that the servers have saved on their disks.
+ */
 public final class CatalogRecoveryResource implements AdminResource {
   private static final String PATH = "/v1/cluster/recovery";
 
@@ -55,7 +57,7 @@ public final class CatalogRecoveryResource implements AdminResource {
                     409,
                     "recovery-refused",
                     Words.listed(outlook.atRisk())
-                        + " may lose data; to go on, repeat with --accept-loss, or send acceptLoss: true");
+                        + " may lose data; to continue, repeat with --accept-loss, or send acceptLoss: true");
               }
             });
     exchange.answer(view(done));

@@ -39,7 +39,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** {@code /v1/cluster}: all servers, and what is wrong with them in words. */
+/**
+ * Serves {@code /v1/cluster}: reports the cluster's health, the state of every server and volume, and a plain description of each problem.
+ */
 public final class ClusterResource implements AdminResource {
 
   private final ServerStatus status;
@@ -146,7 +148,7 @@ public final class ClusterResource implements AdminResource {
     exchange.answer(answer);
   }
 
-  /** Old maps can show that copies are missing, but not that none are. */
+  /** Groups the volumes by redundancy state. Stale partition maps can show that copies are missing, but not that all are in sync, so healthy volumes are then listed as unconfirmed. */
   private static void byState(
       List<Redundancy> volumes, boolean isCurrent, int mostNames, ObjectNode answer) {
     ObjectNode names = answer.putObject("volumes");
@@ -246,7 +248,7 @@ public final class ClusterResource implements AdminResource {
     }
   }
 
-  /** A takeover is a matter of seconds, unless it has to wait for ZooKeeper. */
+  /** A failover takes only seconds, so it counts as a failure only if it must wait for ZooKeeper. */
   private boolean isFailing(Redundancy volume) {
     return switch (volume.state()) {
       case UNREACHABLE, WRITES_WAITING -> true;

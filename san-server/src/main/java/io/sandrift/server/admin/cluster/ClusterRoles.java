@@ -3,7 +3,9 @@ package io.sandrift.server.admin.cluster;
 import io.sandrift.load.membership.ServerId;
 import java.util.List;
 
-/** The roles that servers have besides membership. Safe for all threads. */
+/**
+ * Looks up the special roles that a server currently holds in the cluster, such as master. Safe for all threads.
+ */
 @FunctionalInterface
 public interface ClusterRoles {
 

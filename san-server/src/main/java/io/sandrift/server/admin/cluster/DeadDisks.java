@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The disks that are missing, hung or failed, as the servers have just told. Pure.
+ * The names of the disks that are missing, hung or failed, as the servers have just reported them. Does no I/O.
  *
- * @param byServer their names; lacks the servers that are silent, or too old to tell
+ * @param byServer the disk names of each server; omits servers that didn't answer, or whose release doesn't report dead disks
  */
 record DeadDisks(Map<String, List<String>> byServer) {
 
@@ -44,7 +44,7 @@ record DeadDisks(Map<String, List<String>> byServer) {
         .anyMatch(alert::is);
   }
 
-  /** Puts the names into a volume's advice, if that would send the reader to look them up. */
+  /** Replaces generic advice about an unnamed disk with advice that names the dead disks. */
   String namedIn(String advice) {
     List<String> names =
         byServer.entrySet().stream()

@@ -14,10 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * {@code /v1/demo}: the scenes of {@code sandrift demo}. Only a demo's servers have it.
+ * Serves {@code /v1/demo}: lists and starts the scenes of {@code sandrift demo}. The route exists only on a demo's servers, which talk to the demo process through files.
  *
- * @param state where the demo says what it offers and plays
- * @param wish where the demo looks for the next scene
+ * @param state the file in which the demo lists the available scenes and the running one
+ * @param wish the file from which the demo reads the next requested scene
  */
 public record DemoResource(Path state, Path wish) implements AdminResource {
 

@@ -35,7 +35,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** {@code /v1/disks}: the disks of all servers. Each server changes only its own. */
+/**
+ * Serves {@code /v1/disks}: lists, adds, drains and removes the disks of all servers. A change is forwarded to the server that owns the disk.
+ */
 public final class DisksResource implements AdminResource {
   private static final String PATH = "/v1/disks";
   private static final String ONE = PATH + "/{server}/{name}";
@@ -47,7 +49,7 @@ public final class DisksResource implements AdminResource {
   private final DiskService disks;
   private final Predicate<ServerId> isRemoved;
 
-  /** Answers the other servers from now on. */
+  /** Also registers the handler for other servers' queries. */
   public DisksResource(
       ServerStatus status, PeerQuestions peers, DiskService disks, Predicate<ServerId> isRemoved) {
     this.isRemoved = isRemoved;
@@ -131,7 +133,7 @@ public final class DisksResource implements AdminResource {
     return answer.set("missing", Gathered.from(replies).missing());
   }
 
-  /** A disk that takes no copies offers only the space that is used. The trash counts as free. */
+  /** Sums up space by disk class. A disk that accepts no new copies contributes only its used space as capacity. Space held by the trash counts as free. */
   private static Collection<ObjectNode> byClass(JsonNode disks) {
     Map<String, ObjectNode> sums = new TreeMap<>(DiskClass.FASTEST_FIRST);
     for (JsonNode disk : disks) {

@@ -18,7 +18,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@code /v1/ensemble}: the machines of the ZooKeeper that Sandrift runs. */
+/**
+ * Serves {@code /v1/ensemble}: lists the machines of the ZooKeeper ensemble that Sandrift manages, and removes machines that have no storage server.
+ */
 public final class EnsembleResource implements AdminResource {
 
   private static final String PATH = "/v1/ensemble";

@@ -14,14 +14,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one list of what is wrong: what a look at the cluster has just shown, and the open alerts.
- * The health, the status and the dashboard all come from it. Pure.
+ * Merges the problems found by a live check of the cluster with the open alerts and the warnings, into one list without duplicates. The overall health, the status command and the dashboard are all derived from this list. Does no I/O.
  */
 final class Findings {
 
   private static final String OVER = "over, and its alert clears soon: ";
 
-  /** A look sees these itself, sooner than the alerts and in more detail. */
+  /** The live check detects these conditions itself, sooner than the alerts and in more detail. */
   private static final List<AlertType> SEEN_BY_A_LOOK =
       List.of(
           AlertType.VOLUME_UNREACHABLE,
@@ -38,7 +37,7 @@ final class Findings {
   private final List<String> causes;
 
   /**
-   * @param causes the problems that the look has found
+   * @param causes the problems that the live check has found
    * @param gone the absent servers that these name
    */
   Findings(
@@ -75,7 +74,7 @@ final class Findings {
     return alert.severity().equals("critical");
   }
 
-  /** The warnings tell of scarce space, with newer figures. */
+  /** Whether another entry covers this alert. The warnings report low space with newer figures, and the live check names the servers that are down. */
   private static boolean isToldAlready(Alert alert, Set<String> gone) {
     return alert.is(AlertType.OVERCOMMITTED)
         || alert.is(AlertType.STORE_FILLING)
@@ -87,7 +86,7 @@ final class Findings {
   }
 
   /**
-   * @param byVolume the look's problems, with a line for each volume
+   * @param byVolume the live check's problems, with a line for each volume
    * @param isFailing whether some data can't be reached or written
    */
   void addTo(ObjectNode answer, List<String> byVolume, boolean isFailing) {

@@ -18,7 +18,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
-/** Known servers that aren't registered now. Safe for all threads that may wait. */
+/**
+ * Answers queries about servers that have run in the cluster but are down, that is, not registered in ZooKeeper: whether a server is down, and which replicas it holds. Safe for all threads that may block.
+ */
 public final class GoneServers {
 
   /** Longer than ZooKeeper's usual session timeout. */
@@ -98,7 +100,7 @@ public final class GoneServers {
     return new RemovalWords(server, redundancies.all());
   }
 
-  /** The servers that have little room for copies. */
+  /** The servers that have little free space for copies. */
   Set<ServerId> nearlyFull() {
     return usageQuery
         .spaceAt(status.members().stream().map(Member::id).toList())

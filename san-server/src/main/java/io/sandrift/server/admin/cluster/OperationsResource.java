@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** {@code /v1/operations}: work that continues in the cluster after its request was answered. */
+/**
+ * Serves {@code /v1/operations}: lists long-running work, such as drains, repartition plans and backups, that continues after its request was answered.
+ */
 public final class OperationsResource implements AdminResource {
 
   private final List<OperationSource> sources;

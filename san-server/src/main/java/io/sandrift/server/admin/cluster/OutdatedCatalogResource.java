@@ -11,9 +11,9 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import java.time.Instant;
 
 /**
- * Stands in for the whole admin API while a server waits for the catalog's recovery. Status, alerts
- * and metrics report the trouble. Every other request gets 503, and never 404: a program must not
- * conclude that its volume is gone. To be the last resource of its server.
+ * Replaces the normal admin API while a server waits for the recovery of an outdated catalog.
+ *
+ * <p>Status, alerts and metrics report the problem. Every other request gets 503, and never 404: a program must not conclude that its volume is gone. This must be the last resource registered with its server.
  */
 public final class OutdatedCatalogResource implements AdminResource {
   private final ServerId self;

@@ -9,7 +9,9 @@ import io.sandrift.volume.repartition.PlanState;
 import java.util.Map;
 import java.util.Optional;
 
-/** The plans that run or ran; all servers read them from ZooKeeper. */
+/**
+ * Presents running and finished repartition plans as entries of {@code /v1/operations}. Every server reads the plans from ZooKeeper.
+ */
 final class PlanOperations implements OperationSource {
 
   private static final String KIND = "repartition";
@@ -81,12 +83,12 @@ final class PlanOperations implements OperationSource {
     return plan.note().isEmpty() ? text : text + "; " + plan.note();
   }
 
-  /** Looks through the maps for a plan that goes on. */
+  /** Computes an unfinished plan's progress from the partition maps; empty if the plan has ended. */
   private static Optional<Progress> underWay(Repartitioner repartitioner, PlanRecord plan) {
     return plan.state().isOver() ? Optional.empty() : repartitioner.progress(plan.id());
   }
 
-  /** A plan that was broken off has made no move. */
+  /** The number of completed moves. A cancelled or failed plan counts as having made none. */
   private static int made(PlanRecord plan, Optional<Progress> progress) {
     return plan.state() == PlanState.DONE
         ? plan.plan().moves().size()

@@ -36,8 +36,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * {@code /v1/repartition}: makes plans, runs them, and tells how far they are; and {@code
- * /v1/volumes/<name>/load}, which plans by load are made from.
+ * Serves {@code /v1/repartition}: computes plans that move partitions between servers, runs them, and reports their progress. Also serves {@code /v1/volumes/<name>/load}, the load of each partition, which is the input for rebalancing by load.
  */
 public final class RepartitionResource implements AdminResource {
 

@@ -15,7 +15,7 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * The users in a server's copy of the catalog, for the time in which ZooKeeper can't be believed.
+ * The admin API's users, read from the catalog backup on this server's disk. This read-only list authenticates requests while the catalog in ZooKeeper is outdated and awaits recovery.
  */
 public final class SavedUsers implements Users {
 

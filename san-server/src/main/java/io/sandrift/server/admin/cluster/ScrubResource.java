@@ -26,7 +26,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** {@code /v1/scrub}: the check of all stored blocks, and what it has found. */
+/**
+ * Serves {@code /v1/scrub}: starts a scrub, which verifies all stored blocks and compares replicas, and reports each server's progress and the damage found.
+ */
 public final class ScrubResource implements AdminResource {
 
   private static final String PATH = "/v1/scrub";
@@ -39,7 +41,7 @@ public final class ScrubResource implements AdminResource {
   private final Supplier<DamageReport> damage;
   private final CopyComparer comparer;
 
-  /** Answers the other servers from now on. */
+  /** Also registers the handler for other servers' queries. */
   public ScrubResource(
       ServerStatus status,
       PeerQuestions peers,
@@ -109,7 +111,7 @@ public final class ScrubResource implements AdminResource {
       }
       scrubber.begin(question.path("bytesPerSecond").asLong());
     }
-    // In this order, so that a pass which has ended is told with all that it has found.
+    // Read in this order, so that a finished pass is reported with all its findings.
     ScrubProgress progress = scrubber.progress();
     boolean isComparing = comparer.isRunning();
     DamageReport report = damage.get();

@@ -61,7 +61,7 @@ public final class ServerRemoval implements OperationSource {
    *
    * @param bytesPerSecond the copy rate limit; 0 for none
    * @return the operation's id; the drain's id if the server holds no partitions
-   * @throws Problem 409 if the other servers have no room, or another plan runs; nothing is changed
+   * @throws Problem 409 if the other servers lack free space, or another plan runs; nothing is changed
    *     then
    */
   String begin(ServerId server, long bytesPerSecond, String by) {
@@ -131,7 +131,7 @@ public final class ServerRemoval implements OperationSource {
     return true;
   }
 
-  /** If only the trash is in the way, it gets fewer replicas. Purging it is left to the user. */
+  /** If only volumes in the trash prevent a plan, lowers their replica count and plans again. Purging them is left to the user. */
   static Planning planDespiteTrash(
       Supplier<Planning> plan, Supplier<Planning> planWithoutTrash, Runnable fitTrash) {
     Planning planning = plan.get();

@@ -7,7 +7,9 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
 import java.util.Objects;
 
-/** {@code /v1/server}: the server that answers. */
+/**
+ * Serves {@code /v1/server}: describes the server that receives the request.
+ */
 public final class ServerResource implements AdminResource {
 
   private final ServerStatus status;

@@ -31,7 +31,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** {@code /v1/servers}: the servers of the cluster, and their drains, maintenance and removal. */
+/**
+ * Serves {@code /v1/servers}: lists the cluster's servers, and drains them, puts them into maintenance or removes them.
+ */
 public final class ServersResource implements AdminResource {
 
   private static final Duration LONGEST_MAINTENANCE = Duration.ofDays(7);
@@ -135,7 +137,7 @@ public final class ServersResource implements AdminResource {
     exchange.answer(confirmedView(server, mostNames));
   }
 
-  /** Refuses a new maintenance that volumes can't bear beside those that have begun. */
+  /** Refuses maintenance if stopping this server, in addition to those already in maintenance, would block I/O to a volume. */
   private void requireSpare(ServerId server) {
     Set<ServerId> others = distribution.maintenance().ends().keySet();
     if (others.isEmpty() || others.contains(server) || gone.isGone(server)) {
@@ -205,7 +207,7 @@ public final class ServersResource implements AdminResource {
   private static Problem notRunning(String id) {
     return new Problem(
         404,
-        "server '%s' isn't running; start it, or give it up by 'sandrift server remove %s'"
+        "server '%s' isn't running; start it, or declare it lost with 'sandrift server remove %s'"
             .formatted(id, id));
   }
 
@@ -213,7 +215,7 @@ public final class ServersResource implements AdminResource {
     return new Problem(404, "there is no server '" + id + "'");
   }
 
-  /** For callers who decide by it whether to stop the server. */
+  /** Describes a server from partition maps that are confirmed to be current, because callers use the answer to decide whether to stop it. */
   private ObjectNode confirmedView(ServerId server, int mostNames) {
     RedundancyQuery.Survey survey = redundancies.survey();
     Optional<String> doubt = survey.doubt();

@@ -9,14 +9,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Finds the tokens that expire soon, or have expired. Pure. */
+/**
+ * Finds the admin API tokens that have expired or expire soon, and turns them into alert findings. Does no I/O.
+ */
 public final class TokenFindings {
   private TokenFindings() {}
 
-  /** Only a platform's expired token, known by its prefix, is critical: guests can't start. */
+  /** An expired token is critical only if its user has a volume prefix. Such a user is a platform, whose virtual machines then can't start. */
   public static List<Finding> of(List<User> users, Instant now) {
     List<Finding> findings = new ArrayList<>();
-    // A long summary is cut off, so tokens that were given up long ago come last.
+    // A long summary is cut off, so tokens that expired long ago come last.
     Comparator<User> byEnd = Comparator.comparing(user -> user.rotated().plus(user.lifetime()));
     for (User user : users.stream().sorted(byEnd.reversed().thenComparing(User::name)).toList()) {
       Instant end = user.expires();

@@ -23,7 +23,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/users}: the API's users; and {@code /v1/whoami}. */
+/**
+ * Serves {@code /v1/users}, which manages the admin API's users with their tokens and quotas, and {@code /v1/whoami}, which identifies the caller.
+ */
 public final class UsersResource implements AdminResource {
 
   private static final String LIFETIME = "expiresInSeconds";

@@ -17,7 +17,9 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Words the volumes that lack copies. Pure. */
+/**
+ * Writes the lines of the cluster status that describe volumes with missing copies, either one for each volume or one for each common cause. Does no I/O.
+ */
 final class VolumeProblems {
   private static final int MOST_LINES = 10;
 
@@ -104,7 +106,7 @@ final class VolumeProblems {
       words.add("the copies at " + Words.listed(first.failed()) + " can't be used");
     }
     if (!first.withoutRoom().isEmpty()) {
-      words.add("there is no room at " + Words.listed(first.withoutRoom()));
+      words.add("there is no free space at " + Words.listed(first.withoutRoom()));
     }
     long rebuilding = group.stream().filter(each -> each.rebuild().isPresent()).count();
     if (rebuilding > 0) {

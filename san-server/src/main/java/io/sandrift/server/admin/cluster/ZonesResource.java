@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** {@code /v1/zones}: whether each zone may fail, the preferred one, and the zones of hosts. */
+/**
+ * Serves {@code /v1/zones}: reports whether the cluster would survive the loss of each zone (failure domain), and sets the preferred zone and the subnets of each zone's hosts.
+ */
 public final class ZonesResource implements AdminResource {
   private static final String PATH = "/v1/zones";
   private static final String PREFERRED = "preferred";
@@ -42,7 +44,7 @@ public final class ZonesResource implements AdminResource {
   private final ZooKeeperStatus zookeeper;
 
   /**
-   * @param older the servers that take no part in the verdict on a split
+   * @param older the servers whose release is too old to take part in deciding which side of a network split keeps serving
    */
   public ZonesResource(
       Zones zones,

@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users in ZooKeeper, {@code /sandrift/users/<name>}, and in this server's memory, so that a token
- * is known while ZooKeeper is away.
+ * Stores the admin API's users in ZooKeeper, at {@code /sandrift/users/<name>}. They are also cached in memory, so that tokens can be checked while ZooKeeper is unreachable.
  */
 public final class ZooKeeperUsers implements Users, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ZooKeeperUsers.class);
@@ -37,7 +36,7 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   /** Likewise for versions that would accept the token for ever. */
   private static final int FORMAT_WITH_EXPIRY = 3;
 
-  /** Every token that arrives is compared with that of each user. */
+  /** The number of users is limited, because each request's token is compared with that of every user. */
   private static final int MOST = 1000;
 
   /** The znode's JSON. */

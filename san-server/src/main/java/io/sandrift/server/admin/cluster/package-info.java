@@ -1,8 +1,7 @@
 /**
- * The admin API's resources for the cluster: servers, drains, removals, repartition plans, scrubs
- * and users.
+ * The admin API's resources for the cluster: its health, servers, disks, zones, drains, removals, repartition plans, scrubs and users.
  *
- * <p>Listed by the node; runs on the admin API's threads.
+ * <p>The node registers these resources, and they run on the admin API's threads.
  */
 @NullMarked
 package io.sandrift.server.admin.cluster;

@@ -3,17 +3,15 @@ package io.sandrift.server.admin.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * One part of the admin API: its routes, and its part of the OpenAPI document.
+ * A group of related admin API routes, together with its part of the OpenAPI document.
  *
- * <p>Beside the class lies {@code <SimpleName>.openapi.json} with {@code paths} and {@code
- * components}, which the server merges with the others' (see {@link OpenApi}); a route without a
- * description, or a description without a route, keeps the server from being built.
+ * <p>Each implementation has a file {@code <SimpleName>.openapi.json} in its package, with {@code paths} and {@code components}, which {@link OpenApi} merges with the others. Constructing the server fails if a route has no description, or a description has no route.
  */
 public interface AdminResource {
 
   /** Declares what the resource answers; called once, while the server is built. */
   void routes(AdminRoutes routes);
 
-  /** Adds to the description what is described elsewhere; called once, before it is merged. */
+  /** Adds generated content to this resource's OpenAPI part; called once, before the parts are merged. */
   default void describe(ObjectNode part) {}
 }

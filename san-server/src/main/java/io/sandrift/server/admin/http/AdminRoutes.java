@@ -37,7 +37,7 @@ public final class AdminRoutes {
    * @param method upper case
    * @param path with its variables in braces
    * @param described whether the OpenAPI document has it; pages for people aren't described
-   * @param mostBodyBytes that are read, of whom the role lets in
+   * @param mostBodyBytes the largest body that is read from an authorized caller
    */
   record Route(
       String method,
@@ -112,8 +112,7 @@ public final class AdminRoutes {
   }
 
   /**
-   * A stream of server-sent events. It holds no thread, and ends when the token that it was opened
-   * with does; when too many are open, there is a problem instead.
+   * A stream of server-sent events. It holds no thread, and ends when the token that opened it becomes invalid. The request is refused if too many streams are open.
    *
    * @param subscription reads the request, and returns what to call once the stream is open
    */
@@ -147,7 +146,7 @@ public final class AdminRoutes {
   }
 
   /**
-   * What another route answers the same caller; empty if this server has no such route.
+   * Calls another GET route as the same caller, and returns its response; empty if this server has no such route.
    *
    * @param request a path without variables, and perhaps a query that needs no decoding
    */

@@ -56,7 +56,7 @@ public final class AdminServer implements AutoCloseable {
   /**
    * @param address where to listen; port 0 is any free one
    * @param tls the server's certificate and key; null to speak plain HTTP
-   * @param audit where changes are written down
+   * @param audit where changes are recorded
    * @param server this server's id, for the audit log
    * @param resources what it answers, besides {@code /v1} itself
    */
@@ -142,7 +142,7 @@ public final class AdminServer implements AutoCloseable {
     return http.port();
   }
 
-  /** Stops listening; requests under way are cut off. May be called twice. */
+  /** Stops listening; requests in flight are aborted. May be called twice. */
   @Override
   public void close() {
     http.stop();

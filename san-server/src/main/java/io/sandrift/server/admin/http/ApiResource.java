@@ -3,7 +3,9 @@ package io.sandrift.server.admin.http;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** {@code /v1}, its description, and whether the server answers at all. */
+/**
+ * Serves the admin API's entry points: the index of links at {@code /v1}, the OpenAPI document, and {@code /health}, which shows that the server responds.
+ */
 final class ApiResource implements AdminResource {
 
   private ObjectNode links = JsonNodeFactory.instance.objectNode();

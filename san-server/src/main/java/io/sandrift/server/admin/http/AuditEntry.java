@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One requested change and its outcome.
+ * The audit log's record of one admin API request and its outcome.
  *
  * @param server the server that received the request
  * @param caller the sender of the request
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param target the values of the route's variables
  * @param request method, path and query, as they were sent, without secrets
  * @param body the body's JSON, without secrets; empty if there was none
- * @param volumes the names of those that it concerns
+ * @param volumes the names of the volumes that the request concerns
  * @param status the answer's HTTP status
  * @param detail why it was refused; empty if it wasn't
  * @param changes see {@link Differences}; null if the route doesn't report them

@@ -4,7 +4,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender of a request.
+ * The identity and permissions of the sender of an admin API request.
  *
  * @param name the user, or {@code local} for a caller on this machine when authentication is off
  * @param role the caller's permissions
@@ -17,7 +17,7 @@ public record Caller(String name, Role role, String address, @Nullable Scope sco
     this(name, role, address, null);
   }
 
-  /** On a route that needs a role: whether a {@link RouteRule.Hosts} has let it in instead. */
+  /** Whether the caller is a host that {@link RouteRule.Hosts} has admitted, rather than a user. Meaningful only on a route that requires a role. */
   public boolean isHost() {
     return role == Role.ANYONE;
   }

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One viewer's stream of server-sent events. It holds no thread: writing never waits, and a viewer
- * that is slower than the events misses those that a newer one has overtaken. Safe for all threads.
+ * A stream of server-sent events to one client of the admin API.
+ *
+ * <p>It occupies no thread, and writing never blocks. If the client reads too slowly, it gets only the newest event of each name. Safe for all threads.
  *
  * <pre>
  *   send ──▶ one event of each name only ──ready──▶ the connection

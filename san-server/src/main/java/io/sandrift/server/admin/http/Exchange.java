@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its answer, as an endpoint sees them. Requests are read strictly, so that a
- * mistyped name is never ignored. Answers are JSON, or YAML on request. Used by the thread that
- * serves the request.
+ * One admin API request and its response: an endpoint reads the parameters and the body from it, and sends its answer through it.
+ *
+ * <p>Requests are parsed strictly, so that a mistyped name is never ignored. Responses are JSON, or YAML on request. Used only by the thread that serves the request.
  */
 public final class Exchange {
   /** Keeps refused requests from filling the audit log. */
@@ -84,7 +84,7 @@ public final class Exchange {
     entry.requireRoomForStream(caller);
   }
 
-  /** A stream of events begins as the answer. */
+  /** Registers the event stream that answers this request, so that it ends with its token. */
   void opened(EventStream stream) {
     entry.opened(context, caller, stream);
   }
@@ -217,7 +217,7 @@ public final class Exchange {
   }
 
   /**
-   * As {@link #body}, but not written down in the audit log.
+   * As {@link #body}, but the body isn't recorded in the audit log.
    *
    * @throws Problem 400, 413 or 415
    */
@@ -229,7 +229,7 @@ public final class Exchange {
   }
 
   /**
-   * The body of a request that may be long, not written down in the audit log either.
+   * The body of a request that may be long. It isn't recorded in the audit log.
    *
    * @throws Problem 400, 413, 415 or 422
    */
@@ -371,7 +371,7 @@ public final class Exchange {
     answered = new Answer(204, "", new byte[0], null);
   }
 
-  /** The answer holds a secret: it isn't kept for a repetition of the request. */
+  /** Marks the response as containing a secret, so that it isn't stored for an idempotent retry. */
   public void secret() {
     isSecret = true;
   }
@@ -429,7 +429,7 @@ public final class Exchange {
   }
 
   /**
-   * The raw body. It is read on first use, and never for a stranger.
+   * The raw body. It is read on first use, and never for an unauthenticated caller.
    *
    * @throws Problem 413 if it is longer than the route allows
    */

@@ -7,7 +7,7 @@ import java.time.InstantSource;
 import java.util.Map;
 
 /**
- * Counts wrong tokens by source address. After {@link #MOST} within {@link #WINDOW}, the address is
+ * Rate-limits failed logins to the admin API, by counting wrong tokens for each source address. After {@link #MOST} within {@link #WINDOW}, the address is
  * blocked until the window ends. If there are too many addresses, the oldest is forgotten. Safe for
  * all threads.
  */

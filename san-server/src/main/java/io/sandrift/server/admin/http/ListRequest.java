@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.listing.Slice;
 import java.util.function.Function;
 
-/** The parameters that lists with search, sort and pages share, and the form of their answers. */
+/**
+ * The search, sort and paging parameters of a request for a list. Also builds the response format that all such lists share.
+ */
 public record ListRequest(String search, String sort, String after, int offset, int limit) {
   private static final int MOST_OFFSET = 999_999_999;
 

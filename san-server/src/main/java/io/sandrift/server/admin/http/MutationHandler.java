@@ -49,7 +49,7 @@ final class MutationHandler {
   /** The unauthenticated requests in that minute. Guarded by this. */
   private int strangers;
 
-  /** Parsing a long body takes much memory, so only one is handled at a time. */
+  /** Parsing a long body takes a lot of memory, so only one is handled at a time. */
   private final Semaphore longBody = new Semaphore(1);
 
   /**
@@ -104,7 +104,7 @@ final class MutationHandler {
     }
     int many = countStranger();
     if (many <= MOST_STRANGERS) {
-      String last = "; more like it aren't written down within this minute";
+      String last = "; more like it aren't recorded within this minute";
       audit.accept(entry.shortened(many == MOST_STRANGERS ? detail + last : detail));
     }
   }
@@ -188,7 +188,7 @@ final class MutationHandler {
       throw new Problem(
           409,
           "still-under-way",
-          "the request with this Idempotency-Key is under way; repeat it later");
+          "the request with this Idempotency-Key is still in progress; repeat it later");
     }
     return before.answer();
   }

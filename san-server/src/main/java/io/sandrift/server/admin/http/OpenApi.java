@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Assembles the API's description from the shared part ({@code openapi.json}: the head, the
- * component {@code Problem}, the parameters {@code after} and {@code limit}) and the resources'
- * parts. Adds each operation's role from its route, and the errors that every operation may return.
+ * Assembles the admin API's OpenAPI document, and checks that it matches the routes.
+ *
+ * <p>It merges the shared part ({@code openapi.json}: the header, the component {@code Problem}, and the parameters {@code after} and {@code limit}) with each resource's part. It adds each operation's role from its route, and the errors that every operation may return.
  */
 final class OpenApi {
 

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 
-/** Operations of one kind, wherever in the cluster they go on. Safe for all threads that wait. */
+/**
+ * Lists the cluster's long-running operations of one kind, on whichever server they run. Safe for all threads that may block.
+ */
 public interface OperationSource {
 
   /**

@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A part of a long list: at most {@code limit} elements whose key comes after {@code after}. The
- * answer's {@code next}, if there is one, is the {@code after} of the part that follows.
+ * Selects one page of a long list: at most {@code limit} elements whose key comes after {@code after}. If the response has a field {@code next}, its value is the {@code after} of the next page.
  *
- * @param after keys up to this one were seen; empty for the beginning
+ * @param after the last key of the previous page; empty for the first page
  * @param limit 1 to {@link #MOST}
  */
 public record Page(String after, int limit) {

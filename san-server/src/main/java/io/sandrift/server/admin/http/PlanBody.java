@@ -18,8 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only request body that may be long: a repartition plan, and a few other fields. It is parsed
- * as a stream. Neither its bytes nor a JSON tree are ever wholly in memory, since a tree takes
+ * A request body that holds a repartition plan and a few other fields. It is the only body that may be large, so it is parsed as a stream. Neither its bytes nor a JSON tree are ever wholly in memory, since a tree takes
  * dozens of times the size of its text.
  *
  * @param plan null if there is none
@@ -76,7 +75,7 @@ public record PlanBody(@Nullable Plan plan, RequestBody rest) {
         }
       }
       if (parser.nextToken() != null) {
-        throw new Problem(400, "the body goes on after its JSON object");
+        throw new Problem(400, "the body continues after its JSON object");
       }
       return new PlanBody(plan, RequestBody.of(rest));
     } catch (JsonProcessingException e) {

@@ -14,9 +14,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * A request that ends with an error: the HTTP status and a sentence that says what is wrong and
- * what to do. It is the one thing that endpoints throw, and becomes an {@code
- * application/problem+json} (RFC 9457).
+ * The exception that an admin API endpoint throws to answer with an error. It holds the HTTP status, and a sentence that says what is wrong and what to do. The client receives it as {@code application/problem+json} (RFC 9457).
  */
 public final class Problem extends RuntimeException {
 
@@ -41,7 +39,7 @@ public final class Problem extends RuntimeException {
   }
 
   /**
-   * @param type a word for programs to tell this problem by, such as {@code volume-in-use}; it
+   * @param type an identifier by which programs recognise this problem, such as {@code volume-in-use}; it
    *     never changes its meaning
    */
   public Problem(int status, String type, String detail) {
@@ -74,7 +72,7 @@ public final class Problem extends RuntimeException {
         : new Problem(503, detail);
   }
 
-  /** Why a snapshot, a clone or a rollback can't be had. */
+  /** Converts the refusal of a snapshot, a clone or a rollback. */
   static Problem of(LineageException refusal) {
     String detail = String.valueOf(refusal.getMessage());
     return switch (refusal.reason()) {
@@ -124,7 +122,7 @@ public final class Problem extends RuntimeException {
         .replaceAll("[^a-z]+", "-");
   }
 
-  /** Doesn't tell the reasons apart, since the sender is a stranger. */
+  /** Refuses a host's token. It doesn't reveal the exact reason, since the sender is unauthenticated. */
   public static Problem ofHostToken() {
     return new Problem(
         401,

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers every failure with {@code application/problem+json}. */
+/**
+ * Installs the admin API's exception handlers, which turn every failure into an {@code application/problem+json} response.
+ */
 final class ProblemAnswers {
 
   private static final Logger log = LoggerFactory.getLogger(ProblemAnswers.class);

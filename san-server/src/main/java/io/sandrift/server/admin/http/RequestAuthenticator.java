@@ -51,7 +51,7 @@ public final class RequestAuthenticator {
   /**
    * @param listening where the API listens
    * @param asksForToken whether a loopback address asks for tokens too; others always do
-   * @param firstToken a token of the role admin that the settings give, before there are users
+   * @param firstToken a bootstrap token with the admin role, from the settings; it works before any user exists
    */
   public RequestAuthenticator(
       InetAddress listening,
@@ -133,7 +133,7 @@ public final class RequestAuthenticator {
           : new Problem(
               401,
               "invalid-token",
-              "the token is nobody's; it may have been rotated or its user deleted");
+              "the token is unknown; it may have been rotated or its user deleted");
     }
     Instant expires = expiry(token.get()).orElse(Instant.MAX);
     if (!clock.instant().isBefore(expires)) {
@@ -158,7 +158,7 @@ public final class RequestAuthenticator {
     return caller;
   }
 
-  /** The sender of a request that {@link #caller} has refused. A stranger has no name. */
+  /** The sender of a request that {@link #caller} has refused. An unauthenticated sender has an empty name. */
   Caller refusedCaller(Context context) {
     Caller stranger = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
     try {
@@ -243,7 +243,7 @@ public final class RequestAuthenticator {
     }
   }
 
-  /** Browsers say where a request comes from; programs don't. */
+  /** Refuses a change that another site's page has sent. Browsers send a request's origin; other programs don't. */
   private static void requireOurPage(Context context) {
     String method = context.req().getMethod();
     if (method.equals("GET") || method.equals("HEAD")) {

@@ -20,8 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The fields of a request's JSON object. What is missing or of another type is a {@link Problem}
- * 422 that names the field.
+ * Gives typed access to the fields of a request's JSON body. A missing field, or one of the wrong type, throws a {@link Problem} with status 422 that names the field.
  */
 public final class RequestBody {
 
@@ -145,7 +144,7 @@ public final class RequestBody {
     return node.has(field) ? integer(field) : fallback;
   }
 
-  /** An integer from 0 on. */
+  /** A non-negative integer. */
   public long amount(String field) {
     long value = integer(field);
     if (value < 0) {

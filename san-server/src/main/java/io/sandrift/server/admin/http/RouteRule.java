@@ -4,12 +4,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who may call a route. A {@link Role} alone is the rule that is closed to users with a prefix:
- * {@code Role.ADMIN.orPrefix()} opens it.
+ * The authorization rule of an admin API route, which says who may call it.
+ *
+ * <p>A {@link Role} is itself such a rule. It refuses users who are restricted to a prefix of volume names; {@code Role.ADMIN.orPrefix()} admits them too.
  */
 public interface RouteRule {
 
-  /** Recognises hosts, which are no users, by tokens that begin with {@link Tokens#HOST_PREFIX}. */
+  /** Authenticates hosts, which have no user account, by tokens that begin with {@link Tokens#HOST_PREFIX}. */
   @FunctionalInterface
   interface Hosts {
     /**
@@ -19,7 +20,7 @@ public interface RouteRule {
     Optional<String> identify(Map<String, String> path, String token);
   }
 
-  /** A rule that says more than its role. */
+  /** A rule that also admits users with a prefix, or hosts. */
   record Stated(Role role, boolean allowsPrefix, Hosts hosts) implements RouteRule {}
 
   Role role();

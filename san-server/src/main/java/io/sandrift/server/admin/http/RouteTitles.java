@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Names routes in plain language. A route's title is the {@code summary} in its OpenAPI
+ * Provides a readable title for each admin API route, for display with audit entries. A route's title is the {@code summary} in its OpenAPI
  * description, up to the first semicolon, colon or full stop. Safe for all threads.
  */
 public final class RouteTitles {

@@ -3,7 +3,7 @@ package io.sandrift.server.admin.http;
 import java.util.regex.Pattern;
 
 /**
- * The part of a cluster that a user is bound to.
+ * Restricts an admin API user to the volumes whose names begin with a prefix, and optionally to a quota.
  *
  * @param prefix the beginning of the names of its volumes
  * @param quotaBytes the most that the sizes of these volumes may add up to; 0 means no limit

@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Keeps a user with a {@link Scope} inside it. A route whose {@link RouteRule} doesn't allow a
- * prefix is refused, so a new route is closed to such users until someone has considered what it
- * reveals.
+ * Refuses requests in which a user with a {@link Scope} names a volume or snapshot outside that scope.
+ *
+ * <p>It also refuses every route whose {@link RouteRule} doesn't allow a prefix, so a new route is closed to such users until someone has considered what it reveals.
  */
 final class ScopeCheck {
 

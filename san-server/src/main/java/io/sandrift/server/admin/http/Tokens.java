@@ -7,15 +7,14 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * User tokens: 256 random bits. Because they are random, a plain hash protects them; a slow
- * password hash would only cost time.
+ * Generates, hashes and compares the admin API's bearer tokens. A token has 256 random bits, so a plain hash protects it; a slow password hash would only cost time.
  */
 public final class Tokens {
 
   /** Marks a token as ours, so that scanners of leaked secrets can find it. */
   static final String PREFIX = "sdt_";
 
-  /** Begins what a host shows: a token for one volume, or the secret of its attachment. */
+  /** The prefix of a host's credential: a token for one volume, or the secret of its attachment. */
   public static final String HOST_PREFIX = "sdh_";
 
   private static final SecureRandom RANDOM = new SecureRandom();

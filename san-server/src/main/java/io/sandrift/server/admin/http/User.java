@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody, or some program, that uses the admin API.
+ * An admin API account, of a person or a program.
  *
  * @param name 1 to 63 lower-case letters, digits and inner {@code -._@+}, so that it can be an
  *     email address

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The users of the admin API. Safe for all threads; changes wait for ZooKeeper. */
+/** The store of the admin API's user accounts. Safe for all threads; changes wait for ZooKeeper. */
 public interface Users {
 
   /** All users, by name. */

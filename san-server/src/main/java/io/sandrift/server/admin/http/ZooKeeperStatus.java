@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /** The state of this server's connection to ZooKeeper. Safe for all threads. */
 public interface ZooKeeperStatus {
 
-  /** ZooKeeper that is always there. */
+  /** A status that always reports ZooKeeper as reachable. */
   ZooKeeperStatus ALWAYS =
       new ZooKeeperStatus() {
         @Override
@@ -41,14 +41,14 @@ public interface ZooKeeperStatus {
                     + connectString()
                     + " can't be reached from this server since "
                     + since
-                    + "; mounted volumes go on being served, but nothing can be created, changed,"
+                    + "; mounted volumes are still served, but nothing can be created, changed,"
                     + " deleted or moved until it is back: "
                     + remedy());
   }
 
-  /** What brings ZooKeeper back. */
+  /** Advice on how to make ZooKeeper reachable again. */
   default String remedy() {
-    return "start it, or mend the network";
+    return "start it, or fix the network";
   }
 
   /**

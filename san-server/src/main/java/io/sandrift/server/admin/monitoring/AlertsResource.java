@@ -12,7 +12,9 @@ import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.volume.dashboard.Manual;
 import java.time.Instant;
 
-/** {@code /v1/alerts}: the alerts that are open now. Past ones are in the audit log. */
+/**
+ * Serves {@code /v1/alerts}: lists the alerts that are open now. Past alerts are in the audit log.
+ */
 public final class AlertsResource implements AdminResource {
   private final Alerts alerts;
 

@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** {@code /v1/capacity}: space used, free and promised, and each server's time until full. */
+/**
+ * Serves {@code /v1/capacity}: reports used, free and provisioned space, and forecasts when each server will be full.
+ */
 public final class CapacityResource implements AdminResource {
   private static final String TOPIC = "admin.forecast";
   private static final String CLASSES = "classes";

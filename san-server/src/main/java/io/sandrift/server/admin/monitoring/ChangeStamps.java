@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts changes in ZooKeeper, by subject. It reads nothing, and the server watches the busy trees
- * anyway, so it adds next to no traffic. Safe for all threads; doesn't block.
+ * Keeps a change counter for each kind of cluster state in ZooKeeper, such as volumes or alerts, so that the dashboard knows what to reload.
+ *
+ * <p>It uses watches and reads no data. The server watches the busy trees anyway, so this adds almost no traffic. Safe for all threads; doesn't block.
  */
 public final class ChangeStamps {
   private static final Logger log = LoggerFactory.getLogger(ChangeStamps.class);

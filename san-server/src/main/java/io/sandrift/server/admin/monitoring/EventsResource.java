@@ -22,14 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /v1/events}: server-sent events. {@code load} comes each second, {@code changes} when
- * something has changed. Each is worked out once for all listeners, and not at all without any.
+ * Serves {@code /v1/events}, a stream of server-sent events. The event {@code load} is sent every second, and {@code changes} when the cluster's state has changed. Each event is computed once for all listeners, and only while there are any.
  */
 public final class EventsResource implements AdminResource, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(EventsResource.class);
 
-  /** Lets this server's caches take up a change before listeners ask for it. */
+  /** Lets this server's caches receive a change before listeners ask for it. */
   private static final long SETTLE_MILLIS = 200;
 
   private final Supplier<? extends JsonNode> load;

@@ -27,7 +27,9 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** {@code /v1/load}: the load of the whole system, as the server that answers sees it. */
+/**
+ * Serves {@code /v1/load}: reports the current load of all servers and its recent history, as this server sees them.
+ */
 public final class LoadResource implements AdminResource {
 
   private static final int MAX_POINTS = 600;
@@ -77,7 +79,7 @@ public final class LoadResource implements AdminResource {
   /**
    * The load as JSON.
    *
-   * @param isAside tells a drain from a server that the planner has set aside
+   * @param isAside whether the planner, rather than an administrator's drain, is keeping sessions off a server
    * @param hasDetails with each server's heaviest resources and sessions
    */
   public static ObjectNode view(SystemLoad load, Predicate<ServerId> isAside, boolean hasDetails) {

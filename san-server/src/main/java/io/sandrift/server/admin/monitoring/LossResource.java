@@ -37,7 +37,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** {@code /v1/capacity/without/{part}}: what the loss of a server, a disk or a zone would do. */
+/**
+ * Serves {@code /v1/capacity/without/{part}}: predicts the effect of losing a server, a disk or a zone. It reports which volumes would stop, and whether the remaining servers could rebuild the lost copies.
+ */
 public final class LossResource implements AdminResource {
   private static final String TOPIC = "admin.disk-contents";
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -207,7 +209,7 @@ public final class LossResource implements AdminResource {
     return view;
   }
 
-  /** A lineage's clones share its fate. */
+  /** The names of all volumes in these lineages, since clones are affected together with their origin. */
   private JsonNode names(Set<VolumeId> lineages) {
     return Views.names(
         lineages.stream()

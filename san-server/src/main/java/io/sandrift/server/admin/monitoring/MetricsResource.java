@@ -6,7 +6,9 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import java.util.Objects;
 
-/** {@code /metrics}: the server's metrics, as Prometheus reads them. */
+/**
+ * Serves {@code /metrics}: this server's metrics in the Prometheus text format.
+ */
 public final class MetricsResource implements AdminResource {
 
   private final PrometheusPage page;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * {@code /v1/servers/{id}/usage}, {@code /settings} and {@code /log}: parts of one server's support
+ * Serves {@code /v1/servers/{id}/usage}, {@code /settings} and {@code /log}: parts of one server's support
  * report. That server removes the secrets before it answers.
  */
 public final class ServerReportResource implements AdminResource {
@@ -30,7 +30,7 @@ public final class ServerReportResource implements AdminResource {
   private final Supplier<List<Member>> members;
   private final PeerQuestions peers;
 
-  /** Answers the other servers from now on. */
+  /** Also registers the handler for other servers' queries. */
   public ServerReportResource(
       ServerReport own, Supplier<List<Member>> members, PeerQuestions peers) {
     this.members = members;

@@ -21,7 +21,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** {@code /v1/support-bundle}: one ZIP file with what is needed to find a fault. */
+/**
+ * Serves {@code /v1/support-bundle}: collects all servers' reports and logs and the cluster's status into one ZIP file for troubleshooting.
+ */
 public final class SupportResource implements AdminResource {
   private static final String TOPIC = "admin.support";
   private static final String LOG_FIELD = "mostLogCharacters";
@@ -63,7 +65,7 @@ public final class SupportResource implements AdminResource {
   private final InstantSource clock;
   private final Semaphore making = new Semaphore(1);
 
-  /** Answers the other servers from now on. */
+  /** Also registers the handler for other servers' queries. */
   public SupportResource(
       ServerReport own,
       Supplier<List<Member>> members,

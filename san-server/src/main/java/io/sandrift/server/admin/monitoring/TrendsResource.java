@@ -30,8 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /v1/trends}. For the times when this server was down, the cluster's trend comes from
- * others.
+ * Serves {@code /v1/trends}: the recorded history of load and space, for one server or the cluster. Other servers' records fill the gaps in the cluster's history from when this server was down.
  */
 public final class TrendsResource implements AdminResource {
   private static final String TOPIC = "admin.trends";
@@ -99,8 +98,7 @@ public final class TrendsResource implements AdminResource {
   }
 
   /**
-   * By the start of their steps. Of several readings of a step, the one that measured longest
-   * counts.
+   * Returns the readings, keyed by the start of their time step. If several servers have a reading for a step, the one that covers the most time wins.
    */
   private NavigableMap<Long, Reading> gather(
       String server, Instant since, Instant until, Duration step) throws IOException {

@@ -17,7 +17,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Reads the body that adds a channel. The audit log hides its secrets by their fields' names. */
+/**
+ * Parses and validates the body of a request that adds a notification channel. The audit log recognises the secrets in that body by their field names, and hides them.
+ */
 final class ChannelRequest {
   private static final List<String> COMMON = List.of("name", "kind", "authority");
   private static final Map<Channel.Kind, List<String>> OWN =

@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 
-/** {@code /v1/notifications/channels}: who is told of alerts. No answer holds a URL or password. */
+/**
+ * Serves {@code /v1/notifications/channels}: manages and tests the mail, webhook and heartbeat destinations for alert notifications. No response contains a secret URL or a password.
+ */
 public final class ChannelsResource implements AdminResource {
   private static final String PATH = "/v1/notifications/channels";
 

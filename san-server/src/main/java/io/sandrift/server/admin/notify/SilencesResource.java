@@ -26,7 +26,9 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** {@code /v1/notifications/silences}: alerts about which no message is sent for a while. */
+/**
+ * Serves {@code /v1/notifications/silences}: manages silences, which suppress the notifications of matching alerts for a limited time.
+ */
 public final class SilencesResource implements AdminResource {
   private static final String PATH = "/v1/notifications/silences";
   private static final Duration LONGEST = Duration.ofDays(90);

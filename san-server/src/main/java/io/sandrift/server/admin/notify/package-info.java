@@ -1,7 +1,7 @@
 /**
- * The admin API's channels and silences, under {@code /v1/notifications}.
+ * The admin API's resources for alert notifications, under {@code /v1/notifications}: channels and silences.
  *
- * <p>Runs on Jetty's threads.
+ * <p>They run on the admin API's threads.
  */
 @NullMarked
 package io.sandrift.server.admin.notify;

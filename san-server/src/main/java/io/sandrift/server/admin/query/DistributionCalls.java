@@ -10,24 +10,26 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for what client distribution does, and turns its refusals into problems. */
+/**
+ * Waits for asynchronous calls to the client distribution service, which assigns iSCSI sessions to servers, and converts their failures into HTTP errors.
+ */
 public final class DistributionCalls {
 
   /**
-   * Only a backstop. The calls behind a question have timeouts of a few seconds, which grow while
+   * Only a backstop. The calls behind a query have timeouts of a few seconds, which grow while
    * either server is short of processor time, and this one must not end before them.
    */
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5).multipliedBy(Stretch.MAX);
 
   private DistributionCalls() {}
 
-  /** Waits for the answer to a question. */
+  /** Waits for the result of a query. */
   public static <T> T answerTo(CompletableFuture<T> question) {
     return within(question, QUESTION_LIMIT);
   }
 
   /**
-   * The outcome.
+   * Waits for the result, up to a timeout.
    *
    * @throws Problem 404, 409 or 504
    */

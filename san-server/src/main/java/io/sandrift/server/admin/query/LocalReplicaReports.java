@@ -27,7 +27,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reports this server's replicas that are in trouble; empty while all is well. Doesn't block. */
+/**
+ * Reports this server's unhealthy replicas, such as those that are out of sync or on a failed disk, for {@link RedundancyQuery}. The report is empty while all replicas are healthy. Doesn't block.
+ */
 public final class LocalReplicaReports
     implements Function<Predicate<VolumeId>, Map<String, Report>> {
 
@@ -74,7 +76,7 @@ public final class LocalReplicaReports
   }
 
   /**
-   * By the ids of the asked lineages that aren't whole here. Looks at no others, since a disk's
+   * Returns a report, keyed by id, for each requested lineage that is unhealthy here. Other lineages aren't examined, since a disk's
    * removal asks about each of its volumes in turn.
    */
   @Override
@@ -113,7 +115,7 @@ public final class LocalReplicaReports
     return reports;
   }
 
-  /** The server's volumes share its rate by what each had left when it was last asked about. */
+  /** The sum of all volumes' weights. The server's resync rate is divided among its volumes in proportion to the bytes that each had left to copy when it was last queried. */
   private synchronized long allWeights(
       Predicate<VolumeId> isAsked, Map<HostedLineage, Map<Integer, Report.Replica>> notable) {
     weights.keySet().removeIf(isAsked);
@@ -202,7 +204,7 @@ public final class LocalReplicaReports
         && !standing.isUnsure();
   }
 
-  /** In whole extents, as a join's backlog and its rate count them. */
+  /** In whole extents, as a resync's backlog and its rate count them. */
   private long partitionBytes(HostedLineage volume) {
     return served.extentBytes(volume.spec().id()) / Math.max(1, held(volume).count());
   }
@@ -211,7 +213,7 @@ public final class LocalReplicaReports
     return volume.map().entries().stream().filter(entry -> entry.inSync().contains(self));
   }
 
-  /** Never 0, so that a volume keeps its rate between two joins. */
+  /** Never 0, so that a volume keeps its rate between two resyncs. */
   private static long weight(Map<Integer, Report.Replica> replicas) {
     return 1 + replicas.values().stream().mapToLong(Report.Replica::bytesToCopy).sum();
   }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A lineage with its volumes, which supply the names of its branches and snapshots.
+ * A lineage (a volume with its snapshots and clones) together with the catalog records of its volumes, so that its branches and snapshots can be shown by name.
  *
  * @param volumes at least one, by name
  */
@@ -58,7 +58,7 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
     return origin;
   }
 
-  /** By the numbers of the points that they were cloned from. */
+  /** The names of the clones, keyed by the number of the snapshot point that each was cloned from. */
   public Map<Long, List<VolumeName>> clones() {
     Map<Long, List<VolumeName>> clones = new HashMap<>();
     for (Volume volume : volumes) {

@@ -29,9 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JSON queries between the admin APIs of servers, over {@link PeerRpc}. They fetch data that only
- * another server has, so that any server can answer for the cluster. Safe for all threads that may
- * wait; never to be used on an event loop.
+ * Sends and serves JSON queries between the admin APIs of servers, over {@link PeerRpc}. They fetch data that only another server has, so that any server can answer for the whole cluster. Safe for all threads that may block; never use it on an event loop.
  */
 public final class PeerQuestions implements AutoCloseable {
 
@@ -69,7 +67,7 @@ public final class PeerQuestions implements AutoCloseable {
     this.threads = Daemons.pool("admin-peer", THREADS, MOST_WAITING);
     threads.setRejectedExecutionHandler(
         (task, pool) -> {
-          throw new RejectedExecutionException("too many questions wait; repeat in a moment");
+          throw new RejectedExecutionException("too many queries are waiting; repeat in a moment");
         });
     this.asking = new PeerRpc(peers);
     this.answering = new PeerRpc(peers, threads);
@@ -94,14 +92,13 @@ public final class PeerQuestions implements AutoCloseable {
         backstop(deadline));
   }
 
-  /** The call has its own, stretched timeout. This wait ends before a client of the API leaves. */
+  /** The longest wait for a call, whose own timeout grows under load. It ends before an API client times out. */
   private static Duration backstop(Duration deadline) {
     return deadline.compareTo(MAX_WAIT) > 0 ? deadline : MAX_WAIT;
   }
 
   /**
-   * Asks all these servers at once, and waits for all of them until the deadline. That keeps real
-   * time, so that a starved server doesn't hold up the status that names it.
+   * Asks all these servers at once, and waits for all of them until the deadline. This deadline doesn't grow under load, so that a starved server doesn't hold up the status that names it.
    */
   public Map<ServerId, Reply> askAll(
       Collection<ServerId> servers, String topic, JsonNode question, Duration deadline) {

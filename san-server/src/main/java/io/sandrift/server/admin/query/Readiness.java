@@ -12,8 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this server is ready: it serves, and its copies are current, so that another server may
- * be stopped. Safe for all threads that may wait.
+ * Decides whether this server passes the readiness probe: it is serving, and its replicas are in sync, so that another server may be stopped. Safe for all threads that may block.
  */
 public final class Readiness {
 

@@ -50,15 +50,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out how safe volumes are: from the maps in memory, and one question to each server, however
- * many volumes there are. Safe for all threads that may wait.
+ * Determines the redundancy of volumes: how many of their replicas are in sync and reachable, and what the administrator should do about missing ones.
+ *
+ * <p>It combines the cached partition maps with one request to each server, however many volumes there are. Safe for all threads that may block.
  */
 public final class RedundancyQuery {
   /**
-   * Why copies may be away, which their reports don't show.
+   * Sources of the reasons for unavailable replicas that the servers' reports don't show.
    *
    * @param isBehindFault whether a server's machine runs, behind a faulty link
-   * @param split says which side goes on, while the cluster is split
+   * @param split says which side keeps serving during a network split
    * @param unconfirmed the advice for a lineage that waits until ZooKeeper is known to be current
    * @param servers as the reconciler sees them
    */
@@ -97,7 +98,7 @@ public final class RedundancyQuery {
   private final Causes causes;
 
   /**
-   * Answers the others from now on.
+   * Also registers the handler for other servers' queries.
    *
    * @param own see {@link LocalReplicaReports}
    * @param rebuildAfter how long a replica may be away before it is replaced
@@ -132,14 +133,14 @@ public final class RedundancyQuery {
     return causes.split.get().map(status.starved()::asCauseOfSplit);
   }
 
-  /** What to do about these servers, if the network is why they are missed. */
+  /** What to do about these servers, if the network is why they can't be reached. */
   public Optional<String> linkAdvice(Set<ServerId> missed) {
     return missed.isEmpty()
             || !missed.stream().allMatch(causes.isBehindFault)
             || missed.stream().anyMatch(status.starved()::contains)
         ? Optional.empty()
         : Optional.of(
-            "mend the link to "
+            "fix the link to "
                 + Words.listed(missed)
                 + "; the alert LinkFaulty says what is wrong with it");
   }
@@ -190,12 +191,12 @@ public final class RedundancyQuery {
       full.addAll(zones);
     }
     if (!full.isEmpty()) {
-      return "zone %s lacks room for them and their growth; they spread once you add space there"
+      return "zone %s lacks free space for them and their growth; they spread once you add space there"
           .formatted(Words.listed(full));
     }
     return unused.isEmpty()
         ? "see the setting server.zone"
-        : "they spread to zone %s as far as it has room for them and their growth"
+        : "they spread to zone %s as far as it has free space for them and their growth"
             .formatted(Words.listed(unused));
   }
 
@@ -208,7 +209,7 @@ public final class RedundancyQuery {
     return Optional.ofNullable(causes.maintenanceEnds.get().get(server));
   }
 
-  /** Takes up the latest volumes and maps, if ZooKeeper answers soon. */
+  /** Reads the latest volumes and maps, if ZooKeeper answers soon. */
   public void catchUp() {
     try {
       mirror.catchUp(CATCH_UP_LIMIT);
@@ -256,7 +257,7 @@ public final class RedundancyQuery {
     return new Survey(Json.MAPPER.createObjectNode());
   }
 
-  /** Asks again while leads change hands: that takes a moment, and is no trouble. */
+  /** Polls again while primaries are being handed over, since that is brief and isn't a fault. */
   public Survey afterHandOvers(Survey first) {
     Survey survey = first;
     long end = System.nanoTime() + HAND_OVER_LIMIT.toNanos();
@@ -298,7 +299,7 @@ public final class RedundancyQuery {
     return survey(List.of(volume)).of(volume).map(Redundancy::partitions).orElse(List.of());
   }
 
-  /** Returns when the volume is so, or false when the time is over. */
+  /** Waits until the volume's redundancy meets the condition. Returns false on timeout. */
   public boolean await(Volume volume, Predicate<Redundancy> condition, Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
     catchUp();
@@ -333,7 +334,7 @@ public final class RedundancyQuery {
     return reports;
   }
 
-  /** One round of answers. Used by one thread. */
+  /** The replica reports from one poll of the servers. Used by one thread. */
   public final class Survey {
     private final Map<ServerId, String> zones = new HashMap<>();
     private final Map<ServerId, Map<String, Report>> answers = new HashMap<>();

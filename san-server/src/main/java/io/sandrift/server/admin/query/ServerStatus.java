@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** This server's own status. Safe for all threads. */
+/**
+ * Gives the admin API this server's own status, and its view of the cluster's membership. Safe for all threads.
+ */
 public interface ServerStatus {
 
   /** This server as the others see it. */

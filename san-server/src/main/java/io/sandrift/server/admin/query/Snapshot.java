@@ -4,7 +4,9 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
 
-/** A snapshot, as it was found in the catalog. */
+/**
+ * A snapshot as looked up in the catalog: its point in time, together with its volume and lineage.
+ */
 public record Snapshot(NamedLineage family, Volume volume, Point point) {
 
   public SnapshotName name() {

@@ -20,8 +20,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Asks each server for its share of volumes, and for its store's usage. A server that doesn't
- * answer within {@link #PATIENCE} is left out, with the reason.
+ * Asks each server how much space and how many sessions volumes have there, and how full its store is. A server that doesn't answer within {@link #PATIENCE} is reported as missing, with the reason.
  */
 public final class UsageQuery {
 
@@ -55,7 +54,7 @@ public final class UsageQuery {
     SESSIONS
   }
 
-  /** Answers the others from now on. */
+  /** Also registers the handler for other servers' queries. */
   public UsageQuery(
       ServerStatus status, ServedVolumes served, Supplier<List<Volume>> all, PeerQuestions peers) {
     this.status = Objects.requireNonNull(status);
@@ -66,7 +65,7 @@ public final class UsageQuery {
     serveUse(all);
   }
 
-  /** Answers the others' {@link #ofAll} from now on. */
+  /** Registers the handler for other servers' {@link #ofAll} queries. */
   private void serveUse(Supplier<List<Volume>> volumes) {
     peers.serve(
         USE,

@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The JSON views of the API's resources, as the OpenAPI parts describe them. */
+/**
+ * Builds the JSON for volumes, their redundancy and servers, which several admin API resources share. The OpenAPI document describes these formats.
+ */
 public final class Views {
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-  /** Else a list of a thousand clones would have a million names. */
+  /** Without this limit, a list of a thousand clones would have a million names. */
   private static final int MOST_RELATIVES = 8;
 
   private Views() {}

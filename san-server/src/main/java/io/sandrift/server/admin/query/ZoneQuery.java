@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Finds out for each named zone whether it may fail. Safe for all threads that may wait. */
+/**
+ * Determines for each named zone (failure domain) whether losing it would cause an outage, through lost data copies or a lost ZooKeeper quorum. Safe for all threads that may block.
+ */
 public final class ZoneQuery {
 
   /**
@@ -82,7 +84,7 @@ public final class ZoneQuery {
     return ofServer.isEmpty() ? machine.zone() : ofServer;
   }
 
-  /** A cluster in one zone isn't meant to outlast it. */
+  /** The alert finding for zones whose loss would cause an outage. A cluster with a single zone gets none, since it isn't meant to survive that loss. */
   public Optional<Finding> finding() {
     if (zones.servers().size() < 2) {
       return Optional.empty();

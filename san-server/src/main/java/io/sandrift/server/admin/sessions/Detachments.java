@@ -10,8 +10,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Ends attachments, and guards the changes that an attached host must not live through. Its
- * sessions don't tell: a host that is cut off has none, and returns with its cache. Blocks.
+ * Detaches hosts from a volume and fences them, and refuses changes that are unsafe while a host is attached.
+ *
+ * <p>Checking for sessions isn't enough: a host that is cut off has no session, but returns later with its cache. Calls block.
  */
 public final class Detachments {
 

@@ -10,7 +10,9 @@ import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
 
-/** {@code /v1/sessions/{id}/disconnect}: ends a session, at whichever server has it. */
+/**
+ * Serves {@code /v1/sessions/{id}/disconnect}: disconnects an iSCSI session, on whichever server it is.
+ */
 public final class DisconnectResource implements AdminResource {
 
   private final Distribution distribution;

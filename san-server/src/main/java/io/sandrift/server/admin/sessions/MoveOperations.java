@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asynchronous session moves. Each server keeps the last {@link #MOST} that it received, until it
+ * Starts asynchronous moves of iSCSI sessions between servers, and presents them as entries of {@code /v1/operations}. Each server keeps the last {@link #MOST} that it received, until it
  * stops; the queried server gathers them from all. Safe for all threads.
  */
 public final class MoveOperations implements OperationSource {

@@ -29,7 +29,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** {@code /v1/policies}: how the clients of each type of service are distributed. */
+/**
+ * Serves {@code /v1/policies}: shows and sets the policy that distributes each service class's clients among the servers.
+ */
 public final class PoliciesResource implements AdminResource {
 
   private static final Pattern SERVICE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");

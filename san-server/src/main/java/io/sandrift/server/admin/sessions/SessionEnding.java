@@ -16,7 +16,9 @@ import java.util.SortedSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Ends sessions for the routes that disconnect, and turns an uncertain outcome into a problem. */
+/**
+ * Disconnects and fences iSCSI sessions on behalf of the admin API. The request fails with 503 unless the servers confirm that no write of the disconnected host can still be applied.
+ */
 public final class SessionEnding {
 
   private final Distribution distribution;

@@ -10,7 +10,9 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.net.InetAddress;
 import java.util.List;
 
-/** Adds the zones to the view of a session, where several are named. Answers from memory. */
+/**
+ * Adds zone information to a session's JSON: the zones of its host and its server, and the share of its reads that cross zones. It adds nothing if only one zone is involved, and answers from memory.
+ */
 public record SessionZones(Zones zones, CatalogMirror mirror) {
 
   ObjectNode addTo(ObjectNode view, SessionInfo session) {

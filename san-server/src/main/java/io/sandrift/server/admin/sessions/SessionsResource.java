@@ -29,7 +29,9 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/sessions} and {@code /v1/assignments}: which server serves each client, and why. */
+/**
+ * Serves {@code /v1/sessions}, which lists iSCSI sessions and moves them between servers, and {@code /v1/assignments}, which explains why each client was assigned to its server.
+ */
 public final class SessionsResource implements AdminResource {
 
   /** Longer than a move's own timeouts. */
@@ -45,8 +47,8 @@ public final class SessionsResource implements AdminResource {
   private final SessionZones zones;
 
   /**
-   * @param catalog the volumes that sessions may be asked for by
-   * @param status the servers likewise
+   * @param catalog resolves the volume by which a request filters sessions
+   * @param status validates the server by which a request filters sessions
    */
   public SessionsResource(
       Distribution distribution,

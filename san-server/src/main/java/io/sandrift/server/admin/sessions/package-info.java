@@ -1,7 +1,7 @@
 /**
- * The admin API's resources for sessions, their moves, and distribution policies.
+ * The admin API's resources for iSCSI sessions, their moves, and distribution policies.
  *
- * <p>Listed by the node; runs on the admin API's threads.
+ * <p>The node registers these resources, and they run on the admin API's threads.
  */
 @NullMarked
 package io.sandrift.server.admin.sessions;

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Finds the sessions that have a target mounted, at any server. Safe for all threads that may wait.
+ * Finds the iSCSI sessions, on any server, that are logged in to a volume or snapshot, and refuses a request while there are any. Safe for all threads that may block.
  */
 public final class Mounts {
 
@@ -28,7 +28,7 @@ public final class Mounts {
     this.surveys = lists::survey;
   }
 
-  /** As far as servers answer. */
+  /** Counts the target's sessions on the servers that answer. */
   int count(String target) {
     return clients(survey(target), target).size();
   }

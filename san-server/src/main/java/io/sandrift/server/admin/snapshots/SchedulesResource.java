@@ -29,8 +29,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * {@code /v1/volumes/{name}/schedules}: snapshots by the clock. Changes are for admins, since a
- * schedule deletes snapshots.
+ * Serves {@code /v1/volumes/{name}/schedules}: manages the schedules that take snapshots periodically. Changes require the admin role, since a schedule also deletes snapshots.
  */
 public final class SchedulesResource implements AdminResource {
 

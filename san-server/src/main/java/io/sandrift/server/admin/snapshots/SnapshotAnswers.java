@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots of one answer as JSON. Used by one thread. */
+/**
+ * Builds the JSON for the snapshots in one admin API response. Used by one thread.
+ */
 final class SnapshotAnswers {
 
   private final ServedVolumes served;

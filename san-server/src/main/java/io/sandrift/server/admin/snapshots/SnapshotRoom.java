@@ -11,9 +11,7 @@ import io.sandrift.volume.space.Fullness.Level;
 import java.util.Map;
 
 /**
- * Refuses snapshots of a volume at a server that is nearly full: after a snapshot even writing over
- * old data takes space. A server that doesn't answer is no obstacle. Safe for all threads that may
- * wait.
+ * Refuses a new snapshot if one of the volume's servers is nearly full, because after a snapshot even overwrites take space. Servers that don't answer are ignored. Safe for all threads that may block.
  */
 public final class SnapshotRoom {
 
@@ -26,7 +24,7 @@ public final class SnapshotRoom {
   }
 
   /**
-   * @throws LineageException if there is too little
+   * @throws LineageException if a server has too little free space
    */
   public void require(Volume volume) {
     volumes

@@ -39,7 +39,9 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/snapshots}: take, list, compare, publish and delete snapshots, and roll back. */
+/**
+ * Serves {@code /v1/snapshots}: takes, lists, compares, publishes and deletes snapshots, and rolls volumes back.
+ */
 public final class SnapshotsResource implements AdminResource {
 
   private static final String ALL = "/v1/snapshots";
@@ -299,7 +301,7 @@ public final class SnapshotsResource implements AdminResource {
   }
 
   /**
-   * A rollback may wait for seconds, in which a restore, an import or a host can take the volume.
+   * Checks again that the volume is unused. A rollback may wait for seconds, during which a restore, an import or a host can take the volume.
    */
   private void requireStillFree(Volume volume, Optional<String> importId, boolean isForced) {
     if (!consumers.imports().read(volume.id()).map(ImportMark::id).equals(importId)) {

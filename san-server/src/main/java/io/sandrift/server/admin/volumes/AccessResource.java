@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** {@code /v1/volumes/{name}/access}: who may log in to a volume. Secrets go in and never out. */
+/**
+ * Serves {@code /v1/volumes/{name}/access}: manages a volume's access list and CHAP credentials, which decide who may log in. Stored secrets are never returned.
+ */
 public final class AccessResource implements AdminResource {
 
   private final VolumeCatalog catalog;
@@ -84,7 +86,7 @@ public final class AccessResource implements AdminResource {
         () -> lists.change(volume.id(), list -> list.opened(open)));
   }
 
-  /** Nothing is kept of a pass but its line in the audit log: it ends by itself. */
+  /** Issues a pass, which is a temporary CHAP login. It expires by itself, and only the audit log keeps a record of it. */
   private void pass(Exchange exchange) {
     Volume volume = volume(exchange);
     String initiator = exchange.body("initiator").text("initiator", "");
@@ -170,7 +172,7 @@ public final class AccessResource implements AdminResource {
   }
 
   /**
-   * With the sealed secrets, so that a new one shows as a change. The audit log hides their values.
+   * The access list for auditing. It includes the encrypted secrets, so that a new one shows as a change. The audit log hides their values.
    */
   private static ObjectNode audited(Volume volume, AccessList list) {
     ObjectNode view = view(volume, list);

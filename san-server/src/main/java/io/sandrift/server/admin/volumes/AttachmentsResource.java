@@ -32,7 +32,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/volumes/{name}/attachments}: the hosts that a platform has given a volume to. */
+/**
+ * Serves {@code /v1/volumes/{name}/attachments}: attaches a volume to a host, lists its attachments, and detaches and fences hosts. Platforms such as Kubernetes use it to control which host may write.
+ */
 public final class AttachmentsResource implements AdminResource {
 
   /** Where an attached host logs in: at the group portals, or at those of the running servers. */
@@ -40,7 +42,7 @@ public final class AttachmentsResource implements AdminResource {
       List<String> group, ServerStatus status, Predicate<List<String>> areOutOfReach) {
     void addTo(ObjectNode view) {
       group.forEach(view.putArray("groupPortals")::add);
-      // Where no server is beside the group portal, hosts must have a route to them.
+      // If no server is on the group portal's network, hosts must have a route to the servers.
       boolean isRouted = status.members().stream().map(Member::portals).allMatch(areOutOfReach);
       status.members().stream()
           .filter(member -> isRouted || !areOutOfReach.test(member.portals()))
@@ -162,7 +164,7 @@ public final class AttachmentsResource implements AdminResource {
     if (attached.exclusive() || lists.of(volume.id()).attachments().all().size() == 1) {
       ending.fenceUnattached(volume, attached.host(), () -> unattached(volume, attached));
     } else {
-      // An initiator gives up when a server that is behind refuses its first login.
+      // An initiator doesn't retry if a server with a stale access list refuses its first login.
       ending.spreadAccessLists();
     }
     exchange.answer(view(volume, attached));

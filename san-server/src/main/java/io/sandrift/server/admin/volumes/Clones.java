@@ -26,7 +26,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Makes clones of both kinds, and reports the copies of independent ones as operations. Blocks. */
+/**
+ * Creates clones for the admin API: linked ones, which share their origin's data, and independent ones, which copy it. The copying is presented in {@code /v1/operations}. Calls block.
+ */
 public final class Clones implements VolumeCreation.Cloning, OperationSource {
   private static final String KIND = "clone";
 
@@ -42,7 +44,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   private final InstantSource clock;
 
   /**
-   * @param roomCheck throws if the volume's servers have no room for a snapshot
+   * @param roomCheck throws if the volume's servers lack the free space for a snapshot
    */
   public Clones(
       Snapshots snapshots,
@@ -89,7 +91,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     return KIND + "-" + clone.id();
   }
 
-  /** Adds the field {@code copy} to other fields of the volumes that are being copied. */
+  /** Extends {@code others} with the field {@code copy} for volumes that are being copied. */
   public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
     return volume ->
         volume.isBeingCopied()

@@ -6,7 +6,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 
 /**
- * Chooses the cache mode of a new volume whose creator names none.
+ * Chooses the cache mode of a new volume when the request doesn't specify one.
  *
  * @param setting the value of {@code volume.cache-mode}
  */
@@ -17,7 +17,7 @@ public record DefaultCacheMode(CacheMode setting) {
     return setting == CacheMode.WRITE_THROUGH ? CacheMode.WRITE_THROUGH : parent;
   }
 
-  /** A restored volume keeps a mode that was chosen. Earlier releases gave {@code auto} unasked. */
+  /** A restored volume keeps an explicitly chosen mode. {@code auto} doesn't count as one, since it was the default of earlier releases. */
   public VolumeSpec restored(VolumeSpec saved) {
     return CacheMode.of(saved.live()) == CacheMode.AUTO
         ? VolumeProperties.change(

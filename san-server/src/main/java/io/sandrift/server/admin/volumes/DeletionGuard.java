@@ -18,7 +18,7 @@ public final class DeletionGuard {
   @FunctionalInterface
   public interface SnapshotMounts {
     /**
-     * @param override how the caller can go on regardless
+     * @param override tells the user how to proceed anyway
      * @throws Problem 409 unless all servers say that nobody has it mounted
      */
     void requireNone(Snapshot snapshot, String override);
@@ -57,7 +57,7 @@ public final class DeletionGuard {
         .forEach(snapshot -> mounts.requireNone(snapshot, DISCONNECT));
   }
 
-  /** A backup's base is no snapshot that a user would miss, but a clone would miss its own. */
+  /** Whether any snapshot is still needed. The base snapshot of a backup doesn't count, but the helper snapshot of a clone does. */
   static boolean wouldBeMissed(List<Snapshot> snapshots) {
     return !snapshots.stream()
         .map(Snapshot::point)

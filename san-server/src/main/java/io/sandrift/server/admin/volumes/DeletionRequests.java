@@ -48,7 +48,7 @@ public final class DeletionRequests {
     deletionGuard.check(volume, disconnect, withSnapshots || keepSnapshots);
     boolean hasSnapshots =
         keepSnapshots && DeletionGuard.wouldBeMissed(lineageLookup.of(volume).snapshotsOf(volume));
-    // Keeping the snapshots of a volume in the trash makes it count again.
+    // Keeping the snapshots of a volume in the trash makes it count against the quota again.
     if (hasSnapshots && volume.isUnusable()) {
       quotas.within(
           exchange.caller(),

@@ -26,10 +26,9 @@ import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * {@code /v1/volumes/{name}/tokens}: tokens with which one host attaches one volume, once.
+ * Serves {@code /v1/volumes/{name}/tokens}: issues and validates single-use tokens that let one host attach one volume without a user account.
  *
- * <p>The host then has only its attachment's secret. If that begins with {@link
- * Tokens#HOST_PREFIX}, it is the right to see, repeat and end this attachment, and so ends with it.
+ * <p>After attaching, the host has only its attachment's secret. If that begins with {@link Tokens#HOST_PREFIX}, it authorizes the host to view, repeat and delete this attachment, and becomes invalid when the attachment ends.
  */
 public final class HostTokensResource implements AdminResource, AutoCloseable {
 
@@ -50,7 +49,7 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
     Made make(String volume, boolean isExclusive, boolean isReadOnly) throws IOException;
   }
 
-  /** Stored under the hash of its bearer. The id keeps it from a later volume of the same name. */
+  /** What a token permits, stored under the token's hash. The volume id keeps it from applying to a later volume of the same name. */
   private record Grant(
       String volumeId, boolean exclusive, boolean readOnly, String user, Instant expires) {}
 
@@ -128,7 +127,7 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
             .put("expires", grant.expires().toString()));
   }
 
-  /** Recognises who may ask for an attachment: a newcomer, or its holder once more. */
+  /** Identifies a host that may request an attachment: one with an unused token, or one that repeats its own attachment. */
   Optional<String> applicant(Map<String, String> path, String token) {
     return newcomer(path, token).or(() -> holder(path, token));
   }

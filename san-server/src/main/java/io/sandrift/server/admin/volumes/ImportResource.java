@@ -28,7 +28,9 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** {@code /v1/volumes/{name}/import}: the mark of a volume that an import has written in part. */
+/**
+ * Serves {@code /v1/volumes/{name}/import}: sets, shows and clears the mark that flags a volume as incomplete while an import writes to it. Hosts can't use the volume until the mark is cleared.
+ */
 public final class ImportResource implements AdminResource {
 
   private static final String PATH = "/v1/volumes/{name}/import";
@@ -71,7 +73,7 @@ public final class ImportResource implements AdminResource {
         .delete(PATH, Role.OPERATOR.orPrefix(), this::end);
   }
 
-  /** Adds the field {@code import} to other fields of the volumes that are incomplete. */
+  /** Extends {@code others} with the field {@code import} for incomplete volumes. */
   public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
     return volume -> {
       ObjectNode fields = others.apply(volume);
@@ -166,13 +168,13 @@ public final class ImportResource implements AdminResource {
                 })
             .map(ImportResource::view)
             .orElseThrow(
-                () -> new Problem(409, "volume '" + volume.name() + "' has no import under way")));
+                () -> new Problem(409, "volume '" + volume.name() + "' has no import in progress")));
   }
 
   private void end(Exchange exchange) {
     Volume volume = volume(exchange);
     Optional<String> id = exchange.parameter("id");
-    // A restore may be given up to salvage its data. Only a promotion makes a standby whole.
+    // A restore may be abandoned to salvage its data. Only a promotion completes a standby.
     requireNoRestore(volume, marks.read(volume.id()).filter(Restores::isStandby));
     Optional<ImportMark> left =
         marks.update(

@@ -18,7 +18,9 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 
-/** {@code /v1/volumes/{name}/limits}, and {@code /v1/limits} for service classes. */
+/**
+ * Serves the QoS limits on IOPS and throughput: {@code /v1/volumes/{name}/limits} for one volume, and {@code /v1/limits} for service classes.
+ */
 public final class LimitsResource implements AdminResource {
 
   private static final String OF_VOLUME = "/v1/volumes/{name}/limits";

@@ -14,7 +14,9 @@ import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.text.Counts;
 import io.sandrift.volume.text.Durations;
 
-/** {@code /v1/parse}: reads typed values for the dashboard, with the commands' own parsers. */
+/**
+ * Serves {@code /v1/parse}: parses sizes, rates and durations that a user types into the dashboard, with the same parsers as the command line.
+ */
 public final class ParseResource implements AdminResource {
 
   private static final int MOST_CHARACTERS = 100;

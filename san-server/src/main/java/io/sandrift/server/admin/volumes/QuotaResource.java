@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** {@code /v1/quota}: all that a platform's driver needs to know of the cluster as a whole. */
+/**
+ * Serves {@code /v1/quota}: reports the cluster's id and free space, and the caller's quota. That is all that a storage driver, such as the CSI driver, needs to know about the cluster as a whole.
+ */
 public final class QuotaResource implements AdminResource {
 
   private final Quotas quotas;

@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 
-/** Holds users to their scopes' quotas, across all servers. Blocks on ZooKeeper. */
+/**
+ * Enforces the quota on the total size of a user's volumes. A lock in ZooKeeper serializes the checks across all servers, so calls block.
+ */
 public final class Quotas {
 
   private static final String LOCKS = ZnodeTree.QUOTA_LOCKS.path() + "/";
@@ -41,10 +43,10 @@ public final class Quotas {
   }
 
   /**
-   * Makes a change that creates or grows a volume, if the caller's quota has room for it.
+   * Makes a change that creates or grows a volume, if the caller's quota allows it.
    *
    * @param sizeBytes the volume's size afterwards
-   * @throws Problem 403 if the quota has no room
+   * @throws Problem 403 if the quota would be exceeded
    */
   <T> T within(Caller caller, VolumeName name, long sizeBytes, Supplier<T> change) {
     Scope scope = caller.scope();

@@ -33,7 +33,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code /v1/volumes/{name}/recovery}: what a {@link Recovery} would lose, and making it. */
+/**
+ * Serves {@code /v1/volumes/{name}/recovery}: previews or runs a forced {@link Recovery}, which brings an unavailable volume back from one server's replicas and accepts the loss of newer data.
+ */
 public final class RecoveryResource implements AdminResource {
 
   private static final Logger log = LoggerFactory.getLogger(RecoveryResource.class);
@@ -107,7 +109,7 @@ public final class RecoveryResource implements AdminResource {
     write(volume, recovery);
     List<Integer> taken = recovery.taken().stream().map(PartitionCopies::number).toList();
     log.warn(
-        "Volume '{}': {} has accepted the loss of data; partitions {} go on with what {} has",
+        "Volume '{}': {} has accepted the loss of data; partitions {} continue with the data that {} has",
         volume.name(),
         exchange.caller().name(),
         taken,
@@ -119,7 +121,7 @@ public final class RecoveryResource implements AdminResource {
     exchange.answer(view(volume, recovery));
   }
 
-  /** Adds the field {@code damaged} to other fields of the volumes that may lack data. */
+  /** Extends {@code others} with the field {@code damaged} for volumes that may have lost data. */
   public static Function<Volume, ObjectNode> addedTo(
       Function<Volume, ObjectNode> others, DamageMarks marks, CatalogMirror mirror) {
     return volume -> {

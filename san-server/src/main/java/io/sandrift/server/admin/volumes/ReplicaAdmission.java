@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides how many replicas a new volume gets, and refuses what the cluster can't give. */
+/**
+ * Chooses the replica count of a new volume, and refuses a replica count or disk class that the cluster can't provide.
+ */
 public final class ReplicaAdmission {
 
   private final ServerStatus status;

@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Warns of a service class that may be a typing mistake: any name makes a new class. */
+/**
+ * Warns when a volume names an unknown service class. Any name creates a new class, so a typo would otherwise go unnoticed.
+ */
 public final class ServiceClasses {
 
   private final Supplier<List<Volume>> volumes;
@@ -25,7 +27,7 @@ public final class ServiceClasses {
     this.configured = configured;
   }
 
-  /** Empty unless this volume is all that names its class. */
+  /** Returns a warning if no other volume and no configuration uses this volume's class. */
   Optional<String> warningFor(Volume volume) {
     String name = volume.fixed().serviceClass();
     if (name.equals(VolumeProperties.DEFAULTS.serviceClass())) {

@@ -28,7 +28,9 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** {@code /v1/trash}: list, restore and purge deleted volumes. */
+/**
+ * Serves {@code /v1/trash}: lists, restores and purges deleted volumes.
+ */
 public final class TrashResource implements AdminResource {
   private static final String ALL = "/v1/trash";
   private static final String ONE = ALL + "/{volume}";

@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the volume that a request asks for: an empty one, or a clone. Blocks on ZooKeeper. */
+/**
+ * Handles an admin API request to create a volume, either empty or as a clone. Repeating the request returns the existing volume. Blocks on ZooKeeper.
+ */
 public final class VolumeCreation {
 
   /** Enters clones into the catalog. */
@@ -263,7 +265,7 @@ public final class VolumeCreation {
     return catalog.find(spec.name()).map(found -> new VolumeCatalog.Creation(found, false));
   }
 
-  /** For what may name no size. */
+  /** Compares a volume with a request that may omit fields, such as the size. */
   private static String difference(VolumeSpec is, ObjectNode asked) {
     return Problem.checked(
         422, () -> VolumeProperties.difference(is, VolumeProperties.write(is).setAll(asked)));

@@ -7,7 +7,9 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.volume.catalog.CacheMode;
 
-/** {@code /v1/volume-defaults}: the defaults that depend on the settings and the cluster. */
+/**
+ * Serves {@code /v1/volume-defaults}: reports the replica count and cache mode that a new volume would get, which depend on the settings and the cluster.
+ */
 public final class VolumeDefaultsResource implements AdminResource {
 
   private final ReplicaAdmission admission;

@@ -10,7 +10,9 @@ import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 
-/** Deletes volumes into the trash. Blocks. */
+/**
+ * Deletes a volume, into the trash or permanently, and removes its attachments. Calls block until this server has applied the deletion.
+ */
 public final class VolumeDeletions implements DeletionRequests.Deletions {
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 

@@ -27,7 +27,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/volumes/{name}/map}: which server holds which partition. */
+/**
+ * Serves {@code /v1/volumes/{name}/map}: shows a volume's partition map, with the primary and the replicas of each partition.
+ */
 public final class VolumeMapResource implements AdminResource {
 
   private final VolumeCatalog catalog;

@@ -24,7 +24,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Says on which disks a volume's copies really lie. Safe for all threads that may wait. */
+/**
+ * Asks the servers which of their disks hold a volume's replicas, for the volume's detailed view. Safe for all threads that may block.
+ */
 public final class VolumePlaces {
   private static final String TOPIC = "admin.places";
 
@@ -33,7 +35,7 @@ public final class VolumePlaces {
   private final PeerQuestions peers;
 
   /**
-   * Answers the other servers from now on.
+   * Also registers the handler for other servers' queries.
    *
    * @param own this server's disks that have copies of a lineage
    */

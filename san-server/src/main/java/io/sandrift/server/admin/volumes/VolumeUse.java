@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Asks all servers for the volumes' traffic of the last second. Blocks for a second at most. */
+/**
+ * Asks all servers for the I/O that volumes had in the last second, and adds it up. Blocks for a second at most.
+ */
 public final class VolumeUse {
 
   private static final String TOPIC = "admin.traffic";
@@ -30,7 +32,7 @@ public final class VolumeUse {
   private final Supplier<Set<ServerId>> servers;
   private final PeerQuestions peers;
 
-  /** Answers the other servers from now on. */
+  /** Also registers the handler for other servers' queries. */
   public VolumeUse(Qos qos, Supplier<Set<ServerId>> servers, PeerQuestions peers) {
     this.qos = qos;
     this.servers = servers;

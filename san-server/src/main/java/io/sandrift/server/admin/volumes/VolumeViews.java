@@ -23,7 +23,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Volumes as the API shows them. */
+/**
+ * Builds the admin API's JSON for volumes, with usage and redundancy gathered from the servers. It can first wait for a recent change to take effect.
+ */
 public final class VolumeViews {
 
   /** How long a request waits for this server to serve, or forget, what it changed. */
@@ -52,7 +54,7 @@ public final class VolumeViews {
   private final Function<Volume, List<String>> warnings;
 
   /**
-   * @param warnings for the answers to requests that promise more space
+   * @param warnings for the answers to requests that provision more space
    */
   public VolumeViews(
       ServedVolumes served,
@@ -99,7 +101,7 @@ public final class VolumeViews {
                 .setAll(moreOf.apply(volume)));
   }
 
-  /** Waits until this server has taken up the volume's last change. */
+  /** Waits until this server has applied the volume's last change. */
   void settle(Volume volume) {
     served.awaitOnline(volume, SETTLE_LIMIT);
   }
@@ -125,7 +127,7 @@ public final class VolumeViews {
     return view;
   }
 
-  /** A volume's view, once this server has taken up its last change. */
+  /** A volume's view, once this server has applied its last change. */
   public ObjectNode settledView(Volume volume) {
     settle(volume);
     return view(volume);

@@ -24,7 +24,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** {@code /v1/volumes}: create, list, show, grow and delete volumes. */
+/**
+ * Serves {@code /v1/volumes}: creates, lists, shows, changes and deletes volumes.
+ */
 public final class VolumesResource implements AdminResource {
 
   /** The most relatives that a refusal names. */

@@ -31,7 +31,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** {@code /v1/volumes/{name}/why}: watches a volume, and says where its time goes. */
+/**
+ * Serves {@code /v1/volumes/{name}/why}: diagnoses a slow volume. It samples the volume's I/O on all servers for a few seconds, and reports the causes of its latency.
+ */
 public final class WhyResource implements AdminResource {
 
   private static final int USUAL_SECONDS = 3;

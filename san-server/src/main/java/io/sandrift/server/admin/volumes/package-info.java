@@ -1,8 +1,7 @@
 /**
- * The admin API's resources for volumes: creation, size, properties, replicas, recovery, access
- * lists, limits and diagnosis.
+ * The admin API's resources for volumes: creation, size, properties, replicas, recovery, access lists, limits and diagnosis.
  *
- * <p>Listed by the node; runs on the admin API's threads.
+ * <p>The node registers these resources, and they run on the admin API's threads.
  */
 @NullMarked
 package io.sandrift.server.admin.volumes;

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * An open alert.
+ * An open alert: a problem of one server or of the cluster that has been raised and not yet cleared.
  *
  * @param name of its {@link AlertType}, or of a type that only a newer version knows
  * @param server the server that it concerns; empty for an alert of the cluster
@@ -39,7 +39,7 @@ public record Alert(
     return of(new Finding(type, summary), server, since.toEpochMilli(), since.toEpochMilli());
   }
 
-  /** The same for as long as the alert is open, and different from that of any other open alert. */
+  /** A key that is unique among the open alerts, and doesn't change while the alert is open. */
   public String key() {
     return name + "/" + server;
   }
@@ -50,7 +50,7 @@ public record Alert(
     return new Alert(name, severity, server, summary, others, sinceMillis, updatedMillis);
   }
 
-  /** The same alert with other words, and without its volumes. */
+  /** The same alert with another summary, and without its volumes. */
   public Alert saying(String words) {
     return new Alert(name, severity, server, words, List.of(), sinceMillis, updatedMillis);
   }

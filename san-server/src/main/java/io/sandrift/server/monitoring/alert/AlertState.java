@@ -18,8 +18,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The cluster's recorded state: the running servers, the open alerts, and the latest events. Pure.
- * Changes are idempotent, so each event is recorded once, however many servers report it.
+ * The cluster-wide monitoring record that is stored in ZooKeeper: which servers are running, the open alerts, and the latest events.
+ *
+ * <p>It is immutable and does no I/O. Changes are idempotent, so each event is recorded once, however many servers report it.
  *
  * @param events entries for the audit log, the oldest first
  */
@@ -71,7 +72,7 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
     return with(next, alerts, news);
   }
 
-  /** Drops the servers that have been away for long, with their alerts. */
+  /** Drops the servers that have been down for a long time, with their alerts. */
   AlertState forgetting(long now) {
     Map<String, Presence> next = new HashMap<>(servers);
     next.values()
@@ -169,8 +170,7 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   /**
    * An alert for each server that has been stopped or lost for a while.
    *
-   * @param missedMillis how long the caller has missed a server, since the recorded time may be
-   *     from a wrong clock
+   * @param missedMillis how long a server has been absent by the caller's uptime; the recorded time may come from a wrong clock
    */
   Stream<Alert> serversDown(long now, ToLongFunction<String> missedMillis) {
     return new TreeMap<>(servers)

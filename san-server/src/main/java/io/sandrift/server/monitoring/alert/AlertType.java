@@ -3,7 +3,7 @@ package io.sandrift.server.monitoring.alert;
 import java.time.Duration;
 
 /**
- * The alerts that servers raise. Each needs a row in docs/troubleshooting/operating.md, and a rule
+ * The types of alert that servers raise, each with its name, severity and delay. Each needs a row in docs/troubleshooting/operating.md, and a rule
  * in observability/alerts.yaml that passes it on; tests check both.
  */
 public enum AlertType {
@@ -61,7 +61,7 @@ public enum AlertType {
   STANDBY_BEHIND("StandbyBehind", "warning", Duration.ZERO),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ofSeconds(10));
 
-  /** Lets a system test see in seconds the alerts that take up to half an hour. */
+  /** Skips the alerts' delays of up to half an hour, so that system tests see them within seconds. */
   public static final boolean ARE_HURRIED = Boolean.getBoolean("sandrift.hurry-alerts");
 
   private final String title;

@@ -26,7 +26,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's part in the cluster's alerts and events. Each server reports its own problems. One
+ * Raises and clears alerts in the cluster's shared state in ZooKeeper, lists the open ones, and copies alert and membership events to this server's audit log. Each server reports its own problems. One
  * server also reports the cluster's problems and the running servers.
  *
  * <p>The reports block on ZooKeeper, and may be repeated after a failure. For one thread, unless a
@@ -38,7 +38,7 @@ public final class Alerts implements AutoCloseable {
           AlertType.ZOOKEEPER_AWAY,
           "ZooKeeper can't be reached, so the alerts of other servers may be out of date; check that it runs");
 
-  /** A starved server that is away for longer counts as down. */
+  /** A starved server that is absent for longer counts as down. */
   private static final Duration STARVED_ABSENCE = Duration.ofMinutes(5);
 
   private final ServerId self;
@@ -188,7 +188,7 @@ public final class Alerts implements AutoCloseable {
   }
 
   /**
-   * Shows here at once whether this server is starved, since it then needs long to report that. On
+   * Makes this server's starvation visible locally at once, since a starved server is slow to record it in ZooKeeper. On
    * any thread; doesn't block.
    */
   public void noteStarvation(Optional<Finding> finding) {
@@ -202,7 +202,7 @@ public final class Alerts implements AutoCloseable {
     unrecorded = null;
   }
 
-  /** Notes all current problems of this server in memory, while ZooKeeper is away. */
+  /** Notes all current problems of this server in memory, while ZooKeeper is unreachable. */
   public void noteOwn(List<Finding> findings) {
     String server = self.value();
     unrecorded =
@@ -246,7 +246,7 @@ public final class Alerts implements AutoCloseable {
   }
 
   /**
-   * Whether ZooKeeper has been away for longer than an election, or a member's restart. On any
+   * Whether ZooKeeper has been unreachable for longer than a leader election or a member's restart takes. On any
    * thread.
    */
   public boolean isOutage(Instant awaySince) {

@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Finds the disks that have lately returned corrupt blocks. Pure; for one thread. */
+/**
+ * Produces the finding for the alert {@code ChecksumErrors}, which names the disks that have returned corrupt blocks within the last hour. Does no I/O; for one thread.
+ */
 public final class ChecksumFindings {
   private static final Duration TOLD = Duration.ofHours(1);
 

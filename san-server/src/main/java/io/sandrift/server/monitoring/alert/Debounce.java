@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which findings of one server, or of the cluster, are alerts, so that none flaps. Pure;
- * for one thread.
+ * Turns the findings of one server, or of the cluster, into alerts without flapping. An alert is raised only after its problem has lasted for the type's delay, and cleared only after the problem has been gone for a while. Does no I/O; for one thread.
  */
 final class Debounce {
   /** How long a problem must be gone before its alert is cleared. */
@@ -38,7 +37,7 @@ final class Debounce {
 
   /** Returns the alerts that should be open, given the alerts that are open now. */
   List<Alert> next(List<Alert> open, List<Finding> findings, long nowMillis) {
-    // What lies in the future was noted before the clock was set back.
+    // Timestamps in the future were recorded before the clock was set back.
     seen.values().removeIf(its -> its.last() > nowMillis);
     calmSince.values().removeIf(since -> since > nowMillis);
     Map<String, Alert> unseen = new HashMap<>();

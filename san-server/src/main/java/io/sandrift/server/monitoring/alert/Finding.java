@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A currently observed problem. It becomes an alert if it lasts.
+ * A problem that a monitoring check currently observes. It becomes an {@link Alert} if it lasts.
  *
  * @param summary what is wrong and what to do
  * @param volumes the affected volumes; only the first few are kept
@@ -35,7 +35,7 @@ public record Finding(AlertType type, String summary, List<String> volumes) {
         .toList();
   }
 
-  /** How long before its end a token or certificate is reported: at most a third of its life. */
+  /** How long before its expiry a token or certificate is reported: a third of its lifetime, but at most 30 days. */
   public static Duration noticeOfExpiry(Duration lifetime) {
     return Collections.min(List.of(lifetime.dividedBy(3), Duration.ofDays(30)));
   }

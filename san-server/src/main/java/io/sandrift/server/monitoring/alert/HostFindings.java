@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What is wrong with the hosts that are logged in at this server. */
+/**
+ * Produces the finding for the alert {@code HostNeverFlushes}: hosts that keep writing without a cache flush, and so would lose writes in a power cut.
+ */
 public final class HostFindings {
 
   /** File systems that flush at all do so within half a minute. */

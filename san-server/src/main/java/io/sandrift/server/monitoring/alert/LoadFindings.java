@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds problems in a server's load. Pure. */
+/**
+ * Checks load samples against thresholds, and produces alert findings for saturation, high latency, slow flushes, low heap and an imbalanced cluster. Does no I/O.
+ */
 public final class LoadFindings {
   private static final double MOST_PRESSURE = 0.9;
   private static final double MOST_P99_MILLIS = 100;

@@ -10,14 +10,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The servers that are short of processor time or are swapping. Whatever such a server does is
- * late, so its disks and links seem slow too. This class withholds those findings. Pure.
+ * The set of servers that are starved, that is, short of processor time or swapping.
+ *
+ * <p>Everything that such a server does is late, so its disks and links seem slow too. This class suppresses those misleading findings and alerts. Does no I/O.
  */
 public record StarvedServers(Set<ServerId> ids) {
 
   public static final StarvedServers NONE = new StarvedServers(Set.of());
 
-  /** The alerts that rest on how long something took. A hung disk's timeout stretches instead. */
+  /** The alerts that are based on measured durations. {@code DiskHung} isn't among them, because its timeout grows instead. */
   private static final Set<AlertType> SYMPTOMS =
       EnumSet.of(
           AlertType.LINK_FAULTY,

@@ -20,13 +20,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds volumes that lack replicas: one finding for each problem, however many volumes have it. A
- * healthy cluster is surveyed only after a change. For one thread.
+ * Produces the alert findings for volumes that lack replicas: one finding for each kind of problem, however many volumes have it. A healthy cluster is polled only after a change. For one thread.
  */
 public final class VolumeFindings {
   /**
-   * While a problem lasts, a survey runs in every round for this many rounds after a change, and
-   * then once in this many rounds.
+   * While a problem lasts, the servers are polled in each of this many runs after a change, and then once in this many runs.
    */
   private static final int ROUNDS = 6;
 
@@ -61,7 +59,7 @@ public final class VolumeFindings {
   }
 
   /**
-   * The findings of the next round.
+   * The findings of the next run.
    *
    * @param open the cluster's alerts: a stall outlasts restarts, also of the server that found it
    */
@@ -80,7 +78,7 @@ public final class VolumeFindings {
       out.forEach(server -> outSinceNanos.putIfAbsent(server, nowNanos));
       long lackingBefore = lackingVolumes;
       lackingVolumes = volumes.stream().filter(isShort).count();
-      // Volumes take turns, and empty ones are rebuilt without copying a byte.
+      // Volumes are rebuilt one after another, and empty ones are rebuilt without copying a byte.
       boolean advances =
           lackingVolumes < lackingBefore || volumes.stream().anyMatch(VolumeFindings::isCopying);
       findings =

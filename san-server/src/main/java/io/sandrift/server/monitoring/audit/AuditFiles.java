@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One series of rotated files, a JSON object a line: {@code NAME.jsonl}, then {@code NAME.1.jsonl}
+ * Writes and searches one series of rotated audit log files, which hold one JSON object per line: {@code NAME.jsonl}, then {@code NAME.1.jsonl}
  * and so on. Safe for all threads; a search doesn't hold up writers.
  */
 final class AuditFiles {
@@ -44,7 +44,7 @@ final class AuditFiles {
   }
 
   /**
-   * Never fails, so that a full disk can be repaired. Entries wait in memory until there is room.
+   * Never throws, so that the admin requests that free a full disk still work. Entries wait in memory until they can be written.
    */
   synchronized void record(JsonNode entry) {
     if (unwritten.size() == MOST_UNWRITTEN) {

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The subject of an entry of the audit log. */
+/** The category of an audit log entry. */
 public enum AuditKind {
   /** A request to change something, carried out or not. */
   CHANGE,

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Selects entries of the audit log. An empty text matches everything.
+ * A filter for searching the audit log. An empty string matches everything.
  *
  * @param action a part of the action, in upper or lower case
  * @param since inclusive
@@ -30,8 +30,7 @@ public record AuditQuery(
     Instant until,
     int limit) {
   /**
-   * Anybody can cause refusals, so they may displace other entries from only one in this many
-   * places.
+   * Anybody can cause refused requests, so at most one in this many results may be a refusal that displaces another entry.
    */
   public static final int ONE_STRANGER_OF = 5;
 

@@ -14,7 +14,7 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /**
- * Lists a change's effects, field by field: {@code [{"field":"sizeBytes","from":1,"to":2}]}. Pure.
+ * Compares two JSON objects field by field, so that the audit log can show what a request changed: {@code [{"field":"sizeBytes","from":1,"to":2}]}. The values of secrets are hidden. Does no I/O.
  */
 public final class Differences {
   /** The names of fields whose values are never recorded. */

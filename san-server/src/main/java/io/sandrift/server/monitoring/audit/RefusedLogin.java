@@ -7,7 +7,7 @@ import io.sandrift.volume.text.Words;
 import java.time.Instant;
 
 /**
- * One login that a server refused.
+ * One login to an iSCSI target or the admin API that a server refused, as input for the audit log.
  *
  * @param address the client's, without its port
  * @param initiator empty if it gave no name

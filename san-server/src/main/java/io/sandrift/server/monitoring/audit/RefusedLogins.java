@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Turns any number of refused logins into a few entries. A new refusal is due at once; its
- * repetitions are counted and due once a minute. Beyond the limits, refusals are only counted. Safe
- * for all threads; does no I/O.
+ * Aggregates refused logins into a few audit entries, so that a flood of them can't fill the log.
+ *
+ * <p>A new kind of refusal is written at once. Its repetitions are counted, and written once a minute. Beyond the limits on distinct refusals, they are only counted. Safe for all threads; does no I/O.
  */
 final class RefusedLogins {
   static final int MOST_DISTINCT = 20;

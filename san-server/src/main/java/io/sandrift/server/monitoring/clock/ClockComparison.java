@@ -14,18 +14,16 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
- * Judges this server's clock. Pure; safe for all threads.
+ * Detects a wrong wall clock on this server, by comparing it with the other servers' clocks and with its own earlier readings. It gives the earliest and latest plausible time, so that a wrong clock doesn't expire data early. Does no I/O; safe for all threads.
  *
- * <p>Each clock is known by its lead over this machine's uptime, which nobody can set. A clock that
- * runs keeps its lead, so a new lead is a jump. The clock from before a jump is remembered, and
- * runs on: after a jump of 30 days, a volume with an hour left in the trash still has that hour.
+ * <p>Each clock is represented by its offset ({@code lead}) from this machine's uptime, which nobody can set. A clock that runs normally keeps its offset, so a new offset means a jump. The clock from before a jump is remembered and keeps running: after a jump of 30 days, a volume with an hour left in the trash still has that hour.
  */
 public final class ClockComparison implements CheckedClock {
 
   /** Clocks that differ by less agree. */
   public static final Duration TOLERANCE = Duration.ofSeconds(30);
 
-  /** The longest doubt after a jump, and the longest time that a machine is taken to be off. */
+  /** The longest time for which a clock is distrusted after a jump, and the longest downtime that is assumed for a machine. */
   private static final long DAY = Duration.ofDays(1).toMillis();
 
   private static final int MOST_JUMPS = 16;
@@ -47,7 +45,7 @@ public final class ClockComparison implements CheckedClock {
     }
   }
 
-  /** What outlasts a restart. */
+  /** The state that is saved across restarts. */
   record Saved(
       int format, String boot, long uptime, long lead, List<Reading> former, List<Reading> others) {
     static final int FORMAT = 1;
@@ -203,7 +201,7 @@ public final class ClockComparison implements CheckedClock {
     return now;
   }
 
-  /** How far the clocks that count are ahead of this one: itself, its past, and the median. */
+  /** How far each plausible clock is ahead of this one: this clock itself, its values before jumps, and the median of all servers. */
   private LongStream differences() {
     long[] all =
         LongStream.concat(LongStream.of(lead), others.stream().mapToLong(Reading::lead))

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the other servers for the time, and saves the comparison, on the thread {@code clocks}. */
+/**
+ * Periodically asks the other servers for their time, passes the answers to a {@link ClockComparison}, and saves its state to a file. Runs on the thread {@code clocks}.
+ */
 public final class ClockWatch implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ClockWatch.class);

@@ -2,7 +2,9 @@ package io.sandrift.server.monitoring.diagnosis;
 
 import java.util.Locale;
 
-/** The causes among which a volume's time is divided. */
+/**
+ * The possible causes of a volume's latency, among which a diagnosis divides the volume's time.
+ */
 public enum Cause {
   /** The volume's own limit, or a temporary one. */
   LIMIT,

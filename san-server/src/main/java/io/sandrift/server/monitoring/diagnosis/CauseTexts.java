@@ -10,7 +10,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The summary and advice for each cause. Each returned {@link CauseShare} has the share 1. */
+/**
+ * Writes the summary and the advice that an administrator reads for each cause of a slow volume. Each returned {@link CauseShare} has the share 1.
+ */
 record CauseTexts(String volume, Limits limits, PlannerFacts planner, Traffic traffic) {
 
   CauseShare limit() {
@@ -59,7 +61,7 @@ record CauseTexts(String volume, Limits limits, PlannerFacts planner, Traffic tr
           Cause.HOST,
           1,
           "",
-          "The host keeps too few commands under way: " + depth + " on average.",
+          "The host keeps too few commands in flight: " + depth + " on average.",
           "Have the application send more at once (threads, asynchronous I/O, read-ahead),"
               + " and check the initiator's queue depth.");
     }

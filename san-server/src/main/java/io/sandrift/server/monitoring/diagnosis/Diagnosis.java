@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Divides a volume's time among the causes. The shares are estimates.
+ * Explains why a volume is slow, by dividing its I/O time among causes such as limits, disks, networks and the host. The shares are estimated from all servers' observations, in this order:
  *
  * <ol>
  *   <li>Measured waits come first: the limit, links to hosts, disks, round trips between servers.
  *   <li>Of the rest, the servers get the time in which the busiest thread on the I/O path ran or
  *       waited for a processor. Latency doesn't show that time, because a busy thread's commands
  *       queue in the socket.
- *   <li>Commands that were still under way queued behind a slow disk or server, if there is one.
+ *   <li>Commands that were still in flight queued behind a slow disk or server, if there is one.
  *   <li>In the remaining time, the servers waited for the host.
  * </ol>
  *

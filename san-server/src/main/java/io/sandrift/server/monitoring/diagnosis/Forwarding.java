@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many of a volume's reads cross the network, and why.
+ * The part of a volume's diagnosis that says how many of its reads are forwarded to another server or cross the network, and why.
  *
  * @param homeServer null if the volume is striped
  * @param forwardedShare from 0 to 1; null if no read was counted
@@ -78,10 +78,10 @@ public record Forwarding(
               .formatted(volume);
       case SHARED -> "The volume has no home server, since it has linked clones or is multipath.";
       case AUTO ->
-          "The volume is striped until one session has kept it busy for %d minutes, at a server whose solid-state disks have room and time; 'sandrift volume set %s --locality local' skips the wait."
+          "The volume is striped until one session has kept it busy for %d minutes, at a server whose solid-state disks have free space and spare IOPS; 'sandrift volume set %s --locality local' skips the wait."
               .formatted(HomeServer.LONG_STAY.toMinutes(), volume);
       case LOCAL ->
-          "The volume has no home server now. It gets one once its session's server has solid-state disks with room and time, at most once a day; see 'sandrift balance status'.";
+          "The volume has no home server now. It gets one once its session's server has solid-state disks with free space and spare IOPS, at most once a day; see 'sandrift balance status'.";
     };
   }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's observations while it watched a volume. Amounts are rates, so a time is in seconds
+ * The measurements that one server took during the diagnosis of a volume. Amounts are rates, so a time is in seconds
  * per second, which equals the mean number of waiting requests. Sent between servers as JSON.
  *
  * @param sessions the volume's sessions on this server

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the planner knows that bears on one volume.
+ * What the data planner knows that may explain a slow volume: slow disks or links, and a temporary IOPS limit.
  *
- * @param slow the slow parts of the servers that have its copies
- * @param limit its temporary one
+ * @param slow the slow disks and links of the servers that have the volume's copies
+ * @param limit the temporary limit that the planner has put on the volume, if any
  */
 public record PlannerFacts(List<SlowPart> slow, Optional<NeighbourLimit> limit) {
   Optional<SlowPart> slowDiskOf(String server) {

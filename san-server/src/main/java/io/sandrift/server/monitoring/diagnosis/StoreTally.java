@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the store's requests during one watch. Safe for all threads. */
+/**
+ * Counts the store's requests, bytes and disk waits for each volume while a diagnosis is measuring. Safe for all threads.
+ */
 final class StoreTally implements DiskTimes.Listener {
 
   /** The page cache answers within this time, plus a nanosecond for each byte. */

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One watch of one volume at this server, from its creation to {@link #end}. Used by one thread.
+ * Measures one volume's I/O on this server for a diagnosis. It reads the counters of sessions, disks and threads when it is created, and {@link #end} returns their changes as an {@link Observation}. Used by one thread.
  */
 final class VolumeWatch {
 

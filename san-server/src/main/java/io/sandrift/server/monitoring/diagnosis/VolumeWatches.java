@@ -23,8 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes all servers watch a volume at the same time, and does this server's part. Safe for all
- * threads.
+ * Collects the measurements for diagnosing a slow volume. It asks all servers to measure the volume over the same few seconds, and serves such requests on this server. Safe for all threads.
  */
 public final class VolumeWatches implements AutoCloseable {
 

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The server's state that a watch reads. Answers from memory; safe for all threads. */
+/**
+ * Gives a volume diagnosis read access to this server's sessions, counters and partition maps. Answers from memory; safe for all threads.
+ */
 public interface WatchedServer {
 
   ServerId self();

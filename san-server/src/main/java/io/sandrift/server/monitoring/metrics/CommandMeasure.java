@@ -9,7 +9,7 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * Counts the commands of all sessions, and how long they take. Counting is a few additions on the
+ * Counts the SCSI commands and bytes of all sessions, and records the commands' latency. Counting is a few additions on the
  * event loop; {@link ServerSampler} reads the counts.
  */
 public final class CommandMeasure implements CommandMeter {

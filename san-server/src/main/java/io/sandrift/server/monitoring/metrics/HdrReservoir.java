@@ -6,7 +6,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Keeps all values of the last windows in HDR histograms with two significant digits, so the tail
+ * A Dropwizard reservoir that records every latency of the last ten sampling windows. It uses HDR histograms with two significant digits, so the tail
  * is as accurate as the median. Values are nanoseconds, clamped to the range from 1 µs to 100 s.
  *
  * <p>{@link #update} is wait-free and allocates nothing, on any thread. {@link #turn} ends a

@@ -6,7 +6,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.HdrHistogram.Histogram;
 
-/** Presents a histogram to Dropwizard's reporters. The histogram no longer changes. */
+/**
+ * Adapts a finished HDR histogram to Dropwizard's {@code Snapshot}, for its reporters. The histogram must no longer change.
+ */
 final class HdrSnapshot extends Snapshot {
 
   private static final double NANOS_PER_MICRO = 1000;

@@ -17,7 +17,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Exports the load monitor's figures and the process's own figures as metrics. */
+/**
+ * Registers the metrics for server load, load gossip, data in flight and the JVM.
+ */
 public final class LoadGauges {
 
   private static final double MICROS_PER_SECOND = 1e6;

@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads figures about the process and its machine. */
+/**
+ * Reads resource statistics of this process and its machine: processor use, garbage collection time, direct memory and network speed.
+ */
 public final class Machine {
 
   private static final long BITS_PER_MEGABIT = 1_000_000;

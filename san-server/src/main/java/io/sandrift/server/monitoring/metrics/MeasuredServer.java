@@ -7,8 +7,7 @@ import io.sandrift.server.store.StoreUsage;
 import java.util.List;
 
 /**
- * The figures that the sampler reads from the server's other parts, once in each window. Must not
- * block.
+ * Supplies the counters of sessions, partitions and the store that {@link ServerSampler} reads once in each sampling window. Must not block.
  */
 public interface MeasuredServer {
 
@@ -30,7 +29,7 @@ public interface MeasuredServer {
 
   StoreUsage storeUsage();
 
-  /** The sum of the minimums of the volumes that have sessions here. */
+  /** The sum of the minimum IOPS of the volumes that have sessions here. */
   default long guaranteedIops() {
     return 0;
   }

@@ -24,8 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The metrics as the text that Prometheus reads: each with the type, unit and sentence of its
- * declaration. Called on the admin API's threads.
+ * Renders the server's metrics in the Prometheus text format, each with the type and description from its declaration. Called on the admin API's threads.
  */
 public final class PrometheusPage {
 

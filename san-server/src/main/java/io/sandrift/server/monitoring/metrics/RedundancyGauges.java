@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * The volumes' redundancy as metrics. Computing it takes a call to each server, so it is computed
- * for each page, and isn't in JMX.
+ * Exports the volumes' redundancy as metrics. Computing it takes a call to each server, so it is computed for each Prometheus scrape, and isn't in JMX.
  */
 public final class RedundancyGauges {
 

@@ -5,8 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every metric of a server, in the order in which the reference page shows them. What isn't
- * declared here is not exported.
+ * Declares every metric that a server exports, in the order of the reference page. A metric that isn't declared here is not exported.
  */
 public final class ServerMetrics {
 
@@ -33,7 +32,7 @@ public final class ServerMetrics {
           "sandrift_commands_in_flight",
           "",
           null,
-          "Mean number of commands under way in a window.");
+          "Mean number of commands in flight during a sampling window.");
 
   public static final Metric SESSIONS =
       gauge("sandrift_sessions", "", null, "Sessions of initiators at this server.");
@@ -45,7 +44,7 @@ public final class ServerMetrics {
           "sandrift_pressure_ratio",
           "ratio",
           null,
-          "How near the server is to what it can do: 0 idle, 1 saturated.");
+          "How close the server is to its capacity: 0 idle, 1 saturated.");
 
   public static final Metric PRESSURE_PART =
       gauge(
@@ -59,14 +58,14 @@ public final class ServerMetrics {
           "sandrift_knee_commands",
           "commands",
           null,
-          "Commands under way from which latency climbs, learned or set.");
+          "Number of commands in flight above which latency rises, learned or set.");
 
   public static final Metric UNLOADED =
       gauge(
           "sandrift_unloaded_latency_seconds",
           "seconds",
           null,
-          "99th percentile of a command with little to do, learned or set; 0 if unknown.");
+          "99th percentile of command latency under light load, learned or set; 0 if unknown.");
 
   public static final Metric SYSTEM_MEAN =
       gauge(
@@ -76,7 +75,7 @@ public final class ServerMetrics {
           "Mean pressure of the servers that are alive, as this one sees them.");
 
   public static final Metric SYSTEM_MAX =
-      gauge("sandrift_system_pressure_max_ratio", "ratio", null, "Largest of them.");
+      gauge("sandrift_system_pressure_max_ratio", "ratio", null, "Highest pressure among the live servers.");
 
   public static final Metric IMBALANCE =
       gauge(
@@ -91,10 +90,10 @@ public final class ServerMetrics {
   // ---- Store.
 
   public static final Metric STORE_USED =
-      gauge("sandrift_store_used_bytes", "bytes", null, "What volumes take of the store.");
+      gauge("sandrift_store_used_bytes", "bytes", null, "Space that volumes use at this server.");
 
   public static final Metric STORE_CAPACITY =
-      gauge("sandrift_store_capacity_bytes", "bytes", null, "Most that they may take.");
+      gauge("sandrift_store_capacity_bytes", "bytes", null, "Space that volumes may use at this server.");
 
   public static final Metric DISK_WORKING =
       gauge(
@@ -107,19 +106,19 @@ public final class ServerMetrics {
           "sandrift_disk_wait_seconds",
           "seconds",
           "disk",
-          "How long a request that needed the disk has lately taken.");
+          "Recent latency of requests that needed the disk.");
   public static final Metric DISK_MARK_WAITS =
       counter(
           "sandrift_disk_mark_waits",
           "",
           "disk",
-          "Writes and copies whose marks had to be synced first.");
+          "Writes and copies that had to wait for a sync of their marks.");
   public static final Metric DISK_WRITES =
       counter(
           "sandrift_disk_writes",
           "",
           "way",
-          "Writes to this server's disks, by their way and its reason, such as logged_durable or synced_large.");
+          "Writes to this server's disks, by write path and reason, such as logged_durable or synced_large.");
   public static final Metric DISK_SLOW =
       gauge(
           "sandrift_disk_slow",
@@ -129,16 +128,16 @@ public final class ServerMetrics {
   public static final Metric SERVER_SLOW =
       gauge("sandrift_server_slow", "", null, "1 if the other servers find this one slow.");
   public static final Metric DISK_USED =
-      gauge("sandrift_disk_used_bytes", "bytes", "disk", "What volumes take of the disk.");
+      gauge("sandrift_disk_used_bytes", "bytes", "disk", "Space that volumes use on the disk.");
   public static final Metric DISK_CAPACITY =
       gauge(
-          "sandrift_disk_capacity_bytes", "bytes", "disk", "Most that they may take of the disk.");
+          "sandrift_disk_capacity_bytes", "bytes", "disk", "Space that volumes may use on the disk.");
   public static final Metric STORE_PROMISED =
       gauge(
           "sandrift_store_promised_bytes",
           "bytes",
           null,
-          "What the copies here take once their volumes are full.");
+          "Provisioned space: what the copies here would use if their volumes were full.");
 
   public static final Metric STORE_FULL_IN =
       gauge(
@@ -155,7 +154,7 @@ public final class ServerMetrics {
           "Open alerts in the cluster, as 'sandrift cluster alerts' lists them.");
 
   public static final Metric OWN_ALERTS =
-      gauge("sandrift_own_alerts", "", "alert", "Those of them that concern this server.");
+      gauge("sandrift_own_alerts", "", "alert", "Open alerts that concern this server.");
 
   public static final Metric LOGINS_REFUSED =
       counter("sandrift_logins_refused", "", null, "iSCSI logins that this server has refused.");
@@ -165,13 +164,13 @@ public final class ServerMetrics {
           "sandrift_store_dirty_bytes",
           "bytes",
           null,
-          "Written and not flushed, of the last 30 seconds.");
+          "Bytes written in the last 30 seconds and not yet flushed.");
 
   public static final Metric STORE_FLUSHES =
       counter("sandrift_store_flushes", "", null, "Syncs of the store, each for many flushes.");
 
   public static final Metric STORE_FLUSH_SECONDS =
-      counter("sandrift_store_flush_seconds", "seconds", null, "Time that they took in all.");
+      counter("sandrift_store_flush_seconds", "seconds", null, "Total time of the store's syncs.");
 
   public static final Metric STORE_DAMAGE_FOUND =
       counter(
@@ -185,17 +184,17 @@ public final class ServerMetrics {
           "sandrift_store_damaged_blocks",
           "",
           null,
-          "Damaged blocks that no other copy has mended.");
+          "Damaged blocks that have not been repaired from another copy.");
 
   public static final Metric SCRUB_READ =
-      counter("sandrift_scrub_read_bytes", "bytes", null, "What the scrub has checked.");
+      counter("sandrift_scrub_read_bytes", "bytes", null, "Bytes that scrubs have checked.");
 
   public static final Metric SCRUB_DIFFERING =
       counter(
           "sandrift_scrub_differing_bytes",
           "bytes",
           null,
-          "What scrubs have found to differ between copies that were in sync.");
+          "Bytes that scrubs have found to differ between in-sync copies.");
 
   public static final Metric SCRUB_ENDED =
       gauge(
@@ -209,19 +208,19 @@ public final class ServerMetrics {
           "sandrift_store_stalled_ratio",
           "ratio",
           null,
-          "1 while no disk takes new copies, and writes without being held back by its extent index.");
+          "1 while every disk either takes no new copies, or has its writes stalled by its extent index.");
 
   // ---- Machine and process.
 
   public static final Metric CPU =
-      gauge("sandrift_cpu_ratio", "ratio", null, "Share of the machine's processors that it uses.");
+      gauge("sandrift_cpu_ratio", "ratio", null, "Share of the machine's processors that the server uses.");
 
   public static final Metric NETWORK =
       gauge(
           "sandrift_network_ratio",
           "ratio",
           null,
-          "Share of the network's speed that it uses; 0 if the speed is unknown.");
+          "Share of the network's speed that the server uses; 0 if the speed is unknown.");
 
   public static final Metric PAUSED =
       counter(
@@ -235,31 +234,31 @@ public final class ServerMetrics {
           "sandrift_timeout_stretch",
           "",
           null,
-          "The factor for its timeouts, from 1 to 10; above 1 while it is short of processor time.");
+          "Multiplier of the server's timeouts, from 1 to 10; above 1 while it is short of processor time.");
 
   public static final Metric CPU_THROTTLED =
       counter(
           "sandrift_cpu_throttled_seconds",
           "seconds",
           null,
-          "Time for which its cgroup's CPU limit stopped it, summed over the processors.");
+          "Time for which the cgroup's CPU limit stopped the server, summed over the processors.");
 
   public static final Metric CPU_STALLED =
       counter(
           "sandrift_cpu_stalled_seconds",
           "seconds",
           null,
-          "Time in which its whole cgroup waited for a processor; 0 without cgroup v2.");
+          "Time in which the server's whole cgroup waited for a processor; 0 without cgroup v2.");
 
   public static final Metric MAJOR_FAULTS =
       counter(
           "sandrift_major_page_faults",
           "",
           null,
-          "Pages of its memory that it had to read from a disk.");
+          "Memory pages that the server had to read from a disk.");
 
   public static final Metric SWAPPED =
-      gauge("sandrift_swapped_bytes", "bytes", null, "Its memory that is in swap.");
+      gauge("sandrift_swapped_bytes", "bytes", null, "The server's memory that is in swap.");
 
   public static final Metric INTERNAL_ERRORS =
       counter(
@@ -279,7 +278,7 @@ public final class ServerMetrics {
       gauge("sandrift_heap_used_bytes", "bytes", null, "Java heap in use.");
 
   public static final Metric HEAP_MAX =
-      gauge("sandrift_heap_max_bytes", "bytes", null, "Most that it may grow to.");
+      gauge("sandrift_heap_max_bytes", "bytes", null, "Maximum size of the Java heap.");
 
   public static final Metric BUFFERS =
       gauge(
@@ -293,21 +292,21 @@ public final class ServerMetrics {
           "sandrift_data_in_flight_bytes",
           "bytes",
           null,
-          "Data on their way through this server that wait for a disk, a server or an initiator.");
+          "Data in flight at this server that wait for a disk, a server or an initiator.");
 
   public static final Metric DATA_IN_FLIGHT_MAX =
       gauge(
           "sandrift_data_in_flight_max_bytes",
           "bytes",
           null,
-          "Most that they may be, see limits.bytes-in-flight.");
+          "Limit on data in flight; see limits.bytes-in-flight.");
 
   public static final Metric DATA_WAITS =
       counter(
           "sandrift_data_in_flight_waits",
           "",
           null,
-          "Times that data had to wait for room below it.");
+          "Times that I/O waited for the limit on data in flight.");
 
   public static final Metric THREADS =
       gauge("sandrift_threads", "", null, "Threads of the process.");
@@ -322,17 +321,17 @@ public final class ServerMetrics {
           "sandrift_volume_copies",
           "",
           "volume",
-          "Copies in sync of a volume's weakest partition. By volume, a server tells of the 500 that are worst off.");
+          "In-sync copies of the volume's weakest partition. Redundancy metrics cover the 500 worst volumes.");
 
   public static final Metric VOLUME_COPIES_WANTED =
-      gauge("sandrift_volume_copies_wanted", "", "volume", "Copies that it should have.");
+      gauge("sandrift_volume_copies_wanted", "", "volume", "Copies that the volume should have.");
 
   public static final Metric VOLUME_IN_MAINTENANCE =
       gauge(
           "sandrift_volume_in_maintenance",
           "",
           "volume",
-          "1 if it lacks only copies at servers in maintenance, else 0.");
+          "1 if the volume lacks only copies at servers in maintenance, else 0.");
 
   public static final Metric VOLUMES_IN_MAINTENANCE =
       gauge(
@@ -349,31 +348,31 @@ public final class ServerMetrics {
           "Servers that are in maintenance, and don't run.");
 
   public static final Metric VOLUME_MIN_IN_SYNC =
-      gauge("sandrift_volume_min_in_sync", "", "volume", "Copies below which its writes wait.");
+      gauge("sandrift_volume_min_in_sync", "", "volume", "In-sync copies below which the volume's writes wait.");
 
   public static final Metric VOLUME_ONLINE =
-      gauge("sandrift_volume_online", "", "volume", "1 if all its data can be reached, else 0.");
+      gauge("sandrift_volume_online", "", "volume", "1 if all the volume's data can be reached, else 0.");
 
   public static final Metric VOLUME_SHARING_A_ZONE =
       gauge(
           "sandrift_volume_partitions_sharing_zone",
           "",
           "volume",
-          "Its partitions that have two copies in one zone.");
+          "Partitions of the volume that have two copies in one zone.");
 
   public static final Metric VOLUME_REBUILD_BYTES =
       gauge(
           "sandrift_volume_rebuild_left_bytes",
           "bytes",
           "volume",
-          "What its rebuild has yet to copy.");
+          "Bytes that the volume's rebuild has yet to copy.");
 
   public static final Metric VOLUME_REBUILD_SECONDS =
       gauge(
           "sandrift_volume_rebuild_left_seconds",
           "seconds",
           "volume",
-          "How long that takes at the present rate; 0 while nothing is copied.");
+          "Remaining time of the rebuild at the current rate; 0 while nothing is copied.");
 
   public static final Metric SCHEDULES_FAILING =
       gauge(
@@ -471,14 +470,14 @@ public final class ServerMetrics {
           "sandrift_volume_forwarded_reads",
           "",
           "volume",
-          "Those that it has forwarded to another server.");
+          "Reads of the volume and its linked clones that this server has forwarded.");
 
   public static final Metric VOLUME_TRANSFERRED =
       counter(
           "sandrift_volume_transferred_bytes",
           "bytes",
           "volume",
-          "Bytes that those commands have read and written.");
+          "Bytes of the volume read and written through this server.");
 
   public static final Metric VOLUME_LIMITED =
       counter(
@@ -513,7 +512,7 @@ public final class ServerMetrics {
           "sandrift_guaranteed_iops",
           "",
           null,
-          "The sum of the minimums of the volumes that have sessions at this server.");
+          "Sum of the min-iops of the volumes that have sessions at this server.");
 
   // ---- Background work.
 
@@ -529,7 +528,7 @@ public final class ServerMetrics {
           "sandrift_worker_delay_seconds",
           "seconds",
           "worker",
-          "How late those tasks began, in all.");
+          "Total delay before the worker's tasks began.");
 
   public static final Metric WORKER_LAST_SUCCESS =
       gauge(
@@ -543,7 +542,7 @@ public final class ServerMetrics {
           "sandrift_worker_last_failure_timestamp_seconds",
           "seconds",
           "worker",
-          "When one last ended with an exception, in Unix time; 0 for never.");
+          "When a task of the worker last failed with an exception, in Unix time; 0 for never.");
 
   // ---- Gossip.
 
@@ -555,23 +554,23 @@ public final class ServerMetrics {
           "1 while this server reaches ZooKeeper, else 0.");
 
   public static final Metric GOSSIP_WRITES =
-      counter("sandrift_gossip_writes", "", null, "Samples that this server has told the others.");
+      counter("sandrift_gossip_writes", "", null, "Load samples that this server has published.");
 
   public static final Metric GOSSIP_BYTES_WRITTEN =
-      counter("sandrift_gossip_written_bytes", "bytes", null, "Their bytes.");
+      counter("sandrift_gossip_written_bytes", "bytes", null, "Bytes of the published load samples.");
 
   public static final Metric GOSSIP_READS =
       counter(
           "sandrift_gossip_reads", "", null, "Requests to ZooKeeper that read others' samples.");
 
   public static final Metric GOSSIP_SAMPLES =
-      counter("sandrift_gossip_samples", "", null, "Samples of others that these brought.");
+      counter("sandrift_gossip_samples", "", null, "Load samples read from other servers.");
 
   public static final Metric GOSSIP_BYTES_READ =
-      counter("sandrift_gossip_read_bytes", "bytes", null, "Their bytes.");
+      counter("sandrift_gossip_read_bytes", "bytes", null, "Bytes of the load samples read.");
 
   public static final Metric GOSSIP_NOTIFICATIONS =
-      counter("sandrift_gossip_notifications", "", null, "Changes that ZooKeeper told of.");
+      counter("sandrift_gossip_notifications", "", null, "Change notifications from ZooKeeper.");
 
   public static final Metric GOSSIP_FAILURES =
       counter("sandrift_gossip_failures", "", null, "Writes and reads of samples that failed.");

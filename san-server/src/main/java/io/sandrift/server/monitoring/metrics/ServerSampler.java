@@ -28,8 +28,7 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a {@link Sample} from the counts since the previous sample, and learns the server's knee
- * and unloaded latency from it. Confined to {@code load-monitor}; any thread may read {@link
+ * Computes this server's load {@link Sample} for each window, from the change in its counters since the previous one. It also estimates the server's unloaded latency and its knee, the queue depth above which latency rises. Confined to {@code load-monitor}; any thread may read {@link
  * #last}.
  */
 public final class ServerSampler implements Sampler {

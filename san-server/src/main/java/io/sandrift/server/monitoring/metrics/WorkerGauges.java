@@ -2,7 +2,9 @@ package io.sandrift.server.monitoring.metrics;
 
 import io.sandrift.load.task.WorkerStats;
 
-/** The metrics of the background workers. Taken anew for each page, since workers come and go. */
+/**
+ * Exports the queue length, delay and last outcome of each background worker as metrics. They are read anew for each Prometheus scrape, since workers come and go.
+ */
 public final class WorkerGauges {
 
   private WorkerGauges() {}

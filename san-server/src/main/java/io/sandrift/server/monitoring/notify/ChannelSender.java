@@ -17,7 +17,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Seals and opens the channels' secrets, and delivers with them. Safe for all threads. */
+/**
+ * Delivers notifications to their channels in parallel, and encrypts and decrypts the channels' secrets. Safe for all threads.
+ */
 public final class ChannelSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChannelSender.class);
   private static final Duration STEP_LIMIT = Duration.ofSeconds(15);

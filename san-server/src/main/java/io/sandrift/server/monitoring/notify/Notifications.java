@@ -29,7 +29,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs this server's {@link Notifier} on the real cluster. Safe for all threads. */
+/**
+ * The service that sends alert notifications. It runs this server's {@link Notifier} periodically, and connects it to ZooKeeper, the other servers and the mail and webhook transports. Safe for all threads.
+ */
 public final class Notifications implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);

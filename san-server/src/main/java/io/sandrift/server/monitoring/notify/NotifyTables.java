@@ -18,7 +18,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The channels, silences and outboxes in ZooKeeper. Safe for all threads; changes block. */
+/**
+ * Stores the notification channels, the silences and each channel's outbox in ZooKeeper. Safe for all threads; changes block.
+ */
 public final class NotifyTables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NotifyTables.class);
   private static final int FORMAT = 1;
@@ -59,7 +61,7 @@ public final class NotifyTables implements AutoCloseable {
     return List.copyOf(channels.cached().values());
   }
 
-  /** Also finds a channel that another server has just added, unless ZooKeeper is away. */
+  /** Also finds a channel that another server has just added, unless ZooKeeper is unreachable. */
   public Optional<Channel> channel(String name, boolean mayAskZooKeeper) {
     if (!Channel.isName(name)) {
       return Optional.empty();
@@ -106,7 +108,7 @@ public final class NotifyTables implements AutoCloseable {
     return outboxes.cached();
   }
 
-  /** Heartbeats alone are not worth a write, so an outbox that was told nothing isn't stored. */
+  /** Heartbeats alone are not worth a write, so an outbox without any reported alert isn't stored. */
   void store(String channelId, Outbox outbox) {
     if (outbox.told().isEmpty() || outboxes.cached(channelId).equals(Optional.of(outbox))) {
       return;

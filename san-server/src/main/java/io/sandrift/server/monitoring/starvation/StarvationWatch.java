@@ -19,7 +19,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes readings, and keeps the finding for the alert {@code ServerStarved} up to date. */
+/**
+ * Periodically checks whether this server is short of processor time or is swapping. It provides the finding for the alert {@code ServerStarved}, and the related metrics.
+ */
 public final class StarvationWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StarvationWatch.class);
 

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets leases and heartbeats go first once the server lags under a CPU limit, by lowering the
- * priority of the other threads. All threads that can run compete for the limit. So while volumes
+ * Lowers the priority of all non-urgent threads once the server lags under a cgroup CPU limit, so that leases and heartbeats run first. All threads that can run compete for the limit. So while volumes
  * open and the JIT compiler works, each step of a lease renewal would wait for several periods of
  * the limit. The leases would expire, and all hosts' commands would wait.
  *

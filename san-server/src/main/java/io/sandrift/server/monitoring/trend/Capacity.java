@@ -22,8 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The cluster's space as this server knows it, from the load samples: no server is asked. Safe for
- * all threads.
+ * Reports the cluster's used, free and provisioned space, with warnings and a forecast of when this server will be full. It uses the load samples that this server already has, and asks no other server. Safe for all threads.
  */
 public final class Capacity {
   /** Less is too little for a new file system. */
@@ -98,7 +97,7 @@ public final class Capacity {
    * space.
    */
   public Optional<Finding> overcommit(long moreBytes) {
-    // A server that is away, or whose disks are, counts with neither its space nor its copies.
+    // A server that is down, or whose disks are missing, counts with neither its space nor its copies.
     Map<ServerId, Space> present = servers();
     present.values().removeIf(space -> space.capacityBytes() == 0);
     long promised = promisedBytes() - promises.bytesBeside(present.keySet());
@@ -185,7 +184,7 @@ public final class Capacity {
     return Space.total(servers().values(), 0).freeBytes();
   }
 
-  /** Whether no server has room for new data. False while one hasn't reported its space. */
+  /** Whether no server has free space for new data. False while one hasn't reported its space. */
   public boolean isFull() {
     return isKnown()
         && servers().values().stream().allMatch(space -> space.freeBytes() < LEAST_USEFUL_BYTES);

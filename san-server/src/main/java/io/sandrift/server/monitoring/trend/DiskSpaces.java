@@ -14,15 +14,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * This server's space by class and by disk, since either may fill while the server has room. One
- * thread calls {@link #look}, and any thread {@link #classes}.
+ * Tracks the space of each disk and each disk class on this server, and warns when one is filling up, which can happen while the server as a whole has free space. One thread calls {@link #look}, and any thread {@link #classes}.
  */
 public final class DiskSpaces {
 
   /** A disk that takes copies. */
   public record Disk(String name, String diskClass, Fullness fullness) {}
 
-  /** The disks of one class. Only the volumes that are pinned to it count as promised. */
+  /** The disks of one class. Only the volumes that are pinned to it count as provisioned. */
   public record OfClass(String diskClass, Space space, Optional<Forecast> forecast) {}
 
   private final ServerId self;
@@ -45,7 +44,7 @@ public final class DiskSpaces {
     this.clock = clock;
   }
 
-  /** As of the last look, the fastest first. Empty unless the server has several classes. */
+  /** The disk classes as of the last check, the fastest first. Empty unless the server has several classes. */
   public List<OfClass> classes() {
     return classes;
   }
@@ -83,7 +82,7 @@ public final class DiskSpaces {
     return new OfClass(name, space, forecast);
   }
 
-  /** The movers relieve a disk that is filling, so its trend means nothing before that. */
+  /** Data is moved off a disk automatically once it is filling up, so its trend means nothing below that level. */
   private void lookAtDisk(Disk disk, boolean isToldOf, List<Finding> findings) {
     String where = "disk %s:%s (%s)".formatted(self, disk.name, disk.diskClass);
     Space space = new Space(disk.fullness.capacityBytes(), disk.fullness.usedBytes(), 0);

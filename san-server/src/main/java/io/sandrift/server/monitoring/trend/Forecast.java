@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How fast a server's free space shrinks, from any cause. The rate is the median of the slopes
+ * Predicts when a server or disk will be full, from the rate at which its free space shrinks for any reason. The rate is the median of the slopes
  * between all pairs of readings (Theil-Sen), so that one import or deletion isn't mistaken for a
  * trend. Capacity counts only if it shrinks repeatedly, as when another program fills the disk, and
  * not when a disk is taken away. Pure.
@@ -27,7 +27,7 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
 
   private static final int LEAST_READINGS = 4;
 
-  /** Longer growth may pause and go on, as that of a nightly job does. */
+  /** Longer growth may pause and resume, as that of a nightly job does. */
   private static final Duration LONGEST_BURST = Duration.ofHours(3);
 
   /** Imports and rebuilds fill an empty server fast for up to this long, and then end. */

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The space that the volumes and their replicas take once they are full. Keeps running totals, so a
+ * Tracks provisioned space: what the thin volumes and their replicas would take if they were fully written, in total and for each server and disk class. Keeps running totals, so a
  * change costs the same however many volumes there are. Safe for all threads.
  */
 public final class ProvisionedSpace implements VolumeListener {

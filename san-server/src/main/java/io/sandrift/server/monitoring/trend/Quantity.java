@@ -3,7 +3,7 @@ package io.sandrift.server.monitoring.trend;
 import java.util.List;
 
 /**
- * The quantities that a trend records. Their order is part of the files' format and of the servers'
+ * The quantities, such as used space and IOPS, that are recorded in the history of a server or the cluster. Their order is part of the files' format and of the servers'
  * protocol.
  */
 public enum Quantity {

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** All quantities over one stretch of time. Immutable. */
+/**
+ * One data point in the history of load and space: the value of every {@link Quantity} over one time interval. Immutable.
+ */
 public final class Reading {
   /** Encoded: its end, its length, and a float for each quantity. */
   public static final int BYTES = Long.BYTES + Float.BYTES * (1 + Quantity.ALL.size());

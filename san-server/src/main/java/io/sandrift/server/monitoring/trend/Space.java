@@ -4,7 +4,7 @@ import io.sandrift.volume.space.Fullness;
 import java.util.Collection;
 
 /**
- * The space of one server, or of several together. Without capacity, as when disks are missing, it
+ * The capacity, used space and provisioned space of one server, or of several together. Without capacity, as when disks are missing, it
  * counts as neither full nor overcommitted.
  */
 public record Space(long capacityBytes, long usedBytes, long promisedBytes) {

@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Decides when to warn about space, and words the warnings. Pure. */
+/**
+ * Decides when space is overcommitted, filling up or soon full, and writes the texts of these alerts. Does no I/O.
+ */
 final class SpaceRules {
   private static final Duration SOON = Duration.ofDays(7);
 
@@ -26,7 +28,7 @@ final class SpaceRules {
 
   private static final String MAKE_ROOM =
       "; delete snapshots or volumes, run fstrim on the hosts, or add space. If other servers have"
-          + " room, the planner moves data there in the mode full ('sandrift balance status')";
+          + " free space, the planner moves data there in the mode full ('sandrift balance status')";
 
   private static final String MAKE_ROOM_THERE =
       "; add a disk of that class, free space there, or give volumes another class with 'sandrift"
@@ -37,7 +39,7 @@ final class SpaceRules {
 
   /**
    * Checks the cluster for overcommitment, and also single servers, because one full disk stops
-   * writes even if other disks have room.
+   * writes even if other disks have free space.
    */
   static Optional<Finding> overcommit(
       Map<ServerId, Space> servers, long promisedBytes, int allowedPercent) {
@@ -121,7 +123,7 @@ final class SpaceRules {
     }
     String when = safe > 0 ? "once hosts have written " + new ByteSize(safe) + " more," : "already";
     String words =
-        "%s the other servers lack the room to rebuild the copies of server %s; add space or free some."
+        "%s the other servers lack the free space to rebuild the copies of server %s; add space or free some."
             + " 'sandrift cluster capacity --without %<s' shows what its loss would do";
     return Optional.of(
         new Finding(AlertType.SAFE_SPACE_LOW, words.formatted(when, largest(space))));

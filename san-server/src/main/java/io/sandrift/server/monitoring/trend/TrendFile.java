@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One trend, as a round-robin file of 119 KiB: a row for each minute of a day, then one for each
+ * Stores one time series of load and space in a round-robin file of 119 KiB: a row for each minute of a day, then one for each
  * hour of 31 days. A row is a {@link Reading} and its CRC-32C, and its time gives its place. So the
  * file never grows, needs no sync, and damage costs only the rows that it hits.
  *
@@ -154,7 +154,7 @@ public final class TrendFile {
     return runs;
   }
 
-  /** Null if the row is empty, damaged, or left from an earlier round. */
+  /** Null if the row is empty, damaged, or left from an earlier pass through the ring. */
   private @Nullable Reading find(Ring ring, long epochSecond) {
     int row = ring.rowOf(epochSecond);
     ByteBuffer in = ByteBuffer.wrap(image, row * ROW_BYTES, ROW_BYTES).slice();

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records this server's trend and the cluster's, from the samples that servers exchange anyway.
+ * Records the history of load and space for this server and for the cluster, from the load samples that servers exchange anyway.
  * Safe for all threads.
  */
 public final class Trends {

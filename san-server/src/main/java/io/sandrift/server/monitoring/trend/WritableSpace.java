@@ -15,7 +15,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** How much hosts can still write, and how much of that is safe. Safe for threads that may wait. */
+/**
+ * Estimates how much more data hosts can write for each replica count, and how much of that is safe, meaning that a lost server's copies could still be rebuilt. Safe for all threads that may block.
+ */
 public final class WritableSpace {
   private static final long SHARES_KNOWN_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -63,7 +65,7 @@ public final class WritableSpace {
         .toList();
   }
 
-  /** Empty while a server with copies is away, which has an alert of its own. */
+  /** Empty while a server with copies is down, which has an alert of its own. */
   public Optional<Finding> shortage() {
     ClusterSpace now = space.get();
     if (!now.servers().keySet().containsAll(holders.get())) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param address the other end's, without the port; empty for an idle session
  * @param tcp null if the system doesn't tell it
  * @param isBackedUp whether the connection takes no more data for the host now
- * @param awaitsData whether the host owes data that it was asked for
+ * @param awaitsData whether the host has yet to send data that it was asked for
  * @param failures commands that the storage has failed
  */
 public record ConnectionCounts(

@@ -5,8 +5,7 @@ import io.sandrift.server.store.DiskTimes;
 import io.sandrift.volume.catalog.VolumeId;
 
 /**
- * Times the store's first requests in each window. Timing all of them would cost a fast server too
- * much. Safe for all threads.
+ * Measures disk latency by timing the store's first requests in each sampling window. Timing all of them would cost a fast server too much. Safe for all threads.
  */
 final class DiskProbe implements DiskTimes.Listener {
 

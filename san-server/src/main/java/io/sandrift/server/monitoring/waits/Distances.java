@@ -6,8 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The round trip to the hosts of each subnet when nothing queues. A connection that began on a full
- * link has never seen that, and would take the queue for distance. Confined to one thread.
+ * Tracks the baseline round-trip time to the hosts of each subnet: the lowest one seen, when nothing is queued.
+ *
+ * <p>It is kept for each subnet because a connection that began on a congested link has never seen its baseline, and would mistake queueing for distance. Confined to one thread.
  */
 public final class Distances {
 

@@ -1,6 +1,6 @@
 package io.sandrift.server.monitoring.waits;
 
-/** Takes spot checks of the waits inside a server and between servers. */
+/** Samples the latency of a server's disks, event loops and links to other servers, once in each window. */
 @FunctionalInterface
 public interface Probes {
 

@@ -2,7 +2,9 @@ package io.sandrift.server.monitoring.waits;
 
 import java.util.Arrays;
 
-/** The moving average of a probe's readings, which ignores a spike of up to two windows. */
+/**
+ * A moving average of a probe's readings. It averages the median of the last five, so it ignores a spike of up to two windows.
+ */
 final class Smoothed {
 
   private static final double NEW_WEIGHT = 0.5;

@@ -8,13 +8,15 @@ import java.util.Collection;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a server's {@link Waits} from its sessions and probes. Confined to one thread. */
+/**
+ * Computes a server's {@link Waits} for each sampling window, from its sessions and probes: how long commands wait for the hosts' link, other servers, the disks and the processors. Confined to one thread.
+ */
 public final class WaitSampler {
 
   /** A lost packet can stop its connection for TCP's shortest timeout, and so can its answer. */
   private static final double LOSS_SECONDS = 0.4;
 
-  /** Failures count in full from this many per second on. */
+  /** Failures count in full at this many per second or more. */
   private static final double FREQUENT_FAILURES = 5;
 
   /** Fewer failures than this share of all are due to windows that end between two counts. */

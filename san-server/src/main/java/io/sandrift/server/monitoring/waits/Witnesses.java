@@ -8,8 +8,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * Concludes from the sessions to their server. A server's trouble hits all of its hosts, so what
- * only one host suffers is that host's own trouble. Pure.
+ * Estimates a server's link delay and failure rate from the delays and failures that its hosts share. A fault of the server affects all its hosts, so a symptom that only one host has is attributed to that host. Does no I/O.
  */
 final class Witnesses {
 
@@ -25,8 +24,7 @@ final class Witnesses {
   private final List<List<SessionLoad>> witnesses;
 
   /**
-   * Hosts go by their addresses, because a node of a platform has an initiator name for each
-   * volume. If all have one address, it may be a proxy's, and they go by their names.
+   * Hosts are identified by address, because a platform's node has an initiator name for each volume. If all have one address, it may be a proxy's, so they are identified by name instead.
    */
   Witnesses(Collection<SessionLoad> sessions, Function<SessionLoad, String> addresses) {
     List<SessionLoad> active = sessions.stream().filter(Witnesses::isActive).toList();
@@ -40,7 +38,7 @@ final class Witnesses {
   /**
    * The mean wait of a byte on the server's link.
    *
-   * @param isKnown whether the link is known to be slow, so that one witness is enough
+   * @param isKnown whether the link is known to be slow, so that one host's evidence is enough
    */
   double linkMillis(boolean isKnown) {
     double[] waits = sorted(SessionLoad::linkMillis, SessionLoad::bytesPerSecond);
@@ -57,7 +55,7 @@ final class Witnesses {
   /**
    * The share of commands that fail for most hosts.
    *
-   * @param isKnown whether the server is known to fail, so that one witness is enough
+   * @param isKnown whether the server is known to fail, so that one host's evidence is enough
    */
   double failedShare(boolean isKnown) {
     double[] shares = sorted(SessionLoad::failedShare, SessionLoad::operationsPerSecond);

@@ -221,7 +221,7 @@ class AdminSecurityTest {
       assertThat(in.readLine()).contains("200");
       send("DELETE", "/v1/users/ann", FIRST, null);
       while (in.readLine() != null) {
-        // What the server still says; the test's time limit ends a stream that goes on.
+        // What the server still says; the test's time limit ends a stream that stays open.
       }
     }
   }
@@ -462,7 +462,7 @@ class AdminSecurityTest {
     assertThat(entries)
         .hasSize(MutationHandler.MOST_STRANGERS)
         .allSatisfy(entry -> assertThat(entry.toString()).hasSizeLessThan(1000));
-    assertThat(entries.get(0).path("detail").asText()).contains("aren't written down");
+    assertThat(entries.get(0).path("detail").asText()).contains("aren't recorded");
   }
 
   @Test

@@ -9,7 +9,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Calls that reach this very server under every name, except for those that are silent. */
+/**
+ * A fake transport between servers that delivers every call to the local handlers, whichever server it names. Calls to the servers in {@code silent} fail as unreachable.
+ */
 public final class FakePeers implements PeerCalls {
 
   private final Map<String, Handler> handlers = new ConcurrentHashMap<>();

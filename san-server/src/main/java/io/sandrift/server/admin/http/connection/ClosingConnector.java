@@ -9,9 +9,9 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.IO;
 
 /**
- * A connector that leaves no socket open when it stops. Jetty forgets one that it has accepted but
- * not yet given to its selector. A server that starts again in the same process would leave that
- * caller waiting for ever. Safe for all threads.
+ * A Jetty connector that closes every accepted socket when it stops.
+ *
+ * <p>Jetty itself leaks a socket that it has accepted but not yet passed to its selector. If the server restarts within the same process, that client would wait forever. Safe for all threads.
  */
 public final class ClosingConnector extends ServerConnector {
 

@@ -20,12 +20,10 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open connections. Limits their number per address, and closes one whose request takes too
- * long to arrive. Jetty's idle timeout is not enough: an occasional byte resets it. Safe for all
- * threads.
+ * Tracks the admin API's open HTTP connections. It limits their number for each address, and closes a connection whose request takes too long to arrive. Jetty's idle timeout is not enough, because an occasional byte resets it. Safe for all threads.
  *
  * <pre>
- *   HEADER ──header is whole──▶ BODY ──body is whole──▶ ANSWER ──answered──▶ IDLE ──a byte──▶ HEADER
+ *   HEADER ──header received──▶ BODY ──body received──▶ ANSWER ──answered──▶ IDLE ──a byte──▶ HEADER
  * </pre>
  */
 final class Connections implements Connection.Listener {
@@ -109,7 +107,7 @@ final class Connections implements Connection.Listener {
     }
   }
 
-  /** A handler that notes how far each request is, and hands it to the next one. */
+  /** A handler that records each request's phase, and passes the request to the next one. */
   Handler before(Handler next) {
     return new Handler.Wrapper(next) {
       @Override
@@ -126,7 +124,7 @@ final class Connections implements Connection.Listener {
     };
   }
 
-  /** Jetty gives no length where none is told, as in most requests without a body. */
+  /** Jetty reports an unknown length if the request declares none, as most requests without a body do. */
   private static boolean hasBody(Request request) {
     return request.getLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
   }

@@ -11,13 +11,13 @@ import org.eclipse.jetty.server.handler.EagerContentHandler.RetainedContentLoade
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /**
- * Runs before the routes, so that slow or flooding clients cannot lock others out.
+ * Protects the admin API from slow or flooding clients, so that they cannot lock others out. It installs these Jetty handlers in front of the routes:
  *
  * <pre>
  *   socket ─▶ {@link Connections}: counted by address, closed at a deadline
- *          ─▶ a short body is gathered while no thread waits for it
+ *          ─▶ a short body is buffered without blocking a thread
  *          ─▶ {@link RequestThreads}: a thread for the route; /health/live needs none
- *          ─▶ {@link ResponseQueue}: the answer, which no thread waits with until it is read
+ *          ─▶ {@link ResponseQueue}: buffers the response, so that no thread waits for a slow reader
  * </pre>
  */
 public final class RequestLimiter {
@@ -25,7 +25,7 @@ public final class RequestLimiter {
   /** Jetty's own threads, which never wait for a route: to accept, to select, to read. */
   private static final int THREADS = 12;
 
-  /** For answers that are read slowly. */
+  /** The total buffer for responses to slow readers. */
   private static final long OUTBOX_BYTES = 32L << 20;
 
   private final RequestLimits limits;
@@ -62,7 +62,7 @@ public final class RequestLimiter {
     EagerContentHandler gathering =
         new EagerContentHandler(
             workers, new RetainedContentLoaderFactory(limits.gatheredBytes(), -1, false));
-    // A longer one is for the route to read, on its thread, or to refuse unread.
+    // The route reads a longer body on its own thread, or refuses it unread.
     gathering.exclude(request -> request.getLength() > limits.gatheredBytes());
     server.setHandler(connections.before(gathering));
     server.addBean(connections.sweeps(Duration.ofSeconds(1)));

@@ -5,13 +5,15 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
- * @param connections at a time, all together
- * @param connectionsOfAddress at a time, of one address
- * @param header how long a request's header may take to arrive whole
- * @param body how long its body may take after that
- * @param waiting requests that wait for a thread; more are refused
- * @param gatheredBytes of a body that are gathered before a thread is taken for the request
- * @param isProxy whether many callers share an address, which exempts it from the limit for one
+ * The limits and timeouts that the admin API applies to HTTP connections and requests.
+ *
+ * @param connections the maximum number of open connections
+ * @param connectionsOfAddress the maximum number of open connections from one address
+ * @param header the timeout for receiving a request's complete header
+ * @param body the timeout for receiving the body after that
+ * @param waiting the maximum number of requests that wait for a thread; more are refused
+ * @param gatheredBytes how much of a body is buffered before the request gets a thread
+ * @param isProxy whether many callers share an address, which exempts it from the limit per address
  */
 public record RequestLimits(
     int connections,

@@ -11,9 +11,9 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Gives each request a thread on which its route may block. Probes are answered even when all
- * workers are blocked: liveness on Jetty's own threads, which never block, and readiness, which
- * waits for ZooKeeper and the other servers, on threads of its own.
+ * Dispatches each admin API request to a thread pool, where its route may block.
+ *
+ * <p>Health probes are answered even when all workers are blocked. Liveness probes run on Jetty's own threads, which never block. Readiness probes wait for ZooKeeper and the other servers, so they have a separate pool.
  */
 final class RequestThreads extends Handler.Wrapper {
 
@@ -28,7 +28,7 @@ final class RequestThreads extends Handler.Wrapper {
 
   /**
    * @param waiting the most requests that wait for a thread
-   * @param outbox where answers are until they are read
+   * @param outbox buffers responses until the client has read them
    */
   RequestThreads(int waiting, ResponseQueue outbox) {
     this.outbox = outbox;

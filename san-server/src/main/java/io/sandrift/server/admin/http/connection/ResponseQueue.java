@@ -11,9 +11,7 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps answers for callers that read slowly, so that no worker waits for them. Very long answers,
- * and those for which there is no room, are sent by the worker itself, and so are streams of
- * events. Safe for all threads.
+ * Buffers HTTP responses in memory, so that no worker thread waits for a client that reads slowly. The worker writes directly if a response is very long, if the buffer is full, or if it is a stream of events. Safe for all threads.
  */
 final class ResponseQueue {
 
@@ -30,7 +28,7 @@ final class ResponseQueue {
     this.capacity = capacity;
   }
 
-  /** An answer; written by one thread at a time. */
+  /** One buffered response; written by one thread at a time. */
   final class Letter extends Response.Wrapper {
 
     private ByteArrayOutputStream text = new ByteArrayOutputStream();

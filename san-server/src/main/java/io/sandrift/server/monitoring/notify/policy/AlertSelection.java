@@ -15,8 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the open alerts with what a channel was told, so that one event makes one message. For
- * one thread.
+ * Decides which raised and cleared alerts a notification channel still needs, by comparing the open alerts with those already reported to it. It groups related alerts, so that one incident causes one message. For one thread.
  */
 final class AlertSelection {
   /** A server's alert ends this long after its return, together with those of its volumes. */
@@ -44,7 +43,7 @@ final class AlertSelection {
   private Map<String, Alert> open = Map.of();
   private long now;
 
-  /** Takes this round's open alerts. */
+  /** Takes this run's open alerts. */
   void observe(List<Alert> alerts, long nowMillis) {
     now = nowMillis;
     open = new LinkedHashMap<>();
@@ -105,7 +104,7 @@ final class AlertSelection {
         .anyMatch(each -> each.open() || now - each.atMillis() <= RESYNC_WAIT.toMillis());
   }
 
-  /** The return of a server waits for other alerts to end, and no longer once one has. */
+  /** The cleared alerts to report. A server's return is held back briefly, until another alert clears too, so that they share a message. */
   private List<Alert> ended(Collection<Alert> told, Predicate<String> isAbsent) {
     List<Alert> gone =
         told.stream()

@@ -3,7 +3,7 @@ package io.sandrift.server.monitoring.notify.policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something to send to a channel.
+ * A message or a heartbeat that is due, together with its notification channel.
  *
  * @param message null for a heartbeat
  */

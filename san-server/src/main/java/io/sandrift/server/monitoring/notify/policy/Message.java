@@ -7,7 +7,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The alerts that opened and ended at about the same time.
+ * One notification, which lists the alerts that were raised and cleared at about the same time.
  *
  * @param id stays the same when the message is sent again, also by another server
  * @param delivered a delivered message keeps no alerts

@@ -16,24 +16,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * One server's part in sending notifications.
+ * Decides which alert notifications are due, and which server sends them, even while ZooKeeper is down. Each server runs one instance.
  *
- * <p>Every server works out what is due. Before it acts, it exchanges {@link Outbox}es with the
- * others, and acts only if it is the first of those that answer. A message is shared before it is
- * delivered, and again afterwards. So another server takes over without ZooKeeper, and repeats a
- * message only if the sender died between its delivery and the second sharing.
+ * <p>Every server computes what is due. Before it sends, it exchanges {@link Outbox}es with the others, and proceeds only if it is the first in order among those that answer. A message is replicated to the others before it is delivered, and again afterwards. So another server can take over without ZooKeeper, and repeats a message only if the sender died between the delivery and the second exchange.
  *
- * <p>While nothing is due and ZooKeeper is there, servers exchange nothing. One thread calls {@link
- * #round}; {@link #answer} and {@link #outbox} are for any thread, and don't block.
+ * <p>While nothing is due and ZooKeeper is reachable, servers exchange nothing. One thread calls {@link #round}; {@link #answer} and {@link #outbox} are for any thread, and don't block.
  */
 public final class Notifier {
   /** A registered server must be silent for this long before the others act without it. */
   static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** A server whose round takes longer leaves the sending to others. */
+  /** A server whose run takes longer leaves the sending to others. */
   private static final Duration HUNG_AFTER = Duration.ofMinutes(2);
 
-  /** The other servers give the first one this many rounds to act, before they ask around. */
+  /** The other servers give the first one this many runs to send, before they poll each other. */
   private static final int HEAD_START = 2;
 
   private final ServerId self;
@@ -45,7 +41,7 @@ public final class Notifier {
   private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
   private final Map<ServerId, Instant> silentSince = new HashMap<>();
 
-  /** By channel, for how many rounds it has had changes. Rounds don't pass while a server hangs. */
+  /** For each channel, the number of runs for which it has had unsent changes. Unlike time, runs don't advance while a server hangs. */
   private final Map<String, Integer> gathered = new HashMap<>();
 
   private int dueRounds;
@@ -68,7 +64,7 @@ public final class Notifier {
     return outboxes.getOrDefault(channel.id(), Outbox.EMPTY);
   }
 
-  /** Takes in another server's outboxes, and answers with this server's standing. */
+  /** Merges another server's outboxes, and replies with this server's status. */
   public Standing answer(Map<String, Outbox> theirs) {
     merge(theirs);
     return new Standing(
@@ -156,7 +152,7 @@ public final class Notifier {
     }
   }
 
-  /** After a failure the next server tries, since it may have a way out that this one lacks. */
+  /** After a failure the next server tries, since it may have a network route that this one lacks. */
   private ServerId turn(Channel channel, List<ServerId> senders) {
     Outbox.Attempt last = outbox(channel).attempt();
     int failed =
@@ -211,7 +207,7 @@ public final class Notifier {
         .toList();
   }
 
-  /** Without ZooKeeper, each server's own word replaces its record, and silence means down. */
+  /** Without ZooKeeper, the alerts that each server reports directly replace its recorded ones, and a server that doesn't answer counts as down. */
   private List<Alert> reportedAlerts(Map<ServerId, Standing> answers) {
     Set<String> answering =
         answers.keySet().stream().map(ServerId::value).collect(Collectors.toSet());

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a {@link Notifier} knows and does outside itself. Only two methods block. */
+/**
+ * Everything outside a {@link Notifier} that it reads or acts on: servers, alerts, channels, storage and delivery. Tests replace it with a simulation. Only {@link #share} and {@link #deliver} block.
+ */
 public interface NotifierEnvironment {
 
   /** The servers that can send, as ZooKeeper last listed them; the longest running first. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one channel was told, and what waits to be delivered to it. Every server has a copy. Copies
+ * The delivery state of one notification channel: the alerts already reported to it, the queued messages, and the last attempt. Every server has a copy. Copies
  * merge to the same result in any order, so they need neither ZooKeeper nor a leader.
  *
  * @param told by {@link Alert#key}
@@ -95,7 +95,7 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
             Comparator.comparingLong(Attempt::atMillis).thenComparing(Attempt::toString)));
   }
 
-  /** The open alerts of a message that never arrived are news again. A reminder's stay told. */
+  /** Marks the open alerts of an undelivered message as unreported again. Those of a reminder stay reported. */
   private static void untell(Message dropped, Map<String, Told> alerts) {
     for (Alert alert : dropped.opened()) {
       Told last = alerts.get(alert.key());
@@ -114,7 +114,7 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
         .toList();
   }
 
-  /** Others pass a brief message, and it must not arrive after later news of its alert. */
+  /** Other messages may overtake a brief one, which must then not arrive after a later notification about its alert. */
   private boolean isOvertaken(Message message) {
     return message.isBrief()
         && message.alerts().stream()
@@ -122,7 +122,7 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
             .anyMatch(last -> last.atMillis > message.atMillis());
   }
 
-  /** The oldest message. Brief ones may be refused for good, so they come last, and take turns. */
+  /** The oldest message. Brief ones may be refused permanently, so they come last, and are tried in rotation. */
   @Nullable Message next() {
     List<Message> waiting = waiting();
     if (waiting.isEmpty()) {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A server's answer to another that has something to send.
+ * The status with which a server's notifier replies to an exchange of outboxes. The servers use it to decide which of them sends.
  *
- * @param able false until its rounds have begun, and while they hang
+ * @param able false until its periodic runs have begun, and while they hang
  * @param connected whether it has ZooKeeper, and so knows the cluster's alerts
  * @param sending whether it is delivering messages now
  * @param own its own open alerts, which ZooKeeper may not have

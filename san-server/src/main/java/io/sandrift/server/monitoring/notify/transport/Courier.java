@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Delivers to any kind of channel.
+ * Sends one notification or heartbeat by mail or HTTP, depending on the kind of channel.
  *
  * @param dashboard the sender's URL, without a path
  * @param timeout for connecting, and for each answer

@@ -7,7 +7,9 @@ import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 
-/** A message was not accepted. The text names the cause, and holds no secret. */
+/**
+ * Thrown when a notification could not be delivered. The text names the cause, and contains no secret.
+ */
 public final class DeliveryException extends Exception {
   public DeliveryException(String message) {
     super(Visible.line(Words.shortened(message, 400)));

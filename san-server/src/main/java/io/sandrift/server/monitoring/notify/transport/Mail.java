@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends plain-text mail. With TLS, the certificate and its name are checked, and TLS is required.
+ * Sends a notification as plain-text mail over SMTP, and validates a mail channel's settings. With TLS, the certificate and its name are checked, and TLS is required.
  */
 public final class Mail {
   private static final Logger LOG = LoggerFactory.getLogger(Mail.class);

@@ -15,7 +15,7 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /**
- * A message in words. No part of it holds a line break or a control character. Pure.
+ * The readable subject and text lines of a notification. No part of it holds a line break or a control character. Pure.
  *
  * @param subject such as {@code [Sandrift] CRITICAL: ServerDown (server-2)}
  */

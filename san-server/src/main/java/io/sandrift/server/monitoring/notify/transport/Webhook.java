@@ -23,7 +23,9 @@ import java.util.Set;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the URL of a webhook or a heartbeat. Everything in it but the host is a secret. */
+/**
+ * Sends a notification or a heartbeat to an HTTP URL. Everything in the URL except the scheme, host and port is treated as a secret.
+ */
 public final class Webhook {
   private static final int MOST_CHARACTERS = 2000;
 
@@ -147,7 +149,7 @@ public final class Webhook {
         switch (status) {
           case 301, 302, 303, 307, 308 -> "give the URL that it redirects to";
           case 400, 415, 422 -> "check the channel's format";
-          case 401, 403, 404, 405, 410 -> "check that the URL is whole, and still valid";
+          case 401, 403, 404, 405, 410 -> "check that the URL is complete, and still valid";
           default -> "check that service";
         };
     String refused = message != null && REFUSALS.contains(status) ? Delivery.REFUSED : "";

@@ -11,7 +11,9 @@ import io.sandrift.volume.text.Words;
 import java.time.Instant;
 import java.util.List;
 
-/** The JSON that a webhook gets. No name in it becomes a link, a mention or markup. Pure. */
+/**
+ * Builds the JSON body of a webhook notification, in the plain format or for Slack, Mattermost or Teams. The text is escaped, so that no name becomes a link, a mention or markup. Does no I/O.
+ */
 final class WebhookBody {
   /** Mattermost takes 16,383 characters. */
   private static final int MOST_CHAT_CHARACTERS = 15_000;

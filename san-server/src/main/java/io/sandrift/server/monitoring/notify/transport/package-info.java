@@ -1,5 +1,5 @@
 /**
- * Words a message, and delivers it by SMTP or HTTP. Calls block for a bounded time, on any thread.
+ * Formats an alert notification, and delivers it by SMTP or HTTP. Calls block for a bounded time, on any thread.
  * No error message contains a channel's secret.
  */
 @NullMarked

@@ -17,7 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Notifiers in virtual time, with one webhook. Tests set the fields to cause trouble. */
+/**
+ * Simulates the notifiers of several servers in virtual time, with one webhook channel. Tests inject faults by setting its fields.
+ */
 final class SimulatedCluster {
   static final int GATHER_ROUNDS = 10;
 
