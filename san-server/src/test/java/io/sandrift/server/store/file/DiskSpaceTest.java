@@ -136,7 +136,7 @@ class DiskSpaceTest {
       space.hasRoom(millis(20_000));
       space.hasRoom(millis(30_000));
       assertThat(said.list).hasSize(2);
-      assertThat(said.list.get(1).getFormattedMessage()).contains("room again: 256 MiB");
+      assertThat(said.list.get(1).getFormattedMessage()).contains("free space again: 256 MiB");
     } finally {
       log.detachAppender(said);
       log.setLevel(null);
