@@ -12,8 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An {@link Answer} on the wire: one byte for its kind, then its {@link WireFields}. DONE, the
- * usual one, has no bytes at all.
+ * Encodes and decodes an {@link Answer} of the replication protocol: one byte for its kind, then its {@link WireFields}. DONE, the usual answer, has no bytes at all.
  */
 final class AnswerCodec {
   private static final byte[] DONE = new byte[0];

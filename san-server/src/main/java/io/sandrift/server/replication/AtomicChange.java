@@ -8,7 +8,9 @@ import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The data that a COMPARE AND WRITE or an OR writes over the existing data. */
+/**
+ * Computes the data that a COMPARE AND WRITE or an OR write stores, from the request and the existing data.
+ */
 record AtomicChange(BlockRequest request, int minInSync) implements PrimaryRole.Change {
 
   @Override

@@ -6,8 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Runs a task once for all callers in the same batch of requests, or that call while it is running.
- * Each caller gets the result of a run that began after its call. On the loop.
+ * Coalesces calls of an expensive asynchronous task, such as a sync. One run serves all callers of the same batch of requests, and those that call during a run share the next one. So each caller gets the result of a run that began after its call. Use it on the {@link ReplicaLoop}.
  */
 final class BatchedTask {
   private final ReplicaLoop loop;

@@ -5,8 +5,7 @@ import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The checks that let replicas detect a disk or a ZooKeeper that was restored from an older copy;
- * see {@link Freshness}. Safe for all threads; nothing here blocks.
+ * The operations through which replication detects a disk or a ZooKeeper that was restored from an older backup; see {@link Freshness}. Thread-safe; no method blocks.
  */
 public interface CatalogChecks {
   /** Completes once this server's disk has the lineage's map as ZooKeeper has it now. */
@@ -15,7 +14,7 @@ public interface CatalogChecks {
   /** Completes once every earlier copy of this server's disk would be recognised as old. */
   CompletableFuture<?> raiseCounter();
 
-  /** Whether enough servers have checked ZooKeeper for this map's sets to be changed. */
+  /** Whether enough servers have checked ZooKeeper for this map's in-sync sets to be changed. */
   boolean mayChange(PartitionMap map);
 
   /** Saves like {@link #save}, but fails unless data may be freed by this map. */

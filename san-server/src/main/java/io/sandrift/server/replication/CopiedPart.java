@@ -9,10 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part of the data that a resync copies for a range.
+ * One chunk of the data that a resync copies for a range, snapshots included.
  *
- * @param history borrowed like the bytes of a {@link Payload}; one grain without bytes if the whole
- *     unit is to be erased
+ * @param history borrowed like the bytes of a {@link Payload}; one grain without bytes if the whole stripe unit is to be erased
  * @param next where the following part begins; only the sender knows this and {@code bytesSoFar}
  * @param bytesSoFar the size of this part and those before it
  */

@@ -16,8 +16,7 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * A {@link GrainSet} on the wire, deflated, as a message's last field. It is a list of runs. Throws
- * as {@link WireFields} does.
+ * Encodes and decodes a {@link GrainSet} as a deflated list of runs, which must be a message's last field. Invalid input throws as in {@link WireFields}.
  */
 final class GrainSetCodec {
   /** The grains of a 64 TiB partition, which is the largest. */

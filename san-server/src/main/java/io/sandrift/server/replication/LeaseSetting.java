@@ -8,8 +8,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * What {@code replication.lease} means on this machine. A virtual machine's clock can stop with it,
- * so {@code auto} relies on the clock only where the processor says that there is no hypervisor.
+ * Resolves the setting {@code replication.lease}, which says whether this server may use leases that rely on its clock. A virtual machine's clock can stop with it, so {@code auto} means "on" only where the processor reports no hypervisor.
  */
 public final class LeaseSetting {
   private LeaseSetting() {}

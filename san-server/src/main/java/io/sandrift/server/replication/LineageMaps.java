@@ -21,9 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Fetches a volume's map from ZooKeeper, or from other servers while ZooKeeper doesn't answer here.
- * Other servers change the sets, so this server couldn't continue with an old map. Safe for all
- * threads.
+ * Fetches a lineage's partition map from ZooKeeper, or from other servers while this server cannot reach ZooKeeper. The other servers keep changing the in-sync sets, so this server couldn't keep serving with an old map. Thread-safe.
  */
 final class LineageMaps implements MapSource {
   /** Asks a peer for its cached map. */

@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The replicas of one lineage on this server. A lineage that was never replicated costs almost
- * nothing. Public methods are safe for all threads; the others must run on the loop unless they
- * only read.
+ * Holds this server's replicas of one lineage (a volume with its snapshots and clones). It passes new partition maps to them, and batches their requests to ZooKeeper. A lineage that was never replicated costs almost nothing.
+ *
+ * <p>Public methods are thread-safe. The others must run on the {@link ReplicaLoop} unless they only read.
  */
 public final class LineageReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(LineageReplicas.class);
@@ -202,7 +202,7 @@ public final class LineageReplicas {
     follow(follower.current());
   }
 
-  /** The nexuses that are yet to hear of lost writes. */
+  /** The nexuses that have yet to be notified of lost writes. */
   public OwedNotices notices() {
     return notices;
   }
@@ -267,7 +267,7 @@ public final class LineageReplicas {
       }
       if (!behindBefore.contains(server)) {
         LOG.atLevel(unlessEmpty(Level.WARN))
-            .log("Volume '{}' goes on without its copies at {}", volume.name(), server);
+            .log("Volume '{}' continues without its copies at {}", volume.name(), server);
       }
     }
     if (behind.isEmpty() && !behindBefore.isEmpty() && volume.replicas() > 1) {
@@ -524,13 +524,13 @@ public final class LineageReplicas {
         context.loop()::soon);
   }
 
-  /** Has the marks cleared and the volume synced now, so that it can be closed. */
+  /** Starts clearing the resync marks and syncing the volume now, so that it can be closed. */
   public CompletableFuture<Void> prepareToClose() {
     context.loop().soon(() -> disks.values().forEach(disk -> disk.idleSync().hasten()));
     return forEachReplica(Replica::clearMarks);
   }
 
-  /** Has each replica here do something, on the loop. */
+  /** Runs a step for each local replica, on the loop. */
   public CompletableFuture<Void> forEachReplica(Consumer<Replica> step) {
     return CompletableFuture.runAsync(() -> replicas().forEach(step), context.loop()::soon);
   }

@@ -14,7 +14,7 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.function.Consumer;
 
 /**
- * One lineage's data and ledger on one disk, as its replicas share them.
+ * One lineage's data and replica metadata on one disk, shared by all its replicas on that disk.
  *
  * @param syncs one flush of the lineage serves all its partitions
  */

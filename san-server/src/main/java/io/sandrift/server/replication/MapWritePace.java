@@ -4,9 +4,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 
 /**
- * Decides how long a change of a partition's entry waits for others on a lagging server. Every
- * server reads the whole map after each write, so the many small writes of a rebuild would cost
- * more than its copying. Pure.
+ * Delays non-urgent changes of a partition map on a server that is short of CPU time, so that several are written together. Every server reads the whole map after each write, so the many small writes of a rebuild would otherwise cost more than its copying. It does no I/O.
  */
 final class MapWritePace {
 

@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A {@link Message} on the wire: one byte for its kind, then its {@link WireFields} in the record's
- * order. The data of a write come last; there are none for zeros.
+ * Encodes and decodes a {@link Message} of the replication protocol: one byte for its kind, then its {@link WireFields} in the record's order. The data of a write come last; a write of zeros has none.
  */
 final class MessageCodec {
   private static final int ASK_LEASE = 1;

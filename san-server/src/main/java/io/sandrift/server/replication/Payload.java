@@ -6,8 +6,7 @@ import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.volume.lineage.View;
 
 /**
- * The bytes of a range, in a view. The buffer is borrowed: to keep it beyond the call that
- * delivered it, take a {@link #retainedSlice}.
+ * The data of a read or write, with the view (volume, snapshot or clone) that they belong to. The buffer is borrowed: to keep it beyond the call that delivered it, take a {@link #retainedSlice}.
  *
  * @param length 0 for {@link #zeros}
  */

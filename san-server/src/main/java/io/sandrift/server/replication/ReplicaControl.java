@@ -8,15 +8,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Commands to this server's replicas. Safe for all threads; doesn't block. A command that can't be
- * carried out now is dropped: check the map, and repeat it.
+ * The interface through which background jobs move this server's replicas and primary roles, and read their status. Thread-safe; no method blocks. A command that can't be carried out now is ignored, so the caller must check the partition map, and repeat it.
  */
 public interface ReplicaControl {
 
   /**
    * Changes which servers hold a partition whose primary is this server. New replicas join by
    * themselves, and dropped ones free their data. A replica is dropped only once this server has
-   * read and repaired its own, which goes on while the command is repeated.
+   * read and repaired its own, which continues while the command is repeated.
    *
    * @param epoch the epoch of the entry on which the decision was based
    * @param replicas the new servers, including this one
@@ -34,7 +33,7 @@ public interface ReplicaControl {
     return 0;
   }
 
-  /** Has resyncs copy at this pace from now on. */
+  /** Sets the rate limiter of all resyncs. */
   void paceBy(ResyncPace pace);
 
   /** Sets the listener for changes of a map or of a replica's role. It must not block. */
@@ -57,8 +56,7 @@ public interface ReplicaControl {
   }
 
   /**
-   * Has these replicas refuse data as if their disk were full, while they are out of their sets.
-   * Replaces the previous call's.
+   * Makes these replicas refuse data as if their disk were full, while they are out of sync. Replaces the previous call's set.
    */
   default void holdBack(Set<PartitionId> partitions) {}
 

@@ -23,8 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks what holds one partition's extents on this server: the partition's gate if it is
- * unreplicated, or else a replica. Follows the map. Runs on the loop.
+ * Starts and stops this server's {@link Replica} of one partition, as the partition map and the state of its disk change. An unreplicated partition has no {@code Replica}, and its gate passes requests straight to the store. This class hands the partition's extents from one to the other. It runs on the {@link ReplicaLoop}.
  *
  * <pre>
  *  the gate's ──one of several replicas, gate quiet──▶ a replica's
@@ -33,11 +32,9 @@ import org.jspecify.annotations.Nullable;
  *      └──── dropped: writes ended, record erased ◀────────┘
  * </pre>
  *
- * <p>The replica's record is erased before the extents may be freed; otherwise a later resync would
- * copy too little.
+ * <p>The replica's record is erased before the extents may be freed; otherwise a later resync would copy too little.
  *
- * <p>While the partition's location can't be used, there is no replica, as if this server were down
- * for that one partition. A replica that is created afterwards behaves like one after a restart.
+ * <p>While the partition's disk can't be used, there is no replica, as if this server were down for that one partition. A replica that is created afterwards behaves like one after a restart.
  */
 final class ReplicaLifecycle {
   private static final Duration WAIT_FOR_QUIET = Duration.ofMillis(5);
@@ -51,7 +48,7 @@ final class ReplicaLifecycle {
   /** The location in use; null while it can't be used. */
   private LineageReplicas.@Nullable OnDisk location;
 
-  /** The locations at which a stopped replica still has writes under way. */
+  /** The locations at which a stopped replica still has writes in flight. */
   private final List<Location> stillWriting = new ArrayList<>();
 
   /** Whether a replica was stopped, so that ended logins must be fenced before the gate opens. */
@@ -64,7 +61,7 @@ final class ReplicaLifecycle {
   private @Nullable LentPartition lent;
   private volatile @Nullable ReplicatedPartition partition;
 
-  /** Whether a step is under way; {@link #resume} follows it. */
+  /** Whether a step is in progress; {@link #resume} follows it. */
   private boolean isBusy;
 
   /** The epoch that {@link #grow} last asked for. */
@@ -255,7 +252,7 @@ final class ReplicaLifecycle {
     replica.tick();
   }
 
-  /** A member of the set is never held back, whatever an earlier decision says. */
+  /** An in-sync replica is never held back, whatever an earlier decision says. */
   private boolean isHeldBack() {
     ReplicatedPartition kept = partition;
     return kept != null

@@ -15,17 +15,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives all replicas, in <em>turns</em> that never overlap. Work submitted to its thread after the
- * server has stopped is dropped.
+ * Serializes all work on a server's replicas, using one lock and one event loop thread. A <em>turn</em> is one task that runs under the lock. Work submitted to the thread after the server has stopped is dropped.
  *
- * <p>The loop's own thread takes the turns of timers and resyncs. <em>Guests</em> take those for
- * what they have received, since handing a write over and back costs as much as the write: the
- * sessions' event loops, and those that serve other servers' replicas. A guest never waits for a
- * turn: if another turn lasts long, the work goes to the loop's thread instead.
+ * <p>The loop's own thread runs timers and resyncs. <em>Borrowed threads</em> take the lock themselves for the requests that they have received, since handing a write to another thread and back costs as much as the write. They are the sessions' event loops, and those that serve other servers' replicas. A borrowed thread never blocks on the lock: after a short spin, its work goes to the loop's thread instead.
  *
- * <p>Turns only make decisions. Slow work, such as sending and storing, runs {@link #afterTurn}, on
- * all threads in parallel. A thread first takes the turns for everything that it has received, and
- * then does that work in one go. This keeps code and data in the processor's caches.
+ * <p>Turns only make decisions. Slow work, such as sending and storing, runs {@link #afterTurn}, on all threads in parallel. A thread first runs the turns for everything that it has received, and then does the slow work in one batch. This keeps code and data in the processor's caches.
  */
 final class ReplicaLoop {
 
@@ -43,7 +37,7 @@ final class ReplicaLoop {
   private final FastThreadLocal<Driver> drivers;
 
   /**
-   * @param guestLoop gives the calling thread if it is a guest
+   * @param guestLoop returns the calling thread's executor if that thread may be borrowed
    */
   ReplicaLoop(EventExecutor loop, Supplier<Optional<? extends Executor>> guestLoop) {
     this.loop = loop;
@@ -100,7 +94,7 @@ final class ReplicaLoop {
     }
   }
 
-  /** Has this thread do the work after its turn, in order; at once if it has no turn. */
+  /** Runs the work on this thread after it has released the lock, in order; at once if it doesn't hold the lock. */
   void afterTurn(Runnable work) {
     if (turn.isHeldByCurrentThread()) {
       drivers.get().due.add(work);
@@ -113,7 +107,7 @@ final class ReplicaLoop {
   private final class Driver implements Executor {
     private final boolean isLoop;
 
-    /** Null unless the thread is a guest. */
+    /** Null unless the thread may be borrowed. */
     private final @Nullable Executor guest;
 
     /**
@@ -169,7 +163,7 @@ final class ReplicaLoop {
       return true;
     }
 
-    /** Acquires the turn. Guests yield to the loop's thread, because it renews the leases. */
+    /** Acquires the lock. Borrowed threads yield to the loop's thread, because it renews the leases. */
     private boolean begin() {
       for (int spin = 0; spin < SPINS && (isLoop || guest != null); spin++) {
         if (!turn.hasQueuedThreads() && turn.tryLock()) {

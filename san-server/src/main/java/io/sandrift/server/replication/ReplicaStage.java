@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The stage that takes the requests of replicated partitions, and hands all others on. Safe for all
- * threads.
+ * The stage of the request path that passes requests for replicated partitions to their replicas, and all others to the next stage. Thread-safe.
  */
 final class ReplicaStage implements Stage {
   private final LineageReplicas volume;

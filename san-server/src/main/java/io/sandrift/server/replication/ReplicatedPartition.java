@@ -22,8 +22,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings block requests to a partition's replica. Reads stay on the thread that asks while the
- * lease holds; changes take a turn of the loop.
+ * Translates block requests for one replicated partition into calls of its {@link Replica}. Reads run on the calling thread while the lease holds; writes run on the {@link ReplicaLoop}.
  */
 final class ReplicatedPartition implements Stage {
   private final Replica replica;
@@ -75,7 +74,7 @@ final class ReplicatedPartition implements Stage {
   /**
    * Takes no more changes.
    *
-   * @param then run when those under way have ended
+   * @param then run when those in flight have ended
    */
   void drain(Runnable then) {
     isDraining = true;

@@ -46,7 +46,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All replicas of this server, from start to stop. Safe for all threads. */
+/**
+ * The replication service of one server. It opens and closes each lineage's replicas, dispatches the other servers' replication messages, runs the periodic tick, and hands over its primary roles at shutdown. Thread-safe.
+ */
 public final class Replication implements ReplicaControl, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
   private static final Duration TICK = Duration.ofMillis(50);
@@ -145,7 +147,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             partition -> heldBack.contains(partition));
   }
 
-  /** Leaves the copies that are aside out of their sets from now on. */
+  /** Sets the source that says which slow replicas are to be kept out of their in-sync sets. */
   public void follow(SlowCopies copies) {
     environment.follow(copies);
   }
@@ -263,7 +265,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    * Only a message that begins an exchange opens a volume; the others belong to a link that has
    * ended.
    *
-   * @param bytes hold a write's data; lent for this call
+   * @param bytes hold a write's data; valid during this call
    */
   private void openAndHandle(
       ServerId from, Message message, ByteBuf bytes, Consumer<Answer> reply) {
@@ -362,7 +364,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     context.replicas().handle(from, message, reply);
   }
 
-  /** Only the one copy that a partition can do without stays out, and never a rebuild's new one. */
+  /** Whether this server refuses to resync because it keeps pausing. That applies only if the partition can do without this one replica, and never to the new replica of a rebuild. */
   private boolean staysOut(LineageReplicas volume, Message.Open open) {
     PartitionEntry entry = open.entry();
     Location location = volume.extents().location(open.partition().number());
@@ -452,7 +454,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
   }
 
-  /** Has a unit compared in all copies, and repaired; see {@link Replica#compare}. */
+  /** Compares a stripe unit in all replicas, and repairs it; see {@link Replica#compare}. */
   public CompletableFuture<Answer> compare(VolumeId id, long unit, boolean keepsPrimary) {
     LineageReplicas volume = volumes.get(id);
     List<ReplicaLifecycle> all = volume == null ? List.of() : volume.lifecycles();

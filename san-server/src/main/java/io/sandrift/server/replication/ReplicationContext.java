@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /**
  * The parts that all replicated volumes of a server share.
  *
- * @param suspect told of each server that has fallen out of a set
+ * @param suspect told of each server that has fallen out of an in-sync set
  * @param changed told when a map or the role of a replica has changed
  * @param isHeldBack whether a resync must take no space; see {@link ReplicaControl#holdBack}
  */

@@ -16,21 +16,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the next grain to copy among all resyncs that this server feeds: first from the partition
- * with the fewest replicas, then from the oldest resync. On the loop; the figures are for any
- * thread.
+ * Schedules the copying of all resyncs for which this server is the source. The partition with the fewest in-sync replicas goes first, then the oldest resync. It runs on the {@link ReplicaLoop}; any thread may read its statistics.
  *
- * <p>Each disk that is read has a window of its own. Their sum is limited too, because leases and
- * hosts' writes share the link: that limit grows while the receivers answer promptly.
+ * <p>Each source disk has its own window of grains in flight. Their sum is limited too, because lease renewals and hosts' writes share the network link. That limit grows while the receivers answer promptly.
  */
 final class ResyncScheduler {
-  /** So many grains (1 MiB) may always be in flight, and the limit grows by as many at a time. */
+  /** This many grains (1 MiB) may always be in flight, and the limit grows by as many at a time. */
   static final int WINDOW = 16;
 
   /** The most grains (4 MiB) in flight from one disk. */
   static final int DISK_WINDOW = 64;
 
-  /** How many grains may wait for slow parts, which would otherwise soon hold all places. */
+  /** The limit on grains in flight for resyncs with a slow disk or link, which would otherwise soon fill the window. */
   static final int SLOW_WINDOW = 4;
 
   /** A later answer of a receiver shows that grains queue on the way. */
@@ -70,7 +67,7 @@ final class ResyncScheduler {
     final BooleanSupplier isSlow;
     final Queue<Copy> copies = new ArrayDeque<>();
 
-    /** Grains that are under way, or whose pause isn't over. */
+    /** Grains that are in flight, or whose pause isn't over. */
     int busy;
 
     int pauses;
@@ -123,7 +120,7 @@ final class ResyncScheduler {
    * See {@code ReplicaEnvironment.inTurn}.
    *
    * @param disk has the partition here
-   * @param isSlow whether the resync reads from a slow part now, or writes to one
+   * @param isSlow whether the resync currently reads or writes through a slow disk or link
    */
   void add(
       PartitionId partition, ServerId to, int disk, int inSync, BooleanSupplier isSlow, Copy copy) {

@@ -10,9 +10,7 @@ import java.util.BitSet;
 import java.util.function.IntFunction;
 
 /**
- * The sectors that a store can read of a range, in the view with that number. On the wire: the
- * number, then the bytes, the lost sectors and the doubted ones, each preceded by its length. Only
- * an answer has the last.
+ * The sectors of a range that a store can still read in one view, as they are sent for a repair. The encoding is the view's number, then the bytes, the lost sectors and the unverified sectors, each preceded by its length. Only an answer has the unverified sectors.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
 
@@ -34,7 +32,7 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
     return put(put(putBytes(out), sectors.lost()), sectors.doubted());
   }
 
-  /** A doubted sector repairs nothing, so it goes as lost. */
+  /** An unverified sector repairs nothing, so it is sent as lost. */
   ByteBuf writeRepairTo(ByteBuf out) {
     return put(putBytes(out), sectors.flawed());
   }

@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The real clock, network and ZooKeeper, as replicas see them. On the loop. */
+/**
+ * The production {@link ReplicaEnvironment}: connects the replication protocol to the real clocks, network and ZooKeeper. It runs on the {@link ReplicaLoop}.
+ */
 final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private static final Logger LOG = LoggerFactory.getLogger(ServerReplicaEnvironment.class);
 

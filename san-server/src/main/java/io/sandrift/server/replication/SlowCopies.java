@@ -3,19 +3,21 @@ package io.sandrift.server.replication;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.PartitionId;
 
-/** What replicas and the planner tell each other. Called in the replicas' turns; must not block. */
+/**
+ * Tells replication which replicas the planner considers slow, and reports the other servers' response times to the planner. It is called on the {@link ReplicaLoop}, and must not block.
+ */
 public interface SlowCopies {
 
   SlowCopies NONE = (partition, server, others) -> false;
 
   /**
-   * Whether another server's copy is aside, and this server's is fit to go on without it.
+   * Whether another server's replica is to be kept out of the in-sync set as slow, and this server's is fit to continue without it.
    *
    * @param others how many copies are in sync without it
    */
   boolean isAside(PartitionId partition, ServerId server, int others);
 
-  /** Whether this server's copy, or that of the other server, is on a slow part. */
+  /** Whether this server's copy, or that of the other server, is on a slow disk or behind a slow link. */
   default boolean isEitherSlow(PartitionId partition, ServerId other) {
     return false;
   }

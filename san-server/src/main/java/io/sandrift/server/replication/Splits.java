@@ -6,8 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What replication needs to know about splits. Of servers that run and can't reach each other, one
- * side goes on, and the others yield. Safe for all threads; never blocks.
+ * Tells replication how to behave in a network split, where running servers cannot reach each other. One side of the split keeps serving, and the others yield their partitions to it. Thread-safe; no method blocks.
  */
 public interface Splits {
   /** For a server that never yields. */
@@ -30,7 +29,7 @@ public interface Splits {
   }
 
   /**
-   * Whether this server should leave the sets that it shares with that one.
+   * Whether this server should leave the in-sync sets that it shares with that one.
    *
    * @param volume null to ask about all volumes at once
    */

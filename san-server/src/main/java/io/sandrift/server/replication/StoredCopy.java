@@ -39,8 +39,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's bytes in the store, and its marks and record in the ledger. Offsets count within
- * the partition: its units, one after the other. A range lies in one unit. On the loop.
+ * The production {@link LocalCopy}: keeps a partition's data in the store, and its resync marks and record in the disk's replica metadata. Offsets count within the partition, as if its stripe units were contiguous. A range lies within one stripe unit. Use it on the {@link ReplicaLoop}.
  */
 final class StoredCopy implements LocalCopy {
   /** The delay before a retry when the store's queue is full, which doesn't count as a failure. */
@@ -87,7 +86,7 @@ final class StoredCopy implements LocalCopy {
     return new Range(unit / layout.partitions() * layout.unitBytes() + offset, length);
   }
 
-  /** Gives up ownership of the ledger, even if the replica still has operations in flight. */
+  /** Stops changing the replica's metadata, even if the replica still has operations in flight. */
   void close() {
     isClosed = true;
   }
@@ -325,7 +324,7 @@ final class StoredCopy implements LocalCopy {
     return store.extents().isFull();
   }
 
-  /** Rewrites lost or doubted sectors. This needs no mark, since no host has read them. */
+  /** Rewrites lost or unverified sectors. This needs no mark, since no host has read them. */
   private void repair(Range range, SalvagedSectors good, Consumer<Written> then) {
     if (!isWholeSectors(range) || good.length() != range.length()) {
       then.accept(Written.FAILED);

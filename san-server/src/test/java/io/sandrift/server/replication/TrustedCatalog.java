@@ -4,7 +4,9 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
-/** For tests in which neither disks nor ZooKeeper go back. */
+/**
+ * A stub of {@link CatalogChecks} for tests in which no disk or ZooKeeper is restored from a backup.
+ */
 public final class TrustedCatalog implements CatalogChecks {
   @Override
   public CompletableFuture<?> save(VolumeId lineage) {

@@ -34,12 +34,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * An open disk of this server. It opens, recovers and closes its store, its ledger and its write
- * log. Safe for all threads.
+ * An open disk of this server, with its health state. It opens, recovers and closes the disk's store, replica metadata and write log. Thread-safe.
  *
- * <p>The first disk is the data directory. It also holds the copy of the catalog, so its health is
- * the server's, and here it always counts as working. An added disk is judged on its own, and no
- * event loop waits for it.
+ * <p>The first disk is the data directory. It also holds the saved catalog, so its health is the server's, and here it always counts as working. An added disk has its own health state, and no event loop waits for it.
  *
  * <pre>
  *   open ─▶ WORKING ◀──▶ FAILED       each of the two ──a sync fails──▶ SYNC_FAILED
@@ -47,7 +44,7 @@ import java.util.concurrent.TimeoutException;
  *              └──▶ HUNG ◀─┴────────────────────────────────────────────────┘       any ─▶ GONE
  * </pre>
  *
- * <p>Any other transition is a fault of the program. The disk then stays as it is: out of use.
+ * <p>Any other transition is a bug. The disk then keeps its state, and stays out of use.
  */
 public final class Disk implements AutoCloseable {
   /** The number of the data directory. */
@@ -59,11 +56,11 @@ public final class Disk implements AutoCloseable {
   /** Whether a disk can be used. */
   public enum State {
     WORKING,
-    /** I/O is under way, and none of it ends. */
+    /** I/O is in flight, and none of it completes. */
     HUNG,
     /** All recent I/O has failed, or the file system has shut down. That may pass. */
     FAILED,
-    /** A sync has failed, so writes may be lost. Only opening the disk again mends that. */
+    /** A sync has failed, so writes may be lost. Only reopening the disk clears this state. */
     SYNC_FAILED,
     /** The disk isn't at its path any more, or is being closed. */
     GONE;
@@ -158,7 +155,7 @@ public final class Disk implements AutoCloseable {
     return foundClass;
   }
 
-  /** Sets the class that holds unless an administrator names one. */
+  /** Sets the detected disk class, which applies unless an administrator names one. */
   public void setFoundClass(String found) {
     foundClass = found;
   }
@@ -188,7 +185,7 @@ public final class Disk implements AutoCloseable {
   /**
    * The state that the disk should have now. Never waits for the disk.
    *
-   * @param isUnmounted whether it has left its path
+   * @param isUnmounted whether it is no longer mounted at its path
    */
   public State judge(boolean isUnmounted) {
     if (store.health().isHung()) {

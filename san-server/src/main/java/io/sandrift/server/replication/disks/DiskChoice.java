@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Chooses disks for new copies, by free space. Pure. */
+/**
+ * Distributes new replicas over a server's disks, in proportion to their free space. It does no I/O.
+ */
 public final class DiskChoice {
   private DiskChoice() {}
 

@@ -29,8 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Keeps new copies in one class of disk. The class of a volume that isn't pinned is stored nowhere:
- * each of its servers comes to the same choice from the same figures. Safe for all threads.
+ * Places a volume's new replicas on one class of disk (such as NVMe or HDD), and polls the other servers for their free space in each class. The class of a volume that isn't pinned to one is not stored: each of its servers makes the same choice from the same figures. Thread-safe.
  */
 public final class DiskClasses implements AutoCloseable {
   private static final Topic<Boolean, Free> FREE =
@@ -50,7 +49,7 @@ public final class DiskClasses implements AutoCloseable {
   private final PeerCalls peers;
   private final Worker thread;
 
-  /** Empty for a server that didn't answer the last question. */
+  /** Empty for a server that didn't answer the last request. */
   private final Map<ServerId, Optional<Free>> heard = new ConcurrentHashMap<>();
 
   public DiskClasses(
@@ -105,8 +104,7 @@ public final class DiskClasses implements AutoCloseable {
   }
 
   /**
-   * The servers that lack a volume's class, or had no room in it when last asked. Its class is its
-   * pin, or else the one that all its copies here are on.
+   * The servers that lack a volume's class, or had no free space in it when last asked. Its class is the one that it is pinned to, or else the one that all its copies here are on.
    */
   public Set<ServerId> lackingClassOf(LineageSpec volume) {
     String name = volume.diskClass().isEmpty() ? classInUse(volume).orElse("") : volume.diskClass();
@@ -140,11 +138,11 @@ public final class DiskClasses implements AutoCloseable {
     return "A partition can't span disks: add larger ones"
         + (partitions <= volume.partitions()
             ? ""
-            : ", or go on with a copy that has more partitions: 'sandrift volume create NEW --from %s --independent --partitions %d'"
+            : ", or continue with a copy that has more partitions: 'sandrift volume create NEW --from %s --independent --partitions %d'"
                 .formatted(volume.name(), partitions));
   }
 
-  /** The size of disk that so many servers have; 0 if that isn't known. */
+  /** The largest disk size that at least this many servers have; 0 if that isn't known. */
   private long largestDisk(int servers) {
     List<Long> sizes =
         members.get().stream()
@@ -196,7 +194,7 @@ public final class DiskClasses implements AutoCloseable {
             .orElse(0));
   }
 
-  /** Spares the trash where another disk of the class has room. */
+  /** Avoids disks on which the trash would have to be purged, if another disk of the class has free space. */
   private List<Disk> suitable(LineageSpec volume, PartitionMap map, List<Disk> candidates) {
     List<Disk> ofClass = ofClass(volume, map, candidates);
     if (ofClass.size() == 1) {
@@ -207,7 +205,7 @@ public final class DiskClasses implements AutoCloseable {
     return roomy.isEmpty() ? ofClass : roomy;
   }
 
-  /** Falls back to the fastest class with room: a copy matters more than its class. */
+  /** Falls back to the fastest class with free space: a copy matters more than its class. */
   private List<Disk> ofClass(LineageSpec volume, PartitionMap map, List<Disk> candidates) {
     if (candidates.stream().map(this::classOf).distinct().count() < 2) {
       return candidates;

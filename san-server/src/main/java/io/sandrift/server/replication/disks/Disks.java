@@ -47,10 +47,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open disks of this server, and the locations of its lineages on them. Safe for all threads.
+ * The registry of this server's open disks. It assigns each local partition to a disk (its location), opens lineages on those disks, and erases orphaned data. Thread-safe.
  *
- * <p>Methods that open lineages or change locations block, and exclude each other. The others take
- * no lock.
+ * <p>Methods that open lineages or change locations block, and exclude each other. The others take no lock.
  */
 public final class Disks {
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
@@ -126,7 +125,7 @@ public final class Disks {
     return working().stream().filter(disk -> records.takesCopies(disk.number())).toList();
   }
 
-  /** Those of them that aren't slow, if there are any. */
+  /** The disks for new replicas that aren't slow; all of them if each is slow. */
   private List<Disk> preferred() {
     List<Disk> all = takingCopies();
     List<Disk> fast = all.stream().filter(disk -> !disk.isSlow()).toList();
@@ -187,7 +186,7 @@ public final class Disks {
   // ---- Disks that come and go.
 
   /**
-   * Adds a disk whose copies are current, or have left their sets. Call {@link #reopenLocations}
+   * Adds a disk whose copies are current, or have been removed from their in-sync sets. Call {@link #reopenLocations}
    * next.
    */
   public void add(Disk disk) {
@@ -522,7 +521,7 @@ public final class Disks {
   }
 
   /**
-   * Erases a partition's leftovers from a disk, as long as the verdict is {@link Verdict#ERASE}.
+   * Erases a partition's orphaned data from a disk, as long as the verdict is {@link Verdict#ERASE}.
    */
   public void eraseStray(LineageSpec spec, int partition, PartitionEntry entry, Disk disk)
       throws StoreException {
@@ -588,11 +587,11 @@ public final class Disks {
 
   private static void require(IoStatus status) throws StoreException {
     if (status != IoStatus.OK) {
-      throw new StoreException("leftovers on a disk can't be freed: " + status);
+      throw new StoreException("orphaned data on a disk can't be freed: " + status);
     }
   }
 
-  /** Records the locations that the disks know better, of partitions that nothing uses. */
+  /** Corrects the recorded locations of unused partitions whose data are found on another disk. */
   private void correctLocations(LineageSpec spec, PartitionMap map, IntPredicate isUnused) {
     Map<Integer, Integer> found = foundElsewhere(spec, map);
     found.keySet().removeIf(partition -> !isUnused.test(partition));
@@ -762,7 +761,7 @@ public final class Disks {
                 disk.ledger().volume(spec.id(), spec.partitions())));
   }
 
-  // ---- Sums.
+  // ---- Totals.
 
   /** The space of all working disks. A disk that is being emptied offers none. */
   public StoreUsage usage() {
@@ -778,7 +777,7 @@ public final class Disks {
     return new StoreUsage(capacity, allocated, reclaiming);
   }
 
-  /** How many writes have taken a way since the server's start. */
+  /** How many writes have taken a write path since the server's start. */
   public long writes(WriteWay way) {
     return first.store().writes(way).sum();
   }

@@ -4,7 +4,9 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.util.Optional;
 import java.util.Set;
 
-/** The durable records of this server's disks and locations. Safe for all threads. */
+/**
+ * The durable records of which disks this server has, and which of them holds each partition. Thread-safe.
+ */
 public interface LocationRecords {
 
   /** Whether a disk was ever added. Until then, no locations are recorded. */

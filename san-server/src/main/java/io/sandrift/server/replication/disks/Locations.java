@@ -38,7 +38,7 @@ public final class Locations {
     return new Locations(disks, UNKNOWN, lastMove);
   }
 
-  /** The highest move number given out, also to disks that are away; 0 until a location changes. */
+  /** The highest move number given out, also to missing disks; 0 until a location changes. */
   public long lastMove() {
     return lastMove;
   }

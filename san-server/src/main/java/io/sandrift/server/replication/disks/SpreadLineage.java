@@ -33,8 +33,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lineage's share of this server, over all its disks. It sends each request to the location of
- * its partition. Safe for all threads.
+ * Routes the requests for one lineage to the local disk that holds each partition, and adds up the lineage's space over all those disks. Thread-safe.
  */
 public final class SpreadLineage implements Stage, ExtentUsage {
   /**

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * What this server's disks have of one partition, as {@link LocationChoice} asks for it. Doesn't
- * block.
+ * Tells {@link LocationChoice} what each of this server's disks holds of one partition. No method blocks.
  */
 record StoredCopies(Disks disks, LocationRecords records, LineageSpec spec, int partition)
     implements LocationChoice.DiskFacts {

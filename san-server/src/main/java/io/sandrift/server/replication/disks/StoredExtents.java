@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** A view of the space that a lineage takes at its locations, which needs no open lineage. */
+/**
+ * A read-only view of the space that a lineage has allocated on this server's disks. It works while the lineage is closed, too.
+ */
 record StoredExtents(LineageSpec spec, Locations locations, Map<Integer, LineageStore> stores)
     implements ExtentUsage {
   @Override

@@ -7,11 +7,9 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * Whether all writes to a volume's replicas here are synced, so that a power cut takes nothing from
- * them. No write begins until the disk says "dirty". A volume without a row is dirty.
+ * A volume's persistent clean/dirty flag on one disk. Clean means that all writes to its replicas there are synced, so a power cut loses none. No write begins until "dirty" is durable. A volume without a row is dirty.
  *
- * <p>The row is a key and one byte. Safe for all threads; the lock is never held while the disk
- * works.
+ * <p>The row is a key and one byte. Thread-safe; the lock is never held during disk I/O.
  */
 final class CleanFlag implements TableChange {
 
@@ -33,7 +31,7 @@ final class CleanFlag implements TableChange {
   /** What the row should say. */
   private volatile boolean isClean;
 
-  /** Whether the disk says "dirty", and no commit that says otherwise is under way. */
+  /** Whether the disk says "dirty", and no commit that says otherwise is in progress. */
   private volatile boolean isDurablyDirty = true;
 
   private boolean isStagedDirty;
@@ -94,7 +92,7 @@ final class CleanFlag implements TableChange {
       if (!isDurable && !isRetired) {
         waiters.add(then);
         if (isStagedDirty) {
-          waiters.stage(); // the commit that is under way serves this caller too
+          waiters.stage(); // the commit in progress serves this caller too
         }
         return;
       }

@@ -4,8 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bit for each grain of a span, in words of 32. Only regions that are partly marked take heap.
- * For one thread at a time.
+ * An in-memory bitmap with one bit for each grain of a {@link Span}, in words of 32 bits. Only regions that are partly marked take heap. Not thread-safe.
  */
 final class GrainBits {
   static final int REGION_WORDS = GrainPage.WORDS / Span.REGIONS;
@@ -56,7 +55,7 @@ final class GrainBits {
     return count;
   }
 
-  /** The regions with at least so many grains, which is one or more. */
+  /** The regions with at least this many marked grains; the number must be positive. */
   long regionsWith(int grains) {
     long found = 0;
     for (int region = 0; region < Span.REGIONS && regions != null; region++) {

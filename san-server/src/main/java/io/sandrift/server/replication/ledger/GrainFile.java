@@ -8,11 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The file of grain marks. Page 0 has the format. Owned by the ledger's thread.
+ * The file that holds the resync bitmaps at grain resolution, with one {@link GrainPage} for each {@link Span}. Page 0 holds the format number. Only the ledger's thread uses it.
  *
- * <p>The marks are on the heap. A commit writes a span's page with all grains of its regions, which
- * therefore count whole after a kill. Only an orderly stop writes the exact marks of those regions.
- * The file grows in segments that are written and synced before their use.
+ * <p>The current marks are on the heap. A commit writes a segment's page with every grain of its marked regions set, so after a kill those regions are resynced completely. Only an orderly stop writes their exact marks. The file grows in steps that are written and synced before their use.
  */
 final class GrainFile {
 
@@ -45,7 +43,7 @@ final class GrainFile {
     filledBytes = Math.min(file.size(), keptBytes);
   }
 
-  /** The file grows if it lacks the page, which then is not whole. */
+  /** The file grows if it lacks the page, which then fails its checksums. */
   GrainPage page(int number) throws IOException {
     growFor(number);
     return new GrainPage(read(number), number);

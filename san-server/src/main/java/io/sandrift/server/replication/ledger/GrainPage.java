@@ -4,8 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 
 /**
- * The grain marks of one span, in words of 32. Each word shares eight aligned bytes with its check,
- * so damage shows.
+ * One 4 KiB page of the {@link GrainFile}: the resync marks of one {@link Span}, in words of 32 bits. Each word shares eight aligned bytes with its checksum, so damage is detected.
  */
 final class GrainPage {
 

@@ -17,7 +17,7 @@ final class GroupCommit {
   /** Guarded by this. */
   private final Set<TableChange> waiting = new LinkedHashSet<>();
 
-  /** Changes that the write log stands for, until it asks. Guarded by this. */
+  /** Changes that the write log covers, deferred until its next checkpoint. Guarded by this. */
   private final Set<TableChange> deferred = new LinkedHashSet<>();
 
   GroupCommit(LedgerTable table, Runnable wake) {
@@ -51,8 +51,7 @@ final class GroupCommit {
   }
 
   /**
-   * Runs on the ledger's thread. Failed changes wait for the next run. A change that finds no room
-   * for a new row doesn't hold up the others.
+   * Runs on the ledger's thread. Failed changes wait for the next run. A change that finds no space for a new row doesn't hold up the others.
    */
   void run(DiskWaits.Wait waits) throws IOException {
     List<TableChange> changes = takeWaiting();

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records and marks of all replicas in one store. Safe for all threads except the ledger's own:
- * a callback given to a {@link PartitionLedger} must not call a blocking method here.
+ * Stores the replication metadata of one disk durably: each replica's record, its resync bitmap, and each volume's clean flag. After a crash, they show which replicas may lack writes, and which grains must be resynced.
+ *
+ * <p>Any thread may call it except the ledger's own: a callback given to a {@link PartitionLedger} must not call a blocking method here.
  */
 public final class Ledger implements AutoCloseable {
 

@@ -15,9 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the ledger at startup, and accounts for a power cut and for damage. Each conclusion is made
- * durable before the damage that led to it is repaired, so recovery may be interrupted at any
- * point. Used once, by one thread.
+ * Loads a disk's replica metadata at startup, and downgrades the records of replicas that a power cut or damaged metadata may have affected. Each conclusion is made durable before the damage that led to it is repaired, so recovery may be interrupted at any point. Used once, by one thread.
  */
 final class LedgerRecovery {
 
@@ -56,7 +54,7 @@ final class LedgerRecovery {
     boolean areRegionsWhole =
         tables.regions().read((row, content) -> spans.put(row, RegionRow.read(content)));
     restoreFlags(lastRun != null && lastRun.hasFlags());
-    // Without that row, nothing vouches for the others. The ledger's last sync may fail after the
+    // Without that row, nothing confirms that the others are current. The ledger's last sync may fail after the
     // store has closed.
     hasLostWrites |= lastRun == null || lastRun.state() == RunRow.State.SYNC_FAILED;
     arePagesLost = hasLostWrites || lastRun == null || !lastRun.leftGrainMarksTo(thisRun);

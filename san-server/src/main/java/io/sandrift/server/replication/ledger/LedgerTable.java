@@ -15,17 +15,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbered rows of a fixed length, kept twice. A commit writes and syncs the first file, then the
- * second. So a torn write leaves one whole copy, and damage to one file doesn't bring an older row
- * back. Rows are written in place, which needs no free space.
+ * A crash-safe table of fixed-length, checksummed rows, mirrored in two files. A commit writes and syncs the first file, then the second. So a torn write leaves one intact copy, and damage to one file doesn't bring an older row back. Rows are written in place, which needs no free space.
  *
  * <pre>
  *   a row   content (60 bytes, zeros if free), CRC-32C of store id, row number and content (4)
  *   row 0   format (4), number of rows (4)
  * </pre>
  *
- * <p>As the store's id is in the checksum, no row is ever taken for another store's. Owned by the
- * ledger's thread.
+ * <p>The checksum covers the store's id, so no row is ever mistaken for another store's. Only the ledger's thread uses a table.
  */
 final class LedgerTable {
 
@@ -51,7 +48,7 @@ final class LedgerTable {
   private final Map<Integer, byte[]> changed = new TreeMap<>();
   private final CRC32C crc = new CRC32C();
 
-  /** What a checksum covers: the store's id, then room for a row's number and content. */
+  /** What a checksum covers: the store's id, then space for a row's number and content. */
   private final ByteBuffer covered;
 
   private int rows;

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All that the ledger keeps on the disk. */
+/**
+ * The open tables and files that hold one disk's replica metadata.
+ */
 record LedgerTables(
     LedgerTable run,
     LedgerTable records,

@@ -15,7 +15,9 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ledger's thread. It commits what waits, tries again what failed, and watches the store. */
+/**
+ * The thread that writes one disk's replica metadata. It commits the pending changes, retries failed commits, and records a failed sync of the data store.
+ */
 final class LedgerWriter {
 
   private static final Logger LOG = LoggerFactory.getLogger(LedgerWriter.class);

@@ -12,7 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The ledgers of one volume's partitions, each made when it is asked for. Safe for all threads. */
+/**
+ * The replica metadata of one lineage on one disk: its clean flag, and a {@link PartitionLedger} for each partition, created on demand. Thread-safe.
+ */
 public final class LineageLedger {
 
   private final VolumeId id;

@@ -5,8 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The saved records and move numbers of one volume's partitions. Equal records are kept once.
- * Guarded by its {@link LineageLedger}.
+ * Holds the replica records and move numbers of a volume's unused partitions in little memory: equal records share one object. Guarded by its {@link LineageLedger}.
  */
 final class PackedRecords {
 

@@ -4,7 +4,9 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** A row's partition: the volume's id (16 bytes), and the partition's number plus one (4). */
+/**
+ * The key at the start of a metadata row: the volume's id (16 bytes), and the partition's number plus one (4).
+ */
 record PartitionKey(VolumeId volume, int partition) {
 
   static PartitionKey read(ByteBuffer row) {

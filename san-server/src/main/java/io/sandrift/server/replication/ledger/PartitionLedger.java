@@ -5,8 +5,7 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
 /**
- * The persistent state of one replica: its record, and which of its grains have changed. Called by
- * one event loop at a time, and never waits for the disk. Callbacks run on any thread.
+ * The durable metadata of one replica: its record, and its resync bitmap. It is called by one event loop at a time, and never waits for the disk. Callbacks run on any thread.
  */
 public interface PartitionLedger {
 
@@ -18,7 +17,7 @@ public interface PartitionLedger {
     boolean isEmpty(int firstGrain, int count);
   }
 
-  /** Whether a write waits for its marks. A logged one doesn't: its record stands for them. */
+  /** Whether a write waits for its marks. A logged write doesn't, since a replay of its log record restores them. */
   enum Writer {
     /** It waits, so they are saved at once. */
     UNLOGGED,

@@ -4,7 +4,9 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 
-/** A partition's record, and its pending commit. Its lock is never held during disk I/O. */
+/**
+ * Holds one partition's replica record and move number, and saves them through a {@link GroupCommit}. Its lock is never held during disk I/O.
+ */
 final class PartitionRecord implements TableChange {
 
   private final PartitionKey key;

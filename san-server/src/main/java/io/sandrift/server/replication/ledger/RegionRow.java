@@ -3,13 +3,11 @@ package io.sandrift.server.replication.ledger;
 import java.nio.ByteBuffer;
 
 /**
- * A row of the region marks: key, the span's number (4 bytes), a bit for each region (8), whether
- * the span is exact (1), and the regions again (8).
+ * The stored form of a {@link Span}'s coarse marks: key, the segment's number (4 bytes), a bit for each 16 MiB region (8), whether the segment is exact (1), and the regions again (8).
  *
- * <p>Earlier versions read only the first regions, and write zeros behind them. So an exact span
- * has all of those bits set.
+ * <p>Earlier versions read only the first field of regions, and write zeros after it. So an exact segment has all bits of that field set.
  *
- * @param regions the regions that count whole unless the page is trusted
+ * @param regions the regions that count as completely marked unless the page is trusted
  * @param isExact whether the page has durable marks outside these regions
  */
 record RegionRow(PartitionKey key, int span, long regions, boolean isExact) {

@@ -16,8 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's marks, shared by its replica and the ledger's thread. The lock is never held during
- * a write or a sync, and a grain that is marked already takes none.
+ * A partition's write-intent bitmap: it marks each grain before it is written, so that a resync copies only what may differ. The replica and the ledger's thread share it. The lock is never held during a write or a sync, and a grain that is already marked needs no lock.
  */
 final class ResyncBitmap implements TableChange {
 
@@ -35,10 +34,10 @@ final class ResyncBitmap implements TableChange {
   /** By number; null where nothing was ever marked. */
   private volatile @Nullable Span[] spans = NO_SPANS;
 
-  /** Like the next field, it takes no memory while it is empty: most partitions are at rest. */
+  /** Like the next field, it takes no memory while it is empty: most partitions are idle. */
   private Set<Span> changed = Set.of();
 
-  /** The rows of the commit that is under way. */
+  /** The rows of the commit in progress. */
   private Map<Span, RegionRow> staged = Map.of();
 
   private boolean isRetired;
@@ -157,7 +156,7 @@ final class ResyncBitmap implements TableChange {
     }
   }
 
-  /** The page is whole before a row points to it. */
+  /** The page is initialized before a row points to it. */
   private void place(Span span, LedgerTable table) throws IOException {
     int row = table.freeRow();
     grains.provide(row);
@@ -199,7 +198,7 @@ final class ResyncBitmap implements TableChange {
     waiters.answer(false);
   }
 
-  /** Refuses all marks from now on, and gives up its rows and their pages. */
+  /** Refuses all marks from now on, and releases its rows and their pages. */
   void retire(Collection<Integer> rows) {
     synchronized (this) {
       all().stream().map(Span::row).filter(row -> row != LedgerTable.NO_ROW).forEach(rows::add);

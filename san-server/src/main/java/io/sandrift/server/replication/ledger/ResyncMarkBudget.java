@@ -4,20 +4,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts one disk's marks, to bound what a crash leaves to compare. A region that is marked whole
- * spares later writes a sync, and costs 16 MiB of comparing. Safe for all threads.
+ * Limits how much of one disk the resync bitmaps mark in whole regions, to bound the resync after a crash. Marking a whole region spares later writes a sync, but adds 16 MiB to compare. Thread-safe.
  */
 final class ResyncMarkBudget {
-  /** So many regions (512 MiB) are marked whole for any write. */
+  /** This many regions (512 MiB) are marked whole for any write. */
   static final int SPARE_REGIONS = 32;
 
-  /** So many more (1.5 GiB) stay marked whole through a clearing, if they are busy. */
+  /** This many more (1.5 GiB) stay marked whole through a clearing, if they are busy. */
   static final int BUSY_REGIONS = 96;
 
   /** The most regions that stay marked whole through a clearing. */
   static final int KEPT_REGIONS = SPARE_REGIONS + BUSY_REGIONS;
 
-  /** So many spans have their empty regions marked. Each takes a row and a page. */
+  /** At most this many segments have their empty regions marked. Each takes a row and a page. */
   static final int EMPTY_SPANS = 2048;
 
   private final AtomicInteger regions = new AtomicInteger();

@@ -6,20 +6,15 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The marks of 1 GiB of a partition: 64 regions of 256 grains. A set of regions is a {@code long}.
+ * A segment of a resync bitmap that covers 1 GiB of a partition: 64 regions of 256 grains. A set of regions is a {@code long}.
  *
- * <p>A grain may be written once its mark would outlast a power cut. Either the row has its region,
- * which then counts whole, or the span is exact: its page is synced with the grain. Regions are for
- * streams, for busy places, and for whatever the {@link ResyncMarkBudget} has to spare.
+ * <p>A grain may be written once its mark would survive a power cut. Either the segment's {@link RegionRow} has the grain's region, which then counts as completely marked, or the segment is <em>exact</em>: its {@link GrainPage} is synced with the grain's bit. Whole regions are marked for sequential writes, for busy areas, and as far as the {@link ResyncMarkBudget} has regions to spare.
  *
- * <p>The row also has <em>empty</em> regions, which held no data when they were marked. A resync
- * reads only what was written there, so only those grains count against that budget.
+ * <p>The row also has <em>empty</em> regions, which held no data when they were marked. A resync reads only what was written there, so only those grains count against the budget.
  *
- * <p>The page has the grain marks of both generations; only the heap knows which are young, that is
- * made since the last turn. A turn thus changes no file, a drop only takes old marks away, and
- * after a restart all marks are young. No kill can lose one.
+ * <p>Marks are cleared in two generations. The page has both; only the heap knows which marks are young, that is, made since the last rotation. So a rotation changes no file, a drop only removes old marks, and after a restart all marks are young. No kill can lose a mark.
  *
- * <p>Guarded by its partition's lock, but for {@link #isWritable}.
+ * <p>Guarded by its partition's lock, except for {@link #isWritable}.
  */
 final class Span {
 
@@ -32,7 +27,7 @@ final class Span {
   /** A spare region stays marked for this many clearings after its last grain was marked. */
   static final int STICKY_CLEARINGS = 8;
 
-  /** A region with so many marked grains is busy. */
+  /** A region with this many marked grains is busy. */
   static final int BUSY_GRAINS = REGION_GRAINS / 4;
 
   /** A stream marks one region ahead of itself for every so many words that it has filled. */
@@ -62,10 +57,10 @@ final class Span {
   /** What the row says on the disk; null if that isn't known. */
   private @Nullable RegionRow saved;
 
-  /** The grains that the commit under way makes durable. */
+  /** The grains that the commit in progress makes durable. */
   private GrainBits stagedGrains = NO_GRAINS;
 
-  // Marked on the disk, and in every commit that is under way.
+  // Marked on the disk, and in every commit in progress.
   private volatile long durableRegions;
   private volatile GrainBits durableGrains = NO_GRAINS;
 

@@ -4,7 +4,9 @@ import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
-/** A partition's ledger: a record, marks and its volume's flag. Each is saved by itself. */
+/**
+ * The {@link PartitionLedger} that combines a partition's record, its resync bitmap and its volume's clean flag. Each is saved separately.
+ */
 record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag flag)
     implements PartitionLedger {
 

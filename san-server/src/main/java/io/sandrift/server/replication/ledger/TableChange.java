@@ -2,7 +2,9 @@ package io.sandrift.server.replication.ledger;
 
 import java.io.IOException;
 
-/** One partition's contribution to a group commit. Called on the ledger's thread, one at a time. */
+/**
+ * A pending change of a metadata table, which takes part in a {@link GroupCommit}. Its methods are called on the ledger's thread, one at a time.
+ */
 interface TableChange {
 
   /** Writes what has to be durable before the rows that {@link #stage} puts. */

@@ -3,7 +3,9 @@ package io.sandrift.server.replication.protocol;
 import java.util.List;
 import java.util.Map;
 
-/** The answer to a {@link Message}. */
+/**
+ * The response to a {@link Message} of the replication protocol.
+ */
 public sealed interface Answer {
 
   /** Answers that carry no data. */
@@ -13,7 +15,7 @@ public sealed interface Answer {
     DURABLE,
     /** The receiver doesn't follow this link, the epoch is outdated, or it can't do this now. */
     REFUSED,
-    /** The receiver is still opening the volume, behind others; ask again. */
+    /** The receiver is still waiting to open the volume; retry. */
     OPENING,
     /** The receiver's store has failed. */
     FAILED,
@@ -47,27 +49,27 @@ public sealed interface Answer {
   /**
    * Answers {@link Message.AskReadLease}: the asker has every write that was acknowledged so far.
    *
-   * @param nanos for how long that stays so, counted from the question; may be 0
+   * @param nanos for how long that stays so, counted from the request; may be 0
    * @param finished all writes with smaller numbers have ended on all replicas
    */
   record ReadLease(long nanos, long finished) implements Answer {}
 
   /**
-   * To {@link Message.AskSalvage}.
+   * Answers {@link Message.AskSalvage}.
    *
-   * @param record the receiver's
+   * @param record the receiver's persistent replica state
    * @param isMarked whether it has marked the range's grain
    */
   record Salvaged(SalvagedRange salvage, ReplicaRecord record, boolean isMarked)
       implements Answer {}
 
-  /** To {@link Message.AskHistoryDigest} and {@link Message.AskViewDigest}. */
+  /** Answers {@link Message.AskHistoryDigest} and {@link Message.AskViewDigest}. */
   record Digested(Digest digest) implements Answer {}
 
-  /** To {@link Message.AskComparison}. */
+  /** Answers {@link Message.AskComparison}. */
   record Compared(List<Difference> differences) implements Answer {}
 
-  /** To {@link Message.AskStanding}. */
+  /** Answers {@link Message.AskStanding}: whether the receiver surely has all acknowledged writes. */
   enum Standing implements Answer {
     SURE,
     UNSURE,

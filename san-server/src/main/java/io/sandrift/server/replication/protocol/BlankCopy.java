@@ -7,12 +7,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Saves the first record of a replica whose entry is blank (the partition never had a primary).
- * Without a record, the replica could not become primary later.
+ * Saves the first {@link ReplicaRecord} of an empty replica of a new partition. Without a record, the replica could not become primary later.
  *
- * <p>The entry was read after this process started, and was still blank. So this server has lost no
- * write of the partition, even if its disk is new. If another member has become primary since, this
- * one is out of the in-sync set, and the record says only that it was once empty.
+ * <p>This is safe only while the partition's entry is blank, which means that it never had a primary. The entry was read after this process started, and was still blank. So this server has lost no write of the partition, even if its disk is new. If another member has become primary since, this one is out of the in-sync set, and the record says only that it was once empty.
  */
 final class BlankCopy {
 
@@ -77,8 +74,7 @@ final class BlankCopy {
   }
 
   /**
-   * On a lagging server, the record may wait behind those of many volumes. The members that ask
-   * hear so before they time out. A disk that hangs is found by its own watch.
+   * On a lagging server, the record may wait behind those of many volumes. The waiting members are told so before they time out. A hung disk is detected separately.
    */
   void tick(long now) {
     int stretch = replica.environment().stretch(replica.self());

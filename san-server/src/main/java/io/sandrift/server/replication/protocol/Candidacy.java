@@ -32,7 +32,7 @@ final class Candidacy {
   private long epoch;
   private long askAt;
 
-  /** When the wait for silent members ends; set with the first question of an epoch. */
+  /** When the wait for silent members ends; set with the first request of an epoch. */
   private long waitUntil;
 
   private long unanswered;

@@ -1,8 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * The blocks of 4 KiB that were written since some moment. Once it is full, all count as written.
- * Safe for all threads.
+ * A bounded set of the 4 KiB blocks that were written since some point in time. Once it overflows, every block counts as written. Thread-safe.
  */
 public final class ChangedBlocks {
 

@@ -1,6 +1,8 @@
 package io.sandrift.server.replication.protocol;
 
-/** The data of a read or write. Replicas pass it on and never look at it. */
+/**
+ * The opaque data of a read or write. The replication protocol passes it on, and never looks at its bytes.
+ */
 public interface Content {
 
   /** Whether this is the last part that {@link LocalCopy#readToCopy} returns for its grain. */
@@ -8,7 +10,7 @@ public interface Content {
     return true;
   }
 
-  /** Whether {@link LocalCopy#readToCopy} has found blocks that are damaged, or doubted. */
+  /** Whether {@link LocalCopy#readToCopy} has found blocks that are damaged or unverified. */
   default boolean isDamaged() {
     return false;
   }

@@ -3,8 +3,7 @@ package io.sandrift.server.replication.protocol;
 import java.util.List;
 
 /**
- * Hashes of data, so that two replicas can be compared without sending the data. @see
- * LocalCopy#digestHistory @see LocalCopy#digestViews
+ * Hashes of a range's data, so that two replicas can be compared without sending the data. See {@link LocalCopy#digestHistory} and {@link LocalCopy#digestViews}.
  */
 public record Digest(List<Long> words) {
   /** The word of a grain that has a damaged block, and so can't be compared. */
@@ -14,7 +13,7 @@ public record Digest(List<Long> words) {
     words = List.copyOf(words);
   }
 
-  /** The words of one of so many grains. */
+  /** Returns the hash words of the grain at this index, out of the given number of grains. */
   List<Long> ofGrain(int index, int grains) {
     return words.subList(index * words.size() / grains, (index + 1) * words.size() / grains);
   }

@@ -9,27 +9,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a replica from being dropped while it may have the only good copy of a block. The primary
- * always stays, so it first reads its own replica, snapshots included, and repairs what is damaged.
- * It skips what a resync has just copied undamaged. A block that stays lost holds the drop up only
- * while a leaving replica can't be asked for it.
+ * Verifies the primary's data before another replica of the partition is removed, since that replica may have the only good copy of a block.
  *
- * <p>A drive that drops a block's write and its checksum's leaves an old block that verifies. So
- * the primary then compares each unit's checksums with those of all in-sync replicas. While they
- * differ, no replica is dropped.
+ * <p>The primary always stays, so it reads its own replica, snapshots included, and repairs what is damaged. It skips the grains that a resync has just copied undamaged. A block that can't be repaired delays the removal only while a leaving replica can't be asked for it.
  *
- * <p>Nothing is stored: after a restart or a hand-over, the new primary begins anew.
+ * <p>A drive that loses the writes of both a block and its checksum leaves an old block that still verifies. So the primary then compares each stripe unit's checksums with those of all in-sync replicas. While they differ, no replica is removed.
+ *
+ * <p>The progress isn't stored: after a restart or a handover, the new primary starts again.
  */
 final class DropCheck {
   private static final int AT_ONCE = 4;
 
-  /** Reading pauses if the order isn't repeated within this time. */
+  /** Reading pauses if the removal isn't requested again within this time. */
   private static final long ORDER_LASTS = Duration.ofSeconds(2).toNanos();
 
-  /** What a resync has read counts if the drop is ordered so soon after its end. */
+  /** Grains that a resync has read count as checked if the removal is requested within this time of its end. */
   private static final long STALE = Duration.ofSeconds(5).toNanos();
 
-  /** After so long without an order, the check begins anew. */
+  /** After this time without a request, the check starts again. */
   private static final long ABANDONED = Duration.ofMinutes(1).toNanos();
 
   private static final long RETRY = Duration.ofSeconds(2).toNanos();
@@ -48,8 +45,7 @@ final class DropCheck {
   }
 
   /**
-   * Whether the partition may be placed at these servers now. If not, the check goes on, and
-   * repeats a recent order when it is through.
+   * Whether the partition may be placed at these servers now. If not, the check continues. When it has passed, it applies the placement itself if that was requested recently.
    */
   boolean allows(List<ServerId> servers) {
     List<ServerId> leaving =
@@ -68,7 +64,7 @@ final class DropCheck {
     return current.order(servers, leaving);
   }
 
-  /** A replica that has never been in sync has only what the set has given it. */
+  /** A replica that has never been in sync has only data that it got from the in-sync replicas. */
   private boolean mayHelp(ServerId server) {
     SecondaryLink link = primaryRole.membership().member(server);
     return !replica.environment().hasLeft(server)
@@ -87,28 +83,28 @@ final class DropCheck {
     return pass != null && pass.underWay > 0;
   }
 
-  /** The servers that hold a drop up; this one, if its replica can't be read or repaired. */
+  /** The servers that a removal is waiting for; this server, if its replica can't be read or repaired. */
   Set<ServerId> awaited() {
     Pass current = current();
     return current == null ? Set.of() : current.awaited;
   }
 
-  /** Whether a drop is held up because intact copies differ. */
+  /** Whether a removal is blocked because intact copies differ. */
   boolean hasDifferences() {
     Pass current = current();
     return current != null && !current.differing.isEmpty();
   }
 
-  /** The check before these replicas leave. Grains that it can't decide get further rounds. */
+  /** The check for one set of leaving replicas. Grains that it can't decide are retried. */
   private final class Pass {
     private final GrainSet unchecked = replica.store().allocated();
     private GrainSet undecided = new GrainSet();
     private final GrainSet uncompared = replica.store().allocated();
 
-    /** The units that differed, or couldn't be compared, in this round. */
+    /** The stripe units that differed, or couldn't be compared, in this attempt. */
     private GrainSet unequal = new GrainSet();
 
-    /** Those that differed when they were last compared. They hold even a copy that is away. */
+    /** The stripe units that differed when last compared. They block the removal even of an unreachable replica. */
     private final GrainSet differing = new GrainSet();
 
     private final Set<ServerId> unread = new HashSet<>();
@@ -131,7 +127,7 @@ final class DropCheck {
       }
     }
 
-    /** Returns whether the check is through. */
+    /** Returns whether the check has passed. */
     boolean order(List<ServerId> servers, List<ServerId> others) {
       staying = servers;
       leaving = others;
@@ -213,7 +209,7 @@ final class DropCheck {
       }
     }
 
-    /** A difference that has been resolved is gone in the next round. */
+    /** A difference that has been resolved is gone in the next attempt. */
     private void compared(Range unit, Answer answer) {
       if (answer instanceof Answer.Compared found && isAnyLeavingInSync()) {
         set(differing, unit, !found.differences().isEmpty());

@@ -4,23 +4,21 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that carries its own durability, which saves its sender a round of flushes. A small one
- * goes through the log of each disk:
+ * Tracks one replicated write that becomes durable on all replicas before it is acknowledged, which saves its sender a separate flush. A small write goes through the write log of each disk:
  *
  * <pre>
  *   primary     Write ─▶ logs ───────────────────┬▶ stores ─▶ DURABLE
  *   secondary            logs, stores ─ DURABLE ─┘
  * </pre>
  *
- * <p>A large one is synced in its place:
+ * <p>A large write is synced in place:
  *
  * <pre>
  *   primary     Write, Sync ─▶             ┌▶ stores, syncs ──────┬▶ DURABLE
  *   secondary                 stores ─ DONE ┴ syncs ─────── DONE ─┘
  * </pre>
  *
- * <p>This is only a short cut. After anything unusual the write ends with DONE, and its sender
- * flushes as for any other write.
+ * <p>This is only an optimization. After anything unusual the write ends with DONE, and its sender flushes as for any other write.
  */
 final class DurableWrite {
 
@@ -41,7 +39,7 @@ final class DurableWrite {
   /** Set while the write is stored everywhere, and waits only for syncs. */
   private @Nullable Reply reply;
 
-  /** To be made just before the write is sent. */
+  /** Create this just before the write is sent. */
   DurableWrite(Replica replica, ReplicaSet set, Range range) {
     this.replica = replica;
     this.set = set;

@@ -11,11 +11,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The rules that detect a data directory or a catalog that was restored from an older copy. Pure.
+ * The rules that detect a data directory, a disk or a ZooKeeper catalog that was restored from an older backup, and so lacks later writes. They do no I/O.
  *
- * <p>Each server keeps a counter on its disk and in ZooKeeper, and raises both together. The side
- * with the lower value was restored. So does each added disk, whose value is also noted in the data
- * directory.
+ * <p>Each server keeps a counter on its disk and in ZooKeeper, and raises both together. The side with the lower value was restored. Each added disk has such a counter too, whose value is also saved in the data directory.
  */
 public final class Freshness {
   /** The rules that servers use. */
@@ -33,7 +31,7 @@ public final class Freshness {
   /** No counter reaches this value, so a disk that is expected to have it is old. */
   public static final long UNREACHABLE = Long.MAX_VALUE;
 
-  /** What {@link #JUMP} is for a partition's count of losses. */
+  /** Like {@link #JUMP}, for a partition's count of data losses. */
   private static final long LOSSES_JUMP = 1000;
 
   /** The result of comparing a server's disk with ZooKeeper. */
@@ -82,7 +80,7 @@ public final class Freshness {
     return isOld ? Age.OLD_DISK : Age.CURRENT;
   }
 
-  /** Whether an added disk counts as old when its server's data directory is, and can't vouch. */
+  /** Whether an added disk counts as restored when its server's data directory was restored, and so can't confirm the disk's counter. */
   public boolean distrusts(OptionalLong inZooKeeper) {
     return inZooKeeper.isEmpty() && rules.has(SafetyRule.UNCOUNTED_DISKS_ARE_OLD);
   }
@@ -112,7 +110,7 @@ public final class Freshness {
   }
 
   /**
-   * Whether a lineage may be opened and its sets changed. A stale server agrees with a stale
+   * Whether a lineage may be opened and its in-sync sets changed. A stale server agrees with a stale
    * catalog, so its own check is not enough.
    *
    * @param members the servers that hold the lineage
@@ -138,7 +136,7 @@ public final class Freshness {
 
   /**
    * Returns the entry for a rebuilt catalog. Servers that didn't answer leave the in-sync set,
-   * unless that would empty it. If they may have gone on alone, that counts as a loss.
+   * unless that would empty it. If they may have continued alone, that counts as a loss.
    */
   public PartitionEntry recovered(PartitionEntry newest, Set<ServerId> answering) {
     List<ServerId> set = newest.inSync().stream().filter(answering::contains).toList();

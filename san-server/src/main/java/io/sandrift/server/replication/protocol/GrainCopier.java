@@ -10,9 +10,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one grain, or a run of them, from the primary to another replica, and locks its range
- * meanwhile. A resync first tries to repair a damaged grain, since the replica that it overwrites
- * may have the good blocks.
+ * Copies one grain (64 KiB), or several adjacent ones, from the primary to another replica under a range lock. A resync first tries to repair a damaged grain, since the replica that it overwrites may have the good blocks.
  */
 final class GrainCopier {
   /** When the grain is sent. */
@@ -30,7 +28,7 @@ final class GrainCopier {
     NOT_SENT,
     /** A resyncing replica has no space for it. */
     NO_SPACE,
-    /** The link is closed, or its member is being taken out of the set. */
+    /** The link is closed, or its member is being removed from the in-sync set. */
     FAILED
   }
 
@@ -191,7 +189,7 @@ final class GrainCopier {
         fail();
       } else if (member.isCounted && !content.isLastPart()) {
         // Between two parts the member's snapshots may be inconsistent, and an in-sync member could
-        // take over at that moment. So it must leave the set first.
+        // take over at that moment. So it must be removed from the in-sync set first.
         fail();
       } else if (member.isCounted && content.isDamaged() && !knowsOurChecksums()) {
         // It couldn't tell that its own block is the good one. A resync repairs that first.

@@ -10,8 +10,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of a partition's grains, kept as runs of neighbours. It takes four bytes for each run and
- * about eighty for each GiB that has one, however large the partition is. For one thread.
+ * A compact set of grain numbers of one partition, stored as runs of consecutive numbers. It takes four bytes for each run and about eighty for each GiB that has one, however large the partition is. Not thread-safe.
  */
 public final class GrainSet {
   /** Runs are cut into chunks of so many grains, so that a change copies little. */
@@ -20,12 +19,12 @@ public final class GrainSet {
   private static final char[] EMPTY = {};
   private static final char[] FULL = {0, CHUNK};
 
-  /** Takes the grains from one up to, but without, another. */
+  /** Receives a run of grains; {@code to} is exclusive. */
   public interface Runs {
     void accept(int from, int to);
   }
 
-  /** Each chunk's edges, rising: where a run begins, where it ends, and so on. None is changed. */
+  /** Each chunk's run boundaries, in ascending order: start, end, start, and so on. The arrays are never modified. */
   private final NavigableMap<Integer, char[]> chunks = new TreeMap<>();
 
   private int size;
@@ -60,7 +59,7 @@ public final class GrainSet {
     return later == null ? -1 : later.getKey() * CHUNK + later.getValue()[0];
   }
 
-  /** Where the run ends that has this grain, as {@link #forEachRun} would give it. */
+  /** The end of the run that contains this grain, as {@link #forEachRun} would give it. */
   public int endOfRun(int grain) {
     char[] edges = chunks.getOrDefault(grain / CHUNK, EMPTY);
     return grain - grain % CHUNK + edges[edgesBelow(edges, grain % CHUNK + 1)];
@@ -103,7 +102,7 @@ public final class GrainSet {
     return without(without(other));
   }
 
-  /** Adds or removes the grains from one up to, but without, another. */
+  /** Adds or removes a run of grains; {@code to} is exclusive. */
   public void set(int from, int to, boolean isMember) {
     Objects.checkFromToIndex(from, to, Integer.MAX_VALUE);
     for (int grain = from; grain < to; ) {

@@ -62,7 +62,7 @@ public final class IdleSync {
     return !replicas.isEmpty() && !disk.isClean();
   }
 
-  /** Syncs at the next tick without a write under way, as the volume is about to be closed. */
+  /** Syncs at the next tick without a write in flight, as the volume is about to be closed. */
   public void hasten() {
     isHastened = true;
   }

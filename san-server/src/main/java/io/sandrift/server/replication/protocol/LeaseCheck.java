@@ -6,9 +6,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays an answer until it is certain that no other server has taken over since the request
- * arrived. The proof is a valid lease from every member or, where clocks can't be relied on, a
- * renewal ({@link LeaseRenewals}) that was requested after the request arrived.
+ * Delays a primary's response until it is certain that no other server has taken over since the request arrived. The proof is a valid lease from every in-sync secondary or, where clocks can't be relied on, a lease renewal ({@link LeaseRenewals}) that was requested after the request arrived.
  */
 final class LeaseCheck {
 

@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * When each other server last granted a lease, or asked for one, by {@link
- * ReplicaEnvironment#runningTime}. Leases expire in real time, so they all have after a pause of
- * this server. That stops it from serving, but is no reason to remove a member or to take over.
+ * Records when each other server last granted or requested a lease, to tell a failed peer from a pause of this server. The times are in {@link ReplicaEnvironment#runningTime}, which excludes such pauses.
+ *
+ * <p>Leases expire in real time, so after a pause all of them have expired. That stops this server from serving, but is no reason to remove a secondary or to take over.
  */
 final class LeaseContacts {
 
@@ -23,7 +23,7 @@ final class LeaseContacts {
   }
 
   /**
-   * Between starved servers, even a very late grant shows that its sender is well. It gives no
+   * Between CPU-starved servers, even a very late grant shows that its sender is healthy. It gives no
    * lease, so hosts wait meanwhile.
    *
    * @param askedAt in running time

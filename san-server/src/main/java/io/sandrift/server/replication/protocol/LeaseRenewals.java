@@ -113,7 +113,7 @@ final class LeaseRenewals {
   /**
    * Counts the other servers of a replica's entry.
    *
-   * @param change 1 when the replica gets the entry, -1 when it gives it up
+   * @param change 1 when the replica gets the entry, -1 when it drops it
    */
   void share(PartitionEntry entry, int change) {
     for (ServerId server : entry.replicas()) {
@@ -151,7 +151,7 @@ final class LeaseRenewals {
   }
 
   /**
-   * @param concerned visits the replicas that get the answer. Resting ones get it only if it ends
+   * @param concerned visits the replicas that get the answer. Sleeping ones get it only if it ends
    *     their link.
    */
   private void renew(ServerId server, Consumer<Consumer<Replica>> concerned, boolean isPeriodic) {

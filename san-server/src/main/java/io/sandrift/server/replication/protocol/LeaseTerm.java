@@ -1,8 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * The expiry of a grant between two servers: a lease for the receiver, a promise for the granter.
- * All partitions that it covers share it, so one answer renews them all.
+ * The expiry time of a lease between two servers, or of the granting server's matching promise not to take over. All partitions that the lease covers share one instance, so one response renews them all.
  */
 final class LeaseTerm {
 

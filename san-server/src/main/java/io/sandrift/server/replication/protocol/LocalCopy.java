@@ -7,9 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition in this server's store: its data, its marks (the resync bitmap), and its {@link
- * ReplicaRecord}. A callback runs when its operation has ended, perhaps before the call returns, on
- * the thread that drives the replica.
+ * The local storage of one replica, as the replication protocol sees it: the partition's data, its resync bitmap (the marks), and its {@link ReplicaRecord}. A callback runs when its operation has ended, perhaps before the call returns, on the thread that drives the replica.
  */
 public interface LocalCopy {
 
@@ -25,7 +23,7 @@ public interface LocalCopy {
   /** A write on its way into the disk's log. It must be passed to {@link #write}, or abandoned. */
   interface Logged extends Content {
 
-    /** Runs {@code then} once no replay would make the write, or syncs fail until that is so. */
+    /** Revokes the log record. Runs {@code then} once no replay would apply the write, or once syncs fail until that is so. */
     void abandon(Runnable then);
   }
 
@@ -76,7 +74,7 @@ public interface LocalCopy {
   /** Whether a sync makes all readable data durable. This is false after a failed sync. */
   boolean isCacheTrusted();
 
-  /** Whether the store has no space for another unit. */
+  /** Whether the store has no space for another stripe unit. */
   boolean isFull();
 
   /** Marks the grains that the range touches; returns whether the marks are durable already. */
@@ -89,8 +87,7 @@ public interface LocalCopy {
   boolean prepareSync(Range range);
 
   /**
-   * Begins what a write that is to follow would wait for. That is its record in the log, if it is
-   * small, and durable or not marked yet. Otherwise it is its marks.
+   * Starts the disk I/O that a following write would have to wait for. A small write that is to be durable, or whose grains aren't marked yet, is appended to the write log. For any other write, its resync marks are written.
    *
    * @return what to write: the same content, or a {@link Logged} one
    */
@@ -139,10 +136,10 @@ public interface LocalCopy {
     return run(number, 1);
   }
 
-  /** The whole unit that has a grain. */
+  /** The whole stripe unit that contains a grain. */
   Range unitOf(int grain);
 
-  /** The same as {@link #grain} for up to so many neighbouring grains. A run ends with its unit. */
+  /** The same as {@link #grain} for up to the given number of adjacent grains. A run doesn't cross the end of its stripe unit. */
   Range run(int first, int most);
 
   /** The grains that were changed since the marks were last cleared. */

@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of a server's disks has its copy of a partition, and what becomes of the data on
- * the others. Nothing else may choose a location among copies, or erase a leftover. Pure.
+ * Decides which of a server's disks holds its current replica of a partition (the <em>location</em>), and whether the orphaned data on its other disks are kept or erased. No other class may make these decisions. It does no I/O.
  *
  * <pre>
  *   a move fills the disk ──recorded──▶ SERVE ──moved on──▶ KEEP ──new one is in sync──▶ ERASE
@@ -20,17 +19,14 @@ import org.jspecify.annotations.Nullable;
  *   the record is outdated ──▶ WAIT ──▶ ADOPT                └──a recovery hasn't seen it──▶ PRESERVE
  * </pre>
  *
- * <p>ZooKeeper's record names the location while the replica is in its set, or has caught up there
- * once. Otherwise the record may be older than the disks, and their <em>move numbers</em> decide. A
- * disk gets a higher number than all before it once ZooKeeper has recorded it as the location, and
- * before it is written as such. So the highest number has the newest data, however few they are.
+ * <p>ZooKeeper's record names the location while the replica is in sync, or has caught up on that disk once. Otherwise the record may be older than the disks, and their <em>move numbers</em> decide. A disk gets a higher number than all before it once ZooKeeper has recorded it as the location, and before it is written as such. So the disk with the highest number has the newest data, however little it holds.
  */
 public final class LocationChoice {
 
   /** The rules that servers use. */
   public static final LocationChoice RULES = new LocationChoice(SafetyRule.Book.ALL);
 
-  /** The location while a disk that could have a higher number is away. No disk has this number. */
+  /** The location while a disk that could have a higher move number is missing. No disk has this number. */
   public static final int WAIT = Integer.MIN_VALUE;
 
   /** The location of a partition of which the server has nothing. */
@@ -56,7 +52,7 @@ public final class LocationChoice {
     ADOPT,
     /** Nothing is touched, since the location isn't settled, or this disk can't be seen. */
     WAIT,
-    /** A leftover stays until the copy that replaces it is in sync. */
+    /** An orphaned copy stays until the copy that replaces it is in sync. */
     KEEP,
     /** A copy that may be newer than the one that a recovery has taken stays for good. */
     PRESERVE,
@@ -90,7 +86,7 @@ public final class LocationChoice {
     }
   }
 
-  /** What the disks show. Most answers need neither. */
+  /** What the server's disks hold. Most decisions call neither method. */
   public interface DiskFacts {
     /** One for each working disk. */
     List<Copy> copies();
@@ -123,14 +119,14 @@ public final class LocationChoice {
           ? WAIT
           : newest(catalog, disks.copies().stream());
     }
-    // Should the set be lost before this replica catches up, its old copies are all that remains.
+    // Should the in-sync replicas be lost before this replica catches up, its old copies are all that remains.
     return isBehindOnAnUnprovenLocation(catalog, disks)
         ? newest(catalog, disks.copies().stream().filter(copy -> copy.record.isOfUnknownAge()))
         : catalog.location;
   }
 
   /**
-   * Whether a disk that is away may have a better copy than the location. The replica may catch up
+   * Whether a missing disk may have a better copy than the location. The replica may catch up
    * meanwhile, but a recovery must wait.
    */
   public boolean mayBeOnAbsentDisk(Catalog catalog, DiskFacts disks) {
@@ -191,7 +187,7 @@ public final class LocationChoice {
     if (catalog.isInSync() && wasPassedOver(copy, serving, catalog)) {
       return Verdict.PRESERVE;
     }
-    // A location was given up only while other servers had the partition, or it never had data
+    // A location was abandoned only while other servers had the partition, or it never had data
     // here.
     boolean isReplaced =
         !catalog.isPlacedHere()
@@ -233,9 +229,7 @@ public final class LocationChoice {
   }
 
   /**
-   * The move number that a location must have before it is used. It also passes a disk that was the
-   * location in a history which a recovery has dropped: this one is rebuilt, and that one falls
-   * behind.
+   * The move number that a location must have before it is used. It also exceeds the number of a disk that was the location in a history which a recovery has discarded, since this replica is rebuilt and that one becomes outdated.
    *
    * @param elsewhere the highest number at the other disks
    * @param lastMove the highest that the record has given out

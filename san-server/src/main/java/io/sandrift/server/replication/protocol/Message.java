@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A message between servers about replicas. Each is answered with an {@link Answer}. */
+/**
+ * A request of the replication protocol from one server to another. Each is answered with an {@link Answer}.
+ */
 public sealed interface Message {
 
   /**
    * Asks for a lease on all partitions where the sender is primary and the receiver is secondary.
    *
    * @param process distinguishes this process of the sender from its others
-   * @param heard the links that an earlier answer reported as left, and that the sender has given
-   *     up
+   * @param heard the links that an earlier answer reported as left, and that the sender has closed
    */
   record AskLease(long process, Map<PartitionId, LinkId> heard) implements Message {}
 
@@ -115,7 +116,7 @@ public sealed interface Message {
       implements OfPartition {}
 
   /**
-   * A secondary asks its primary whether it is still in the set; see {@link SecondaryReads}.
+   * A secondary asks its primary whether it is still in the in-sync set; see {@link SecondaryReads}.
    *
    * @param wantsLease whether the sender can rely on its clock
    */

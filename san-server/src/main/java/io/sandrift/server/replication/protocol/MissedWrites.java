@@ -10,10 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A primary's record of what the replicas outside the set have missed. Marks tell that too, but
- * only by the grain, and they include the writes of a replica's last minute in the set. This record
- * is exact. It knows the replicas that left in this term or with its takeover, and ends with the
- * term.
+ * Tracks, at the primary, which blocks were written since each out-of-sync replica left the in-sync set. A repair uses this to prove that such a replica's block is still current.
+ *
+ * <p>The resync bitmap is too coarse for that: it works by grains, and includes the writes of a replica's last minute in sync. This record is exact. It covers the replicas that fell out of sync during this primary's term or with its takeover, and is discarded when the term ends.
  */
 final class MissedWrites {
 
@@ -21,8 +20,7 @@ final class MissedWrites {
   private final Map<ServerId, ChangedBlocks> missed = new HashMap<>();
 
   /**
-   * The replicas that left with a takeover after this one's power cut, which owes only flushed
-   * writes.
+   * The replicas that fell out of sync when this one took over after its own power cut. Only flushed writes must survive that.
    */
   private final Set<ServerId> cutOff = new HashSet<>();
 
@@ -54,7 +52,7 @@ final class MissedWrites {
   }
 
   /**
-   * What is proved about a server's block, by what it has said of the block's grain.
+   * Returns how recent an out-of-sync server's block provably is, given what that server has reported about the block's grain.
    *
    * @param members what the other replicas in sync have said; a rebuilt primary has marked
    *     everything

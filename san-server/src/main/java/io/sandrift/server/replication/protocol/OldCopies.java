@@ -8,14 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Lets a primary read replicas that are out of sync, for a repair. */
+/**
+ * Reads blocks from out-of-sync replicas for a primary that repairs damaged data. A server that times out isn't asked again for a while.
+ */
 final class OldCopies {
-  /** For so long a server that didn't answer isn't asked, since each question holds a lock. */
+  /** A server that has timed out isn't asked for this long, since each request holds a range lock. */
   private static final long REST = Duration.ofSeconds(20).toNanos();
 
   private final Replica replica;
 
-  /** The other servers know nothing of these links, which only time the questions. */
+  /** The other servers know nothing of these links, which serve only to time out requests. */
   private final Map<ServerId, SecondaryLink> links = new HashMap<>();
 
   private final Map<ServerId, Long> restUntil = new HashMap<>();

@@ -8,11 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How long the other servers take to answer {@link LeaseRenewals}. That tells whether a silent
- * member is at fault, or this server's own link: a server that is cut off, or behind a slow link,
- * must not remove healthy members from their sets.
+ * Tracks how fast the other servers answer {@link LeaseRenewals}, to tell whether a silent secondary is at fault, or this server's own network link. A server that is isolated, or behind a slow link, must not remove healthy replicas from their in-sync sets.
  *
- * <p>Of two servers neither can tell which one is at fault, so both remove the other at once.
+ * <p>In a cluster of two servers neither can tell which one is at fault, so each tries to remove the other at once.
  */
 final class PeerDelays {
 
@@ -102,13 +100,13 @@ final class PeerDelays {
     return peer != null && peer.lateUntil != 0 && peer.lateUntil - environment.now() > 0;
   }
 
-  /** Whether a server runs, and has not said that it is unfit. */
+  /** Whether a server is running, and didn't refuse the last renewal. */
   boolean mayLead(ServerId server) {
     Peer peer = peers.get(server);
     return peer != null && !peer.refuses;
   }
 
-  /** Whether a server has just answered, and is fit. */
+  /** Whether a server has just granted a renewal. */
   boolean isHeard(ServerId server) {
     Peer peer = peers.get(server);
     return peer != null

@@ -17,8 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's role as the partition's primary, from its takeover until it is replaced or hands
- * over.
+ * The primary's side of the replication protocol for one partition: it serves writes and flushes, confirms reads, and drives resyncs and repairs. An instance lasts for one term, from the takeover until the primary is replaced or hands over.
  */
 public final class PrimaryRole {
 
@@ -35,7 +34,7 @@ public final class PrimaryRole {
       return null;
     }
 
-    /** The write ends with NO_SPACE if a full copy would leave fewer in the set. */
+    /** The write ends with NO_SPACE if removing a full replica would leave fewer than this many in sync. */
     default int minInSync() {
       return 1;
     }
@@ -52,7 +51,7 @@ public final class PrimaryRole {
     private boolean isFlush;
     private @Nullable DurableWrite syncs;
 
-    /** How many copies must stay in the set, even if that leaves no space for this request. */
+    /** How many replicas must stay in sync, even if that leaves no space for this request. */
     private int minInSync = 1;
 
     private Request(Reply reply) {
@@ -127,7 +126,7 @@ public final class PrimaryRole {
     return isOver;
   }
 
-  /** Whether nothing is under way, except attempts to reach replicas that are out of the set. */
+  /** Whether nothing is in progress, except attempts to reach out-of-sync replicas. */
   boolean isIdle() {
     return requests.isEmpty()
         && writes.size() == 0
@@ -189,7 +188,7 @@ public final class PrimaryRole {
     }
     Request request = admit(since, reply);
     if (request != null) {
-      publishLease(); // Renewals pass a resting replica by.
+      publishLease(); // Renewals skip a sleeping replica.
       leaseCheck.whenSure(() -> request.end(RequestOutcome.DONE));
     }
   }
@@ -272,7 +271,7 @@ public final class PrimaryRole {
     return missed;
   }
 
-  /** Has the resyncs copy a range again, since the primary is taking another version of it. */
+  /** Makes the running resyncs copy a range again, since a repair replaces the primary's version of it. */
   void copyAgain(Range range) {
     membership.closeResyncing(
         member -> member.step == SecondaryLink.Step.OPENING || resyncing.takeBack(member, range));
@@ -304,7 +303,7 @@ public final class PrimaryRole {
     sureUntil = isOver ? now : leaseCheck.sureUntil(now);
   }
 
-  /** Whether a request would be let in now. */
+  /** Whether a request would be admitted now. */
   public boolean admits(long epoch) {
     return !isOver && successor == null && covers(epoch);
   }
@@ -314,7 +313,7 @@ public final class PrimaryRole {
   }
 
   /**
-   * @param minInSync the write ends with NO_SPACE if a full copy would leave fewer in the set
+   * @param minInSync the write ends with NO_SPACE if removing a full replica would leave fewer than this many in sync
    */
   public void write(long epoch, Range range, Content content, int minInSync, Reply reply) {
     Request request = admit(epoch, reply);
@@ -672,8 +671,7 @@ public final class PrimaryRole {
   }
 
   /**
-   * Changes which servers hold the partition, unless the entry has changed since that epoch. An
-   * order that drops a replica must be repeated until the {@link DropCheck} is through.
+   * Changes which servers hold the partition, unless the entry has changed since that epoch. A call that removes a replica must be repeated until the {@link DropCheck} has passed.
    */
   public void place(long epoch, List<ServerId> servers) {
     if (epoch == replica.entry().epoch() && successor == null && dropCheck.allows(servers)) {
@@ -795,7 +793,7 @@ public final class PrimaryRole {
     if (successor == null) {
       oldCopies.tick(now);
     } else {
-      oldCopies.giveUp(); // hosts wait until the hand-over is through
+      oldCopies.giveUp(); // hosts wait until the handover has finished
     }
     resyncing.tick();
     clearing.tick(now);

@@ -11,12 +11,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Compares a range in all in-sync replicas by their data or their checksums, while the primary has
- * it locked, and reports the grains that differ from the primary's. Nothing shows which of two
- * intact copies is right, so all stay as they are unless an administrator has chosen the primary's.
+ * Compares a range across all in-sync replicas, by data or by checksums, and reports the grains that differ from the primary's. The primary locks the range meanwhile. Nothing shows which of two intact replicas is right, so none is overwritten unless an administrator has chosen the primary's data.
  *
- * <p>A majority is no proof: a replica that was built or resynced from another has what that one
- * had, right or wrong. Used once.
+ * <p>A majority is no proof: a replica that was built or resynced from another has the same data, right or wrong. An instance is used once.
  */
 final class RangeComparison {
   private final Replica replica;
@@ -172,7 +169,7 @@ final class RangeComparison {
     return Objects.requireNonNull(digests.get(member.server)).words().get(grain);
   }
 
-  /** Marks the grains first, so that a resync repairs any replica that leaves the set meanwhile. */
+  /** Marks the grains first, so that a resync repairs any replica that falls out of sync meanwhile. */
   private void repair(List<Difference> differences, Map<SecondaryLink, List<Range>> repairs) {
     repairs.values().forEach(grains -> grains.forEach(replica.store()::mark));
     repairs.replaceAll((member, grains) -> grains.stream().distinct().toList());

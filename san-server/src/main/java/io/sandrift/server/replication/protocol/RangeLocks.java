@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-/** Range locks for changes. A request that overlaps a held or queued range waits in order. */
+/**
+ * Exclusive locks on byte ranges of one partition, which order overlapping writes, resync copies and repairs. A request that overlaps a held or queued range waits in FIFO order.
+ */
 final class RangeLocks {
 
   /** A lock on a range, held or awaited. */

@@ -9,14 +9,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Repairs a range in all replicas while the primary holds its lock. Grain by grain, it combines the
- * sectors that the replicas can still read, and sends the result to each. No replica leaves the
- * set, so two replicas that are damaged in different places lose nothing. What the set has lost is
- * taken from a replica that is out of sync, if that provably has the same version.
+ * Repairs a damaged range in all replicas, while the primary holds its lock. Grain by grain, it combines the sectors that the replicas can still read, and sends the result to each. No replica falls out of sync, so two replicas that are damaged in different places lose nothing. A sector that all in-sync replicas have lost is taken from an out-of-sync replica, if that provably has the same version.
  *
- * <p>A block that a power cut has left in doubt gives way to one that verifies, if that has all
- * flushed writes. Otherwise it is believed. Either way it is decided before a host reads it, and so
- * never changes afterwards. Used once.
+ * <p>An unverified block (one whose checksum a power cut may have outdated) is replaced by another replica's block that verifies and has all flushed writes. If there is none, it is accepted as it is. Either way this is decided before a host reads the block, so its data never change afterwards. An instance is used once.
  */
 final class RangeRepair {
 
@@ -54,7 +49,7 @@ final class RangeRepair {
    * Repairs one view, whichever replica is damaged.
    *
    * @param reply gets DONE if the read should be retried, FAILED if some sector is lost in all
-   *     replicas, BUSY if a member of the set couldn't be asked
+   *     replicas, BUSY if an in-sync replica couldn't be asked
    */
   void inAllCopies(long view, Reply reply) {
     sendsAll = true;
@@ -140,7 +135,7 @@ final class RangeRepair {
             });
   }
 
-  /** The search for the lost sectors of one part: first in the set, then outside it. */
+  /** The search for the lost sectors of one part: first at the in-sync replicas, then at the others. */
   private final class Gathering {
     private final Range part;
     private final long view;
@@ -154,7 +149,7 @@ final class RangeRepair {
     private SalvagedRange soFar;
     private boolean haveMembersTold = true;
 
-    /** Whether a replica outside the set has given its version of a doubted block. */
+    /** Whether an out-of-sync replica has supplied its version of an unverified block. */
     private boolean hasOtherVersion;
 
     Gathering(Range part, long view, SalvagedRange own, Runnable then) {
@@ -194,7 +189,7 @@ final class RangeRepair {
     }
 
     private void askOldCopies() {
-      // A silent member would keep its own version of a doubted block.
+      // A silent member would keep its own version of an unverified block.
       while (goesOn() && (haveMembersTold || soFar.doubtedSectors() == 0) && replicas.hasNext()) {
         ServerId server = replicas.next();
         if (untold.contains(server)
@@ -266,7 +261,7 @@ final class RangeRepair {
       }
     }
 
-    /** A third replica may have the version that is given up, and no doubt about it. */
+    /** Marks the grain first, since a third replica may hold the replaced version as a verified block. */
     private void markAndWrite() {
       int first = replica.store().grainAt(part.offset());
       GrainSet grain = new GrainSet();

@@ -5,16 +5,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The read leases that this server has given as a primary. Each lets one secondary answer reads of
- * one partition, and comes with the promise not to take that secondary out of the set.
+ * The read leases that this server has granted as a primary. Each lets one secondary answer reads of one partition, and the primary promises not to remove that secondary from the in-sync set meanwhile.
  *
  * <pre>
  *   secondary   asks ├──────── may read ────────┤  at most 1.0 s
  *   primary       answers ├──────── keeps it in the set ────────┤  1.5 times as long
  * </pre>
  *
- * <p>A read lease also ends before the primary's own {@link Leases}, so a member that has waited
- * for those may leave the reader out. The promises outlive the primary's term and its replica.
+ * <p>A read lease also ends before the primary's own {@link Leases}, so a replica that has waited for those to expire may take over without the lease holder. The promises outlive the primary's term and its replica.
+ *
+ * <p>See docs/decisions/0017-secondaries-answer-reads.md.
  */
 final class ReadPromises {
 
@@ -24,7 +24,7 @@ final class ReadPromises {
 
   private final Map<Reader, Promise> promises = new HashMap<>();
 
-  /** A lease of so many nanoseconds is given now. */
+  /** Records a lease of the given length that is granted now. */
   void promise(PartitionId partition, ServerId server, LinkId link, long now, long nanos) {
     promises.merge(
         new Reader(partition, server),
@@ -32,7 +32,7 @@ final class ReadPromises {
         (old, given) -> old.link.equals(link) && old.until - given.until > 0 ? old : given);
   }
 
-  /** A secondary has given up its leases of a link. It may have a newer link by now. */
+  /** A secondary has returned its leases of a link. It may have a newer link by now. */
   void returned(PartitionId partition, ServerId server, LinkId link) {
     promises.computeIfPresent(
         new Reader(partition, server),

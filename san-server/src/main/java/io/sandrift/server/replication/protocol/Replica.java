@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's replica of one partition, and its role in the replica set.
+ * The state machine of this server's replica of one partition. It switches between the roles of secondary and primary, and decides when to take over.
  *
  * <pre>
  *   FOLLOWING ◀──link accepted── OUT ──promise over, or released──▶ TAKING_OVER ──entry written──▶ LEADING
@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *       └───────link left───────▶┴◀───────another leads, or failed──────┴────────────────────────────┘
  * </pre>
  *
- * <p>Any other transition, or a broken invariant, is a fault of the program. The replica then goes
- * out of service until it is opened again, and the other members go on without it.
+ * <p>Any other transition, or a broken invariant, is a bug. The replica then goes out of service until it is opened again, and the other replicas continue without it.
+ *
+ * <p>See docs/decisions/0011-replicated-partitions.md.
  */
 public final class Replica {
 
@@ -139,7 +140,7 @@ public final class Replica {
     }
   }
 
-  /** Called several times a second, unless the replica rests. */
+  /** Called several times a second, unless the replica sleeps; see {@link TickSchedule}. */
   public void tick() {
     long now = now();
     String flaw = isOutOfService || rules() != SafetyRule.Book.ALL ? null : flaw();
@@ -200,7 +201,7 @@ public final class Replica {
     return List.of(new TickSchedule.Grant(following.primary, promise, false));
   }
 
-  /** Has the next tick visit this replica. */
+  /** Makes the next tick visit this replica. */
   void wake() {
     host.ticks().wake(this);
   }
@@ -220,8 +221,7 @@ public final class Replica {
   }
 
   /**
-   * Whether the link that this replica lacks may be missing only for a lack of processor time, or
-   * for a pause that the primary has shared.
+   * Whether the primary may have failed to open a link only because it lacked CPU time, or was paused together with this server.
    */
   private boolean isPrimaryJustLate() {
     return !entry.primary().equals(self())
@@ -262,7 +262,7 @@ public final class Replica {
 
   /**
    * Asks the other members in turn to take over, if the entry names this server as the primary.
-   * They don't begin by themselves, since this server goes on renewing its leases.
+   * They don't begin by themselves, since this server keeps renewing its leases.
    */
   void offerLead(long now) {
     List<ServerId> set = entry.inSync();
@@ -461,7 +461,7 @@ public final class Replica {
     return !isLinked && isSureMember() && now() - openedAt < STARTING * stretch();
   }
 
-  /** Has the marks of all copies cleared now, if this server leads. */
+  /** Starts clearing the resync marks of all replicas now, if this server leads. */
   public void clearMarks() {
     if (primaryRole != null) {
       primaryRole.clearMarks();
@@ -502,7 +502,7 @@ public final class Replica {
     }
   }
 
-  /** A step that is taken only if that takeover is still under way. */
+  /** A step that is taken only if that takeover is still in progress. */
   private Runnable step(Takeover mine, Runnable step) {
     return () -> {
       if (takeover == mine) {
@@ -689,9 +689,7 @@ public final class Replica {
   }
 
   /**
-   * Has the primary compare a range in all copies of the set, and repair what differs. Only the
-   * primary's own call has the data read; the others' compare checksums, lest each scrub read every
-   * copy.
+   * Asks the primary to compare a range in all in-sync replicas, and repair what differs. Only a call at the primary reads the data. Calls at secondaries compare checksums, so that not every scrub reads every replica.
    *
    * @param keepsPrimary see {@link RangeComparison}
    * @param then gets {@link Answer.Compared}, or another answer if that can't be done now

@@ -10,12 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas' access to a clock, the other servers, and the entries in ZooKeeper. Answers come
- * later, on the thread that drives the replicas.
+ * The replication protocol's interface to the outside world: clocks, the other servers, and the partitions' entries in ZooKeeper. Servers and simulations implement it. Callbacks run later, on the thread that drives the replicas.
  */
 public interface ReplicaEnvironment {
 
-  /** A monotonic clock that goes on while the process is paused, in nanoseconds. */
+  /** A monotonic clock that keeps running while the process is paused, in nanoseconds. */
   long now();
 
   /**
@@ -54,7 +53,7 @@ public interface ReplicaEnvironment {
   }
 
   /**
-   * Whether a write that its host may have given up is still under way here. Until it ends, nobody
+   * Whether a write that its host may have abandoned is still in flight here. Until it ends, nobody
    * may read the partition.
    */
   default boolean hasAbandonedWrites(PartitionId partition) {
@@ -62,7 +61,7 @@ public interface ReplicaEnvironment {
   }
 
   /**
-   * Whether a slow replica is to be out of the set.
+   * Whether a replica is to be kept out of the in-sync set because it is slow.
    *
    * @param others how many replicas are in sync without it, this server's included
    */
@@ -127,7 +126,7 @@ public interface ReplicaEnvironment {
    */
   void raiseCounter(Consumer<Boolean> then);
 
-  /** How many neighbouring grains a resync may copy in one turn. */
+  /** How many neighbouring grains a resync may copy in one transfer. */
   int longestRun(PartitionId partition, ServerId to);
 
   /**
@@ -143,7 +142,7 @@ public interface ReplicaEnvironment {
       int grains,
       Consumer<Consumer<@Nullable Content>> copy);
 
-  /** Reports that a resync has so many grains fewer to go, whether or not it sent them. */
+  /** Reports that a resync has finished this many more grains, whether or not it sent them. */
   default void advanced(int grains) {}
 
   /** Reports that a replica's role has changed. */

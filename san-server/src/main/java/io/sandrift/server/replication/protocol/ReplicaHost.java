@@ -48,7 +48,7 @@ record ReplicaHost(
         member, new Message.Release(partition, LinkId.NONE, entry, false, hasReaders), then);
   }
 
-  /** Whether a secondary other than the next primary may hold one. */
+  /** Whether a secondary other than the next primary may hold a read lease. */
   boolean hasReadersBesides(ServerId next, PartitionId partition, PartitionEntry entry) {
     return entry.inSync().stream()
         .anyMatch(

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * A replica's persistent state.
+ * A replica's persistent metadata, which says how recent its data are.
  *
  * @param member the last epoch at which it is known to have been in sync; 0 if it never was, as on
  *     a new disk

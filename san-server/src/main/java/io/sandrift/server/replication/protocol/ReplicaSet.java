@@ -15,9 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The primary's view of the replica set: links to the other members, and the entry changes that
- * remove and add them. One change runs at a time, and is retried until ZooKeeper reports its
- * outcome.
+ * Maintains a partition's in-sync set at the primary: it holds the links to the secondaries, and updates ZooKeeper to remove those that fail and to add those that have resynced. One update runs at a time, and is retried until ZooKeeper reports its outcome.
  *
  * <pre>
  *   not linked ──▶ resyncing ──▶ counted ──▶ in the set ──▶ lost ──▶ not linked
@@ -93,7 +91,7 @@ final class ReplicaSet {
     return isChanging;
   }
 
-  /** Whether all replicas are in the set, and answer. */
+  /** Whether all replicas are in sync, and answer. */
   boolean isComplete() {
     for (SecondaryLink member : members.values()) {
       if (member.isLost || member.step != SecondaryLink.Step.COMPLETE) {
@@ -103,7 +101,7 @@ final class ReplicaSet {
     return replica.entry().inSync().size() == replica.entry().replicas().size();
   }
 
-  /** Whether the set is complete and is to stay so, and no member owes an answer. */
+  /** Whether all replicas are in sync, no change is pending, and no request to a secondary is unanswered. */
   boolean isAtRest() {
     for (SecondaryLink member : members.values()) {
       if (member.isAsked() || member.lease == null || member.withoutLeaseSince != 0) {
@@ -125,7 +123,7 @@ final class ReplicaSet {
     return leases;
   }
 
-  /** Read leases are given only while the set is complete, and is to stay as it is. */
+  /** Read leases are given only while all replicas are in sync, and no change is pending. */
   boolean mayGiveReadLeases() {
     return isComplete()
         && (changeWantedAt != replica.entry().epoch()
@@ -206,7 +204,7 @@ final class ReplicaSet {
     }
   }
 
-  /** A primary whose own replica is in doubt keeps all others. */
+  /** Whether a slow replica is to be kept out of the in-sync set. None is after the primary's own sync has failed. */
   private boolean isAside(ServerId server) {
     int others = 1;
     for (SecondaryLink member : members.values()) {
@@ -273,7 +271,7 @@ final class ReplicaSet {
 
   /**
    * A silent member is removed only once another server has answered promptly. If most answer late,
-   * or none does, this server gives the member the lead instead, and so leaves the set itself.
+   * or none does, this server hands the primary role over instead, and so falls out of sync itself.
    */
   private boolean isOwnLinkInDoubt() {
     PeerDelays delays = replica.renewals().delays();
@@ -373,7 +371,7 @@ final class ReplicaSet {
       }
       linked += member.isCounted && entry.inSync().contains(member.server) ? 1 : 0;
     }
-    return linked == entry.inSync().size() ? null : "it doesn't count every member of the set";
+    return linked == entry.inSync().size() ? null : "it doesn't count every member of the in-sync set";
   }
 
   /** Ends all links. */
@@ -382,7 +380,7 @@ final class ReplicaSet {
   }
 
   /**
-   * Restarts the resyncs of replicas outside the set, because this server's replica lacks data that
+   * Restarts the resyncs of out-of-sync replicas, because this server's replica lacks data that
    * they have.
    */
   void closeResyncing(Predicate<SecondaryLink> mayGoOn) {

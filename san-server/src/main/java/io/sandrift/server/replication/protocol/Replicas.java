@@ -15,8 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All replicas in one server process, and the leases that they share. The caller calls {@link
- * #tick} several times a second, and passes in messages from other servers, one call at a time.
+ * The entry point of the replication protocol: it holds all replicas of one server process, and the leases that they share. The caller calls {@link #tick} several times a second, and passes in messages from other servers, one call at a time.
  */
 public final class Replicas {
 
@@ -125,7 +124,7 @@ public final class Replicas {
     return replicas.size();
   }
 
-  /** How many replicas the next tick visits, besides those whose rest ends. */
+  /** How many replicas the next tick visits, besides those whose sleep ends. */
   public int awake() {
     return host.ticks().awake();
   }

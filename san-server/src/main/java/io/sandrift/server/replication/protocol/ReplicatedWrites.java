@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * lose.
  */
 final class ReplicatedWrites {
-  /** Decides about a write for which a member of the set has no space. */
+  /** Decides about a write for which an in-sync replica has no space. */
   interface WhenFull {
     /** The full replica leaves the in-sync set, and the write continues. */
     WhenFull DROP_THE_COPY =
@@ -294,7 +294,7 @@ final class ReplicatedWrites {
     }
   }
 
-  /** Gives up the writes that still wait for members, since this replica leads no more. */
+  /** Abandons the writes that still wait for secondaries, since this replica is no longer primary. */
   void end() {
     isOver = true;
     for (UnderWay write : new ArrayList<>(underWay)) {

@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The last executed at-most-once requests of each nexus. They are written with the data, so that a
- * new primary knows them too.
+ * Remembers the most recent at-most-once requests (such as COMPARE AND WRITE) that a replica has executed for each nexus, so that a retry doesn't run twice. The ids are replicated with the writes, so a new primary knows them too.
  */
 public final class RequestIds {
 

@@ -14,7 +14,7 @@ public enum RequestOutcome {
   MISCOMPARE,
   /** The request may have been executed already, and no remaining replica can tell. */
   UNKNOWN,
-  /** Too much is under way; ask again. */
+  /** Too many requests are in flight; retry. */
   BUSY,
   NO_SPACE,
   FAILED

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Periodically clears the marks (the resync bitmap) while all replicas are in sync. The primary
+ * Periodically clears the resync bitmaps (the marks) while all replicas are in sync, which keeps the next resync short. The primary
  * drives the steps: new writes switch to a second bitmap, earlier writes complete, all replicas
  * sync, and the first bitmap is dropped.
  *

@@ -46,7 +46,7 @@ enum SafetyRule {
   /** A restarted primary can't know which read leases its last process gave. */
   A_NEW_PROCESS_KEEPS_ITS_READERS,
 
-  /** A primary that another member has replaced can't vouch for a secondary. */
+  /** A primary that another member has replaced can't confirm that a secondary is in sync. */
   READ_LEASES_NEED_THE_OTHER_MEMBERS,
 
   /** Otherwise a read lease outlasts the promise of the member that takes over. */
@@ -105,7 +105,7 @@ enum SafetyRule {
   /** Size tells neither a newer copy from an older one, nor a finished move from a broken one. */
   LOCATIONS_FOLLOW_MOVE_NUMBERS,
 
-  /** The disk that is away may have the highest move number. */
+  /** The missing disk may have the highest move number. */
   RECOVERIES_WAIT_FOR_ALL_DISKS,
 
   /**
@@ -128,7 +128,7 @@ enum SafetyRule {
    */
   ENTRIES_ARE_SAVED_FIRST,
 
-  /** A replica that doesn't answer a recovery may have gone on alone. */
+  /** A replica that doesn't answer a recovery may have continued alone. */
   RECOVERY_HEARS_ALL_REPLICAS,
   /** A grain differs as well when only the returning replica has changed it. */
   MARKS_OF_BOTH_SIDES_COUNT,
@@ -189,13 +189,13 @@ enum SafetyRule {
   /** After a power cut, the ledger drops the records of a volume that the store has forgotten. */
   BLANK_COPIES_ARE_SYNCED_FIRST,
   /**
-   * Leftover data in one replica would differ from the others' zeros, and no mark would show it.
+   * Orphaned data in one replica would differ from the others' zeros, and no mark would show it.
    */
   ONLY_EMPTY_COPIES_ARE_BLANK,
   /** Otherwise a volume that was never opened has no copy that may lead. */
   RECOVERIES_KEEP_ENTRIES_BLANK,
 
-  /** A request that was under way when its primary was replaced must not land in a later term. */
+  /** A request that was in flight when its primary was replaced must not land in a later term. */
   REQUESTS_BELONG_TO_A_TERM,
   /**
    * Members confirm the term that a flush was sent to. Otherwise the flush could miss the current
@@ -211,13 +211,13 @@ enum SafetyRule {
    */
   DURABLE_WRITES_NEED_A_COMPLETE_SET,
 
-  /** A disk may pass its log by. The write then needs a flush, whatever the other disks did. */
+  /** A write may bypass a disk's log. The write then needs a flush, whatever the other disks did. */
   DURABLE_WRITES_NEED_EVERY_LOG,
 
-  /** Otherwise the primary's replay makes a write that its host saw fail. */
+  /** Otherwise the primary's log replay applies a write that its host saw fail. */
   REFUSED_RECORDS_ARE_REVOKED,
 
-  /** Otherwise a former primary's replay makes a write long after its marks were cleared. */
+  /** Otherwise a former primary's log replay applies a write long after its marks were cleared. */
   ABANDONED_RECORDS_ARE_REVOKED,
   /**
    * A write that the old primary had sent to only some members is on all or none when the next

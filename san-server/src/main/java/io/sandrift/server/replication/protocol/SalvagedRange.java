@@ -4,15 +4,14 @@ import io.sandrift.server.store.checksum.Recency;
 import java.util.function.IntFunction;
 
 /**
- * The sectors that one replica can read of a range in one view. Writing them to a replica replaces
- * only the sectors that are lost or doubted there.
+ * The sectors of a damaged range that one replica can still read, in one view (a volume, snapshot or clone). A repair merges those of several replicas. Writing the result to a replica replaces only the sectors that are lost or unverified there.
  */
 public interface SalvagedRange extends Content {
 
   int lostSectors();
 
   /**
-   * The readable sectors that may have rotted, or may have been written just before a power cut.
+   * The number of unverified sectors: they are readable, but may be corrupt, or may have been written just before a power cut.
    */
   int doubtedSectors();
 
@@ -39,6 +38,6 @@ public interface SalvagedRange extends Content {
    */
   SalvagedRange withOutdated(SalvagedRange old, IntFunction<Recency> recency);
 
-  /** Takes the doubted sectors as they are. */
+  /** Accepts the unverified sectors as they are. */
   SalvagedRange believed();
 }

@@ -76,7 +76,7 @@ final class SecondaryLink {
    */
   boolean isLost;
 
-  /** Whether it was lost for want of an answer, so that this server's link may be at fault. */
+  /** Whether it was lost because it didn't answer, so that this server's link may be at fault. */
   boolean isSilent;
 
   /** The process of the other server that accepted the link. */
@@ -123,7 +123,7 @@ final class SecondaryLink {
   /**
    * Sends a message to the member.
    *
-   * @param patience the timeout after which the member counts as lost
+   * @param patience the time after which the member counts as lost
    * @param then gets the answer, or REFUSED if the link is closed first
    */
   void ask(Message message, long patience, Consumer<Answer> then) {

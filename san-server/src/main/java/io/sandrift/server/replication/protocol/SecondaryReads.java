@@ -7,10 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of a secondary's own replica, for as long as it follows one link. A read is answered if no
- * write touched its range, and the primary vouches that the replica is still in the set: by a read
- * lease, or else by its answer to a question that was asked after the read. See {@link
- * ReadPromises} for the primary's side.
+ * Lets an in-sync secondary answer reads from its own replica, for as long as it follows one link. A read is answered if no write touched its range, and the primary confirms that the replica is still in sync: by a read lease, or else by its response to a request that was sent after the read. {@link ReadPromises} is the primary's side.
+ *
+ * <p>See docs/decisions/0017-secondaries-answer-reads.md.
  */
 public final class SecondaryReads {
 
@@ -68,7 +67,7 @@ public final class SecondaryReads {
   private final LinkId link;
   private final UnfinishedWrites unfinished;
 
-  /** The reads that wait for the primary, by the question that they wait for. */
+  /** The reads that wait for the primary, grouped by the request that they wait for. */
   private final List<List<Waiting>> batches = new ArrayList<>(0);
 
   private @Nullable List<Waiting> unasked;
@@ -147,7 +146,7 @@ public final class SecondaryReads {
     }
   }
 
-  /** Gives up the leases of this link for good, so that the primary needn't wait for their end. */
+  /** Returns the leases of this link permanently, so that the primary needn't wait for their end. */
   void returnLease() {
     long now = replica.now();
     wantsLeases = false;

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A replica as a secondary: follows one link at a time, and carries out the primary's requests. */
+/**
+ * The secondary's side of the replication protocol for one partition. It accepts one link from a primary at a time, and carries out that primary's writes, syncs and other requests.
+ */
 final class SecondaryRole {
 
   private final Replica replica;

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.protocol;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * One process of a server, from start to exit.
+ * Identifies one process of a server, from start to exit, so that a restart can be detected.
  *
  * @param number differs from that of the server's other processes
  */

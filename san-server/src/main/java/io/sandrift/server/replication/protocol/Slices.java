@@ -12,10 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Cuts long loops into short turns, since all writes wait during a turn. Loops run in order.
+ * Splits long loops into short time slices, since all replicated writes wait while one slice runs. The loops run in the order in which they were added.
  *
- * <p>A slice grows with the time that it has waited for its turn. Otherwise a busy event loop would
- * need a minute to tick thousands of replicas once, and their unfinished work would keep it busy.
+ * <p>A slice grows with the time that it has waited to run. Otherwise a busy event loop would need a minute to tick thousands of replicas once, and their unfinished work would keep it busy.
  */
 public final class Slices {
 

@@ -14,8 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an in-sync member the primary. First it settles with the members that still follow the old
- * primary: they leave it, and report their unfinished writes. Then it writes an entry whose in-sync
+ * Promotes an in-sync replica to primary, in a failover or a handover. First it <em>settles</em> with the secondaries that still follow the old primary: they leave it, and report their unfinished writes. Then it writes an entry whose in-sync
  * set is itself and those members. The new primary serves only after that, and after the old
  * primary's writes to its replica have completed.
  */
@@ -128,7 +127,7 @@ final class Takeover {
   }
 
   /**
-   * The takeover of a primary whose hand-over has come to nothing. If its compare-and-set succeeds,
+   * The takeover of a primary whose handover has failed. If its compare-and-set succeeds,
    * nobody has led since, so the copies are still equal.
    */
   static Takeover back(Replica replica, List<ServerId> equal) {

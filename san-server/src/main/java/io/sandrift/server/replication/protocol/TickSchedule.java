@@ -15,13 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Decides which replicas a tick visits: those that are <em>awake</em>. A replica that waits for
- * nothing <em>rests</em> until it is woken: by a request, a message, a change of its role or entry,
- * or the end of a lease that it relies on.
+ * Decides which replicas the periodic tick visits, so that idle replicas cost little CPU time. A tick visits only those that are <em>awake</em>. A replica that waits for nothing <em>sleeps</em> until it is woken: by a request, a message, a change of its role or entry, or the expiry of a lease that it relies on.
  *
- * <p>No rest lasts longer than {@link #REST}, times the stretch of a lagging server. That finds
- * what nobody announces, such as a copy that the planner has set aside. A late visit costs no
- * safety, since each answer checks its lease.
+ * <p>No replica sleeps longer than {@link #REST}, times the stretch of a lagging server. That catches changes which wake nobody, such as the planner's decision to take a slow replica out of the in-sync set. A late visit is safe, since each response checks its lease.
  */
 final class TickSchedule {
 
@@ -30,7 +26,7 @@ final class TickSchedule {
   static final int VISITS_IN_A_TURN = 64;
 
   /**
-   * A grant on which resting replicas rely.
+   * A grant on which sleeping replicas rely.
    *
    * @param peer the secondary that has given a lease, or the primary that was promised one
    */
@@ -43,7 +39,7 @@ final class TickSchedule {
   /** Closed replicas stay here until their next visit. */
   private final Queue<Replica> awake = new ArrayDeque<>();
 
-  /** The resting replicas with the ends of their rests, the earliest first. */
+  /** The sleeping replicas with their wake-up times, the earliest first. */
   private final Map<Replica, Long> resting = new LinkedHashMap<>();
 
   /** A replica that is woken otherwise stays listed, and is at worst woken without need. */
@@ -79,7 +75,7 @@ final class TickSchedule {
     return awake.size();
   }
 
-  /** Whether a replica rests although it waits for something. Simulations check that. */
+  /** Whether a replica sleeps although it waits for something. Simulations check that. */
   boolean hasMissedAWakeUp(Replica replica) {
     Long end = resting.get(replica);
     return end != null && !replica.waitsForNothingUntil(end);
@@ -146,7 +142,7 @@ final class TickSchedule {
     isInRound = true;
     long now = environment.now();
     end(grant -> !grant.term.holds(now), replica -> {});
-    // A server that is short of processor time visits its resting replicas less often.
+    // A server that is short of processor time visits its sleeping replicas less often.
     long restedBy = now - (environment.stretch(self) - 1) * REST;
     slices.repeat(() -> wakeIfRested(restedBy));
     slices.repeat(() -> visitNext(visit, then));

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Wraps the local replica's store, counts its writes in flight, and caches its record. */
+/**
+ * Wraps a replica's local storage to count its writes in flight, remember a failed sync, and cache its {@link ReplicaRecord}.
+ */
 final class TrackedCopy {
 
   private final LocalCopy copy;

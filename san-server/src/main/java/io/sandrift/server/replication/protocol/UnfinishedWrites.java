@@ -20,7 +20,7 @@ final class UnfinishedWrites {
     private boolean isStored;
     private boolean isDone;
 
-    /** Used only in the replicas' turns. */
+    /** Used only by the thread that drives the replicas. */
     private @Nullable Consumer<Boolean> whenStored;
 
     private Received(long number, Range range) {

@@ -8,8 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tracks how long servers have been absent, or have failed to catch up. Counted by server, so that
- * a volume that is opened late doesn't wait all over again. Pure; times are nanoseconds.
+ * Tracks how long each server has been absent, or has failed to resync, to decide when its replicas are rebuilt elsewhere. The time is counted per server, so that a volume that is opened late doesn't wait all over again. It does no I/O; times are in nanoseconds.
  */
 final class AbsenceTracker {
 

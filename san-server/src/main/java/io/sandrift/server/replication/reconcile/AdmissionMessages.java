@@ -9,8 +9,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The messages between a primary and a server that is to get a new replica. Servers of 0.5 ignore
- * the terms at the end of a request, and are sent no room for rebuilds in an answer.
+ * The request and response with which a primary asks another server to accept new replicas. Servers of 0.5 ignore the admission terms at the end of a request, and their response omits the free space for rebuilds.
  */
 final class AdmissionMessages {
 
@@ -81,7 +80,7 @@ final class AdmissionMessages {
   }
 
   /**
-   * The desired transfers that may begin.
+   * The response: which of the desired transfers may begin.
    *
    * @param roomBytes the server's free space beyond its reserve
    * @param rebuildBytes the part of that which rebuilds may take

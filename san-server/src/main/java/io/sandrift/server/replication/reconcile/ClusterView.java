@@ -8,7 +8,9 @@ import io.sandrift.volume.space.ClusterSpace;
 import java.util.List;
 import java.util.Set;
 
-/** What the reconciler knows of the servers. Asked on its thread. */
+/**
+ * What the reconciler needs to know about the cluster: its servers, their free space, and their health. It is called on the reconciler's thread.
+ */
 public interface ClusterView {
 
   /** The servers that are registered now. */
@@ -20,7 +22,7 @@ public interface ClusterView {
   /** Whether it is being emptied for good, and not for maintenance. */
   boolean isRemoved(ServerId server);
 
-  /** The servers whose copies are waited for, however long they are away. */
+  /** The servers whose copies are waited for, however long they are down. */
   default Set<ServerId> inMaintenance() {
     return Set.of();
   }

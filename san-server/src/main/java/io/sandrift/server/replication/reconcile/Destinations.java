@@ -20,7 +20,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks other servers to take new replicas, and remembers what they said. Used by one thread. */
+/**
+ * Asks other servers whether they accept new replicas, and caches their responses and free space. Used by one thread.
+ */
 final class Destinations {
 
   private static final Logger LOG = LoggerFactory.getLogger(Destinations.class);
@@ -36,7 +38,7 @@ final class Destinations {
    *
    * @param held how many of this server's transfers it has admitted
    * @param isBusy whether it has refused a requested transfer
-   * @param hasAnswered false if it was silent; it then counts as having no room
+   * @param hasAnswered false if it was silent; it then counts as having no free space
    */
   private record Heard(
       boolean hasAnswered, Answer answer, int held, boolean isBusy, long at, long validNanos) {}
@@ -50,7 +52,7 @@ final class Destinations {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns false if the server has recently reported too little room, or has failed to answer. */
+  /** Returns false if the server has recently reported too little free space, or has failed to answer. */
   boolean mayHaveRoom(ServerId server, Transfer transfer) {
     Heard last = heard.get(server);
     return last == null
@@ -58,7 +60,7 @@ final class Destinations {
   }
 
   /**
-   * Whether the server has recently reported too little room. Silence, as from a starting server,
+   * Whether the server has recently reported too little free space. Silence, as from a starting server,
    * doesn't count.
    */
   boolean lacksRoom(ServerId server, Transfer transfer) {
@@ -67,7 +69,7 @@ final class Destinations {
   }
 
   /**
-   * A server's room for rebuilds; 0 if it doesn't answer. Asks and waits, unless the server has
+   * A server's free space for rebuilds; 0 if it doesn't answer. Asks and waits, unless the server has
    * answered lately.
    *
    * @param underWay as for {@link #ask}
@@ -81,7 +83,7 @@ final class Destinations {
     return Objects.requireNonNull(heard.get(server)).answer().rebuildBytes();
   }
 
-  /** Whether it has lately left a question unanswered. */
+  /** Whether the server failed to answer the last request. */
   boolean isSilent(ServerId server) {
     Heard last = heard.get(server);
     return last != null && !last.hasAnswered();

@@ -13,8 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A primary's observations of an unsettled partition: how long its entry has been unchanged, and
- * how long each replica has been out of the set without catching up. Used by one thread.
+ * Tracks the progress of a partition whose replicas aren't yet where they belong, at its primary: how long its entry has been unchanged, and how long each replica has been out of sync without catching up. Used by one thread.
  */
 final class LedPartition {
 
@@ -22,7 +21,7 @@ final class LedPartition {
   static final long STEADY_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**
-   * The minimum time that a running server gets to show progress; longer than a rest in copying.
+   * The minimum time that a running server gets to show progress; longer than a pause of the copy throttle.
    */
   static final long STALL_NANOS = Duration.ofSeconds(15).toNanos();
 
@@ -32,7 +31,7 @@ final class LedPartition {
   /** Delay before an aborted move is retried. By then its plan has been told the reason. */
   private static final long SETBACK_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** A replica that isn't in the set. */
+  /** A replica that is out of sync. */
   private static final class Straggler {
     long idleNanos;
 
@@ -119,7 +118,7 @@ final class LedPartition {
         .collect(Collectors.toSet());
   }
 
-  /** Whether a replica is out of the set, and isn't catching up. */
+  /** Whether a replica is out of sync, and isn't catching up. */
   boolean isStuck(ServerId server, Topology servers) {
     Straggler straggler = stragglers.get(server);
     return straggler != null
@@ -145,13 +144,13 @@ final class LedPartition {
     return seenAt - repeatAt < 0;
   }
 
-  /** Breaks off the partition's move, for this reason. */
+  /** Aborts the partition's move, for this reason. */
   void setBack(String reason) {
     setback = reason;
     setBackAt = seenAt;
   }
 
-  /** Why its move was broken off, until that may begin again. */
+  /** Why the partition's move was aborted; empty once it may be retried. */
   Optional<String> setback() {
     return setback.isEmpty() || seenAt - setBackAt >= SETBACK_NANOS
         ? Optional.empty()

@@ -15,9 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees what this server has of partitions that their maps don't place here: left by a replica that
- * was dropped, also while the server was down. Used by one thread; blocks on the disk and on
- * ZooKeeper.
+ * Frees orphaned data: the extents of partitions whose maps no longer place a replica on this server. They remain when a replica is removed, also while the server was down. Used by one thread; blocks on the disk and on ZooKeeper.
  */
 final class LeftoverSweeper {
 
@@ -71,7 +69,7 @@ final class LeftoverSweeper {
   }
 
   /**
-   * Borrows the partition for one unit at a time, since it may be placed here again at any moment.
+   * Takes exclusive access to the partition for one stripe unit at a time, since it may be placed here again at any moment.
    */
   private static boolean erase(HostedLineage volume, int partition, long unit) {
     LentPartition lent = volume.owned().lendLeftovers(partition);

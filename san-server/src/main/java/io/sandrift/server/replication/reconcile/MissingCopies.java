@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The next copy of every partition of one volume that lacks some.
+ * The replicas that one volume needs next: one for each partition that lacks any. The reconciler checks that they all fit before it starts a rebuild.
  *
- * @param wishes of the partitions that this server leads
+ * @param wishes the wanted replicas of the partitions for which this server is primary
  * @param candidates the servers that may take them, the best first
- * @param bytes theirs, and an estimate for other primaries' that have nowhere else to go
+ * @param bytes their size, plus an estimate for the replicas of other primaries that have nowhere else to go
  */
 record MissingCopies(
     VolumeId volume, List<ReplicaBuilder.Wish> wishes, Set<ServerId> candidates, long bytes) {

@@ -11,8 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The interface between plans and the reconciler. Plans post their moves and read their progress.
- * Safe for all threads.
+ * Passes replica moves from the running plans to the reconciler, and their progress back. Thread-safe.
  */
 public final class MoveOrders {
 
@@ -25,7 +24,7 @@ public final class MoveOrders {
   private volatile Map<Move, MoveStatus> statuses = Map.of();
 
   /**
-   * @param isHeldBack whether moves wait for their pace just now
+   * @param isHeldBack whether moves are being throttled now
    * @param onEnded told when this server has done its part of some move; must not block
    */
   public MoveOrders(BooleanSupplier isHeldBack, Runnable onEnded) {

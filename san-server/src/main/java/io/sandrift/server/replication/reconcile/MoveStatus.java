@@ -80,6 +80,6 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
     if (!servers.isPresent(move.to())) {
       return "server " + move.to() + " is not alive";
     }
-    return hasNoRoom ? "server " + move.to() + " has no room, or doesn't answer" : "";
+    return hasNoRoom ? "server " + move.to() + " has no free space, or doesn't answer" : "";
   }
 }

@@ -14,9 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which new replicas this server accepts now: a few for each disk, and only those that it
- * has room for. Primaries repeat their running transfers, so a dead primary's admissions expire.
- * Used by one thread.
+ * Decides which new replicas this server accepts now: a few for each disk, and only those for which it has free space. Primaries keep reporting their running transfers, so a dead primary's admissions expire. Used by one thread.
  */
 final class NewReplicaAdmission {
 
@@ -38,7 +36,7 @@ final class NewReplicaAdmission {
   private long disksSince;
 
   /**
-   * Answers a primary. If a partition fits on no disk, the answer gives only one disk's room, so
+   * Answers a primary. If a partition fits on no disk, the answer gives only one disk's free space, so
    * that the primary turns to another server.
    */
   Answer admit(ServerId primary, Request request, Room room, long now) {
@@ -70,8 +68,7 @@ final class NewReplicaAdmission {
 
   /**
    * Notes which of a primary's transfers have ended, and returns the bytes of all that ended
-   * lately. They only delay an admission: the answer's room doesn't count them, as it may have them
-   * already.
+   * lately. They only delay an admission: the free space in the answer doesn't subtract them, since the measurement may include them already.
    */
   private long unmeasuredBytes(@Nullable Held before, List<Transfer> underWay, long now) {
     ended.removeIf(old -> now - old.at() >= MEASURING_NANOS);
@@ -93,7 +90,7 @@ final class NewReplicaAdmission {
         : room.bytes(terms);
   }
 
-  /** Without any room not even an empty partition is taken. */
+  /** Without any free space, not even an empty partition is taken. */
   static boolean fits(long bytes, long roomBytes) {
     return roomBytes > 0 && bytes <= roomBytes;
   }

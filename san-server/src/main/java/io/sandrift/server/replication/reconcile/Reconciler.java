@@ -18,7 +18,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Owns the threads: one polls {@link Reconciliation}, one answers other primaries, one sweeps. */
+/**
+ * The background service that rebuilds, moves and removes replicas until each partition has the wanted ones. It owns the threads: one polls {@link Reconciliation}, one answers other primaries' requests to accept replicas, and one frees orphaned data.
+ */
 public final class Reconciler implements AutoCloseable {
 
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
@@ -56,7 +58,7 @@ public final class Reconciler implements AutoCloseable {
    * The server that reconciles.
    *
    * @param room may block
-   * @param onInputs told after each poll what it went by
+   * @param onInputs gets the inputs of each poll, afterwards
    */
   public record Local(ServerId self, Supplier<Room> room, Consumer<ReconcileInputs> onInputs) {}
 
@@ -157,7 +159,7 @@ public final class Reconciler implements AutoCloseable {
         FaultHandler.report("Placing replicas", e);
         pause = LONGEST_PAUSE_NANOS;
       }
-      // Rest in proportion to the poll's duration, so that thousands of waiting partitions don't
+      // Sleep in proportion to the poll's duration, so that thousands of waiting partitions don't
       // take a whole processor.
       long rest = Math.min(LONGEST_PAUSE_NANOS, 3 * (System.nanoTime() - began));
       park(rest, () -> false);
@@ -166,7 +168,7 @@ public final class Reconciler implements AutoCloseable {
   }
 
   /**
-   * A step has ended, or plans or servers have changed: the next step needn't wait for its poll.
+   * Triggers a poll now, because a step has ended, or plans or servers have changed.
    */
   public void call() {
     if (!isCalled.getAndSet(true)) {

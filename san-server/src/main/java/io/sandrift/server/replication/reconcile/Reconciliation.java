@@ -41,12 +41,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the policy about each partition that isn't at rest, and acts. Polled by one thread. */
+/**
+ * The reconciler's control loop. For each partition that this server leads and that may need a change, it asks the placement policy for the next step, and starts it. One thread polls it.
+ */
 final class Reconciliation {
 
   private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
 
-  /** Each new figure of space has all closed volumes looked at again. */
+  /** How long the figures of free space are kept, since each change makes all closed volumes be checked again. */
   private static final long SPACE_KEPT_NANOS = Duration.ofSeconds(15).toNanos();
 
   /** What one poll gathers. */
@@ -58,7 +60,7 @@ final class Reconciliation {
     final List<ReplicaBuilder.Wish> wishes = new ArrayList<>();
     final Map<Move, MoveStatus> statuses = new HashMap<>();
 
-    /** By volume, the servers that would get its missing copies if they had room. */
+    /** By volume, the servers that would get its missing copies if they had free space. */
     final Map<VolumeId, Set<ServerId>> withoutRoom = new HashMap<>();
 
     boolean hasActed;
@@ -68,7 +70,7 @@ final class Reconciliation {
       this.now = now;
     }
 
-    /** Counts each wish as on its way to its best candidate. Most polls need none. */
+    /** The ranking of servers, which counts each wanted replica at its best candidate. Most polls don't need it. */
     Ranking ranking() {
       if (ranking == null) {
         ranking = servers.ranking(space);
@@ -299,7 +301,7 @@ final class Reconciliation {
         slow.add(server);
       }
       if (standing == Standing.ASIDE) {
-        overdue.add(server); // once it has left the set, it is replaced without a wait
+        overdue.add(server); // once it is out of sync, it is replaced without a wait
       }
     }
     boolean mayBuild =
@@ -445,7 +447,7 @@ final class Reconciliation {
         return true;
       }
       if (builds.isOverfull(to)) {
-        led.setBack("server " + to + " has no room any more");
+        led.setBack("server " + to + " has no free space any more");
       } else if (led.isStuck(to, servers) && led.bytesToCopy(to).isEmpty()) {
         led.setBack(
             "its copy at "
@@ -473,7 +475,7 @@ final class Reconciliation {
     } else if (!round.withoutRoom.isEmpty() && !hasWarnedOfRoom) {
       hasWarnedOfRoom = true;
       LOG.warn(
-          "{} can't get all copies, and no server that may take them has room; add a server, or delete something",
+          "{} can't get all copies, and no server that may take them has enough free space; add a server, or delete something",
           Words.counted(round.withoutRoom.size(), "volume"));
     }
   }

@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Begins new replicas: those of partitions with the fewest copies first, and those of the trash
- * last. Used by one thread.
+ * Starts building new replicas on other servers, within the limits on concurrent transfers. Partitions with the fewest replicas go first, and volumes in the trash last. Used by one thread.
  */
 final class ReplicaBuilder {
 
@@ -36,7 +35,7 @@ final class ReplicaBuilder {
    * A replica that the policy asks for.
    *
    * @param copies that the partition has, or is getting
-   * @param isSlow whether it is to be read from a slow part
+   * @param isSlow whether it is to be read from a slow disk or server
    */
   record Wish(
       LineageSpec volume,
@@ -47,7 +46,7 @@ final class ReplicaBuilder {
       int copies,
       boolean isSlow) {
 
-    /** Only one such repair runs at a time, or those of the healthy disks would get no turn. */
+    /** Only one such repair runs at a time, or those of the healthy disks would starve. */
     boolean takesLong() {
       return isSlow && transfer.isUrgent() && !transfer.isSmall();
     }
@@ -74,14 +73,14 @@ final class ReplicaBuilder {
     this.nanoTime = nanoTime;
   }
 
-  /** The best candidate that isn't known to lack room. */
+  /** The best candidate that isn't known to lack free space. */
   Optional<ServerId> destination(Wish wish) {
     return wish.step().candidates().stream()
         .filter(server -> destinations.mayHaveRoom(server, wish.transfer()))
         .findFirst();
   }
 
-  /** Whether every candidate has answered that it lacks room. */
+  /** Whether every candidate has answered that it lacks free space. */
   boolean fitsNowhere(Wish wish) {
     return wish.step().candidates().stream()
         .allMatch(server -> destinations.lacksRoom(server, wish.transfer()));
@@ -109,9 +108,9 @@ final class ReplicaBuilder {
   }
 
   /**
-   * Begins what both ends have room for. Waits for the other servers.
+   * Starts the transfers that both the source and the destination can take now. Waits for the other servers.
    *
-   * @param watched all partitions that this server leads and that aren't at rest
+   * @param watched all partitions that this server leads and that may need a change
    * @return whether anything has begun
    */
   boolean begin(List<Wish> wishes, Set<LedPartition> watched, Topology servers) {

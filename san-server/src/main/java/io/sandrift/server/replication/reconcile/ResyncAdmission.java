@@ -28,11 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back the resync of a volume whose missed writes don't fit on this server. It would fill the
- * server, stay incomplete, and cost other volumes their copies here.
+ * Holds back the resync of a volume whose missed writes don't fit on this server. Such a resync would fill the server, never finish, and make other volumes lose their replicas here.
  *
- * <p>A resync begins at once, so that a short absence costs nothing. This class then asks the
- * primaries for their sizes every second, on its own thread, while any replica here is behind.
+ * <p>A resync begins at once, so that a short absence costs nothing. While any local replica is out of sync, this class then asks the primaries for their sizes every second, on its own thread.
  */
 final class ResyncAdmission implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ResyncAdmission.class);
@@ -134,7 +132,7 @@ final class ResyncAdmission implements AutoCloseable {
   }
 
   /**
-   * Sends the questions; the result waits for the answers. Replicas that were never in sync are
+   * Sends the requests; the result waits for the answers. Replicas that were never in sync are
    * left to {@link NewReplicaAdmission}.
    */
   private Supplier<Need> ask(HostedLineage volume, PartitionMap map) {
@@ -170,7 +168,7 @@ final class ResyncAdmission implements AutoCloseable {
     };
   }
 
-  /** The volumes that need least get the room first. Returns the others' partitions. */
+  /** The volumes that need least get the free space first. Returns the others' partitions. */
   static Set<PartitionId> withoutRoom(List<Need> needs, long freeBytes) {
     Set<PartitionId> held = new HashSet<>();
     long left = freeBytes;

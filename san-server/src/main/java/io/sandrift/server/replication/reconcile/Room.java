@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The space that this server has for replicas. The trash counts as free.
+ * The free space that this server has for new replicas. Space held by the trash counts as free.
  *
- * @param disks those that take copies
- * @param isRoomy the ranking's verdict on so much more, by this server's own figures
- * @param rebuildingBytes what the copies of its own dead disks are about to take
+ * @param disks the disks that accept new replicas
+ * @param isRoomy whether the placement ranking still rates this server as having ample space after adding that size, by this server's own figures
+ * @param rebuildingBytes the space that rebuilding the replicas of its own dead disks is about to take
  */
 public record Room(List<Fullness> disks, Predicate<CopySize> isRoomy, long rebuildingBytes) {
 

@@ -7,9 +7,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Divides the servers' free space among the volumes that lack replicas. A volume is only as safe as
- * its weakest partition, so replicas of only some partitions would take space from other volumes
- * and gain nothing. Used for one round, by one thread.
+ * Divides the servers' free space among the volumes that lack replicas, all or nothing for each volume. A volume is only as safe as its weakest partition, so rebuilding only some partitions would take space from other volumes and gain nothing. Used for one poll, by one thread.
  */
 final class RoomBudget {
   private final ToLongFunction<ServerId> roomAt;
@@ -22,7 +20,7 @@ final class RoomBudget {
     this.roomAt = roomAt;
   }
 
-  /** Sets room aside at the candidates, in their order; false if they haven't enough together. */
+  /** Reserves space at the candidates, in their order; false if they haven't enough together. */
   boolean reserve(long bytes, Collection<ServerId> candidates) {
     Map<ServerId, Long> taken = new HashMap<>();
     long missing = bytes;

@@ -5,13 +5,12 @@ import io.sandrift.volume.space.CopySize;
 import java.util.List;
 
 /**
- * The copying of a new replica, and the limits on concurrent transfers.
+ * Describes the copying of one new replica, and decides whether it may run beside other transfers.
  *
  * @param bytes the partition's size
  * @param isUrgent whether the partition lacks a replica until the transfer ends
- * @param isSmall whether the protocol steps take longer than the copying, so that many transfers
- *     should run together
- * @param terms how full the destination may get; {@code BALANCE} asks for a roomy one
+ * @param isSmall whether the protocol steps take longer than the copying, so that many transfers should run together
+ * @param terms how full the destination may get; {@code BALANCE} asks for one with ample free space
  * @param fullBytes see {@link CopySize}
  */
 record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, long fullBytes) {
@@ -22,13 +21,13 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, 
   /** The limit on small transfers, such as a new volume's. */
   static final int SMALL_AT_ONCE = 128;
 
-  /** The limit on small transfers that aren't urgent, which leaves room for repairs. */
+  /** The limit on small transfers that aren't urgent, which leaves capacity for repairs. */
   static final int SMALL_MOVES_AT_ONCE = 16;
 
   private static final long SMALL_BYTES = 4 << 20;
   private static final long SMALL_MOVE_BYTES = 32 << 20;
 
-  /** A transfer of a server of 0.5, which goes by the room that a plan may take. */
+  /** A transfer of a server of 0.5, which is judged by the free space that a plan may take. */
   Transfer(long bytes, boolean isUrgent, boolean isSmall) {
     this(bytes, isUrgent, isSmall, Admission.NEED, 0);
   }
@@ -69,8 +68,7 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, 
   }
 
   /**
-   * Whether this transfer may begin at a server that is sending these. Plans send one at a time,
-   * which leaves room for repairs.
+   * Whether this transfer may begin at a server that is sending these. Plans send one at a time, which leaves capacity for repairs.
    *
    * @param ofItsDisk those of them that are read from the same disk
    */

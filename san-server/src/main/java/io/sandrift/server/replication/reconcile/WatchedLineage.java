@@ -61,12 +61,12 @@ final class WatchedLineage {
     return !holders.equals(before);
   }
 
-  /** All partitions are to be looked at again. */
+  /** Makes the next poll check all partitions again. */
   void unsettle() {
     hasChanged = true;
   }
 
-  /** The partitions that this server leads and that aren't known to be at rest, by number. */
+  /** The partitions that this server leads and that may need a change, by number. */
   Map<Integer, LedPartition> unsettled(ServerId self, long now) {
     for (int p = 0; hasChanged && p < map.size(); p++) {
       PartitionEntry entry = map.entry(p);

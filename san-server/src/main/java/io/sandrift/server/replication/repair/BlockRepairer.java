@@ -27,9 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that repairs the store's damaged blocks. It runs when the damage changes or a scrub
- * ends, and also periodically, since another replica may have returned. Its methods are safe for
- * all threads.
+ * Repairs one disk's damaged blocks from the other replicas, on a background thread. It runs when the known damage changes or a scrub ends, and also periodically, since another replica may have returned. Its methods are thread-safe.
  */
 public final class BlockRepairer implements AutoCloseable {
 
@@ -41,7 +39,7 @@ public final class BlockRepairer implements AutoCloseable {
   private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** The state that triggered a round. */
+  /** The state that triggered a repair run. */
   private record Cause(long changes, @Nullable Instant scrubEnded) {}
 
   private record Round(Cause cause, long damagedBlocks, List<DamageReport.Loss> losses) {

@@ -58,7 +58,7 @@ public record ComparisonReport(
     return new ComparisonReport(differingBytes, unrepairedBytes, skippedPartitions + 1, ranges);
   }
 
-  /** What an administrator is to know and do; empty if no copies differed. */
+  /** The problem and its remedy, for an administrator; empty if no copies differed. */
   public Optional<String> problem() {
     if (differingBytes == 0) {
       return Optional.empty();

@@ -29,10 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a scrub that compares copies. For each unit that this server stores, it has the
- * primary compare all copies in sync: by their data if this server leads, else by their checksums.
- * Since every server does so, a unit that only one copy has is found too. Its methods are safe for
- * all threads.
+ * The part of a scrub that compares replicas with each other. For each stripe unit that this server stores, it asks the primary to compare all in-sync replicas: by their data if this server is the primary, and otherwise by their checksums. Since every server does so, a stripe unit that only one replica has is found too. Its methods are thread-safe.
  */
 public final class CopyComparer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyComparer.class);
@@ -81,7 +78,7 @@ public final class CopyComparer implements AutoCloseable {
     worker.execute(this::run);
   }
 
-  /** Has the next pass overwrite copies that differ with the primary's data. */
+  /** Makes the next pass overwrite copies that differ with the primary's data. */
   public void keepPrimaryOnce() {
     nextKeepsPrimary.set(true);
   }

@@ -43,7 +43,7 @@ public record DamageReport(
     return Optional.of(
         "has "
             + Words.counted(damagedBlocks, "damaged block")
-            + " that no other copy has mended: "
+            + " that no other copy has repaired: "
             + where
             + (losses.size() > LOSSES_TOLD ? "; 'sandrift store scrub --status' lists more" : "")
             + "; check its disk, and start any server that is away, or else write them anew or restore"

@@ -16,7 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The scrub and the repair of each disk, and their sums. Safe for all threads. */
+/**
+ * Starts a scrubber and a {@link BlockRepairer} for each disk of this server, and adds up their progress and reports. Thread-safe.
+ */
 public final class DiskScrubs implements AutoCloseable {
   private final Disks disks;
   private final Function<ExtentStore, BlockRepairer> newRepairer;

@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the doubts that a power cut has left about blocks which no host has read since. The other
- * copies are asked once all are in sync; a single copy is believed. Used by one thread; blocks.
+ * Resolves the blocks that a power cut has left unverified, and that no host has read since. A block is unverified if it doesn't match a checksum which the power cut may have outdated. The other replicas are asked once all are in sync; an unreplicated block is accepted as it is. Used by one thread; blocks.
  */
 final class DoubtResolver {
 
@@ -47,7 +46,7 @@ final class DoubtResolver {
     this.isStopping = isStopping;
   }
 
-  /** Waits for the scrubber, which ends most doubts by reading. Returns whether some are left. */
+  /** Waits for the scrubber, which resolves most unverified blocks by reading them. Returns whether some are left. */
   boolean look() {
     if (damage.doubtedBlocks() > 0 && !damage.hasUnchecked() && System.nanoTime() - dueNanos >= 0) {
       try {

@@ -1,8 +1,7 @@
 /**
- * Repairs the store's damaged blocks from other replicas, and reports which volumes and snapshots
- * the remaining damage affects.
+ * Repairs the store's damaged and unverified blocks from other replicas, compares replicas during a scrub, and reports which volumes and snapshots the remaining damage affects.
  *
- * <p>Started by the node, with one thread of its own; read by the admin API.
+ * <p>The node starts it, and the admin API reads its reports. It runs on its own threads.
  */
 @NullMarked
 package io.sandrift.server.replication.repair;

@@ -15,11 +15,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Gives an empty server its share, for the setting {@code repartition.auto-rebalance}. The planner
- * alone would wait until the other disks are fuller or busier. Pure; used by one thread.
+ * Decides when to start a plan that moves partitions onto an empty server, for the setting {@code repartition.auto-rebalance}. The planner alone would wait until the other disks are fuller or busier. It does no I/O, and is used by one thread.
  *
- * <p>To prevent flapping, a decision must repeat {@link #WINDOWS} times in a row. Nothing starts
- * while a plan runs, or within {@link #REST} after one ends.
+ * <p>To prevent flapping, a decision must repeat {@link #WINDOWS} times in a row. Nothing starts while a plan runs, or within {@link #REST} after one ends.
  */
 final class AutoRebalance {
 
@@ -30,7 +28,7 @@ final class AutoRebalance {
   private int windows;
 
   /**
-   * Looks at the cluster once. While a server is being emptied, nothing is to be run.
+   * Checks the cluster once. No plan starts while a server is being drained.
    *
    * @return what is to be run now
    */

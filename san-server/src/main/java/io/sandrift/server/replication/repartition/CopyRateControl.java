@@ -5,15 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Controls the copy rate: capped by the limit, and reduced while copying delays clients. The rate
- * falls by a third in each second in which copying notably raises client latency. Otherwise it
- * rises by a tenth. This is independent of the limit: once that is lifted, copying runs as fast as
- * client latency allows.
+ * Adapts the rate of background copying to the latency that clients see, up to a configured limit. The rate falls by a third in each second in which copying notably raises client latency. Otherwise it rises by a tenth. This is independent of the limit: once that is lifted, copying runs as fast as client latency allows.
  *
- * <p>Baseline latency is measured before copying starts, and again in a rest of a few seconds while
- * the baseline is in doubt. This avoids blaming copying for a server that is busy anyway. All
- * servers rest at the same clock times, so that servers copying to one destination don't count each
- * other's traffic as baseline load. Used by one thread.
+ * <p>Baseline latency is measured before copying starts, and again in a pause of a few seconds (a <em>rest</em>) while the baseline is uncertain. This avoids blaming copying for a server that is busy anyway. All servers pause at the same clock times, so that servers copying to one destination don't count each other's traffic as baseline load. Used by one thread.
  */
 public final class CopyRateControl {
 
@@ -134,7 +128,7 @@ public final class CopyRateControl {
     limit = bytesPerSecond <= 0 ? MOST_RATE : bytesPerSecond;
   }
 
-  /** Repairs that read from so many disks may take a share of each. */
+  /** Sets how many disks the repairs read from, which raises their minimum rate. */
   void readsFrom(int disks) {
     least = Math.max(LEAST_RATE_OF_REPAIRS, disks * LEAST_RATE_OF_A_DISK);
   }

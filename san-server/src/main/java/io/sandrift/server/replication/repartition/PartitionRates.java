@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rates of this server's partitions: of the traffic since the last look, smoothed over about a
- * minute, so that a plan isn't made from one moment. Used by one thread.
+ * Measures the operations and bytes per second of each partition for which this server is primary. The rates are smoothed over about a minute, so that a plan isn't based on one moment. Used by one thread.
  */
 final class PartitionRates {
 
@@ -33,7 +32,7 @@ final class PartitionRates {
   private Map<Place, Known> known = new HashMap<>();
   private long lastNanos;
 
-  /** Looks at the counters. */
+  /** Samples the traffic counters. */
   void measure(List<HostedLineage> volumes, long nowNanos) {
     Map<Place, Known> next = new HashMap<>();
     double seconds = Math.max(1e-3, (nowNanos - lastNanos) / 1e9);

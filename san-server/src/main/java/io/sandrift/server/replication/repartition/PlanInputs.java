@@ -74,7 +74,7 @@ final class PlanInputs implements AutoCloseable {
       Map<VolumeId, Map<Integer, PartitionRate>> rates) {}
 
   /**
-   * @param interval between two looks at what passes through this server's partitions
+   * @param interval between two samples of the traffic of this server's partitions
    */
   PlanInputs(Repartitioner.Local local, Repartitioner.Servers servers, Duration interval) {
     this.thread = local.runtime().deferrableWorker("repartition-survey");

@@ -6,7 +6,9 @@ import io.sandrift.volume.repartition.PlanState;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** How the planner has its moves between servers carried out. Safe for all threads. */
+/**
+ * The interface through which the automatic planner starts, stops and watches its moves of replicas between servers. Thread-safe.
+ */
 public interface PlannerMoves {
 
   /** Runs the planner's moves, which it has checked itself. They give way to any other plan. */

@@ -50,8 +50,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operations on plans: make, run, watch, pause, resume, cancel and undo. Any server performs
- * them for the cluster. Safe for all threads; blocks on ZooKeeper and on other servers.
+ * Offers the operations on plans for moving partitions between servers: make, run, watch, pause, resume, cancel and undo. Any server performs them for the whole cluster. Thread-safe; blocks on ZooKeeper and on other servers.
  */
 public final class Repartitioner implements PlannerMoves, AutoCloseable {
 
@@ -81,7 +80,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
    * How far a plan is.
    *
    * @param movesMade of the plan's moves
-   * @param bytesMoved by these, and of the moves under way
+   * @param bytesMoved by these, and of the moves in progress
    * @param bytesPerSecond of all servers together, lately
    */
   public record Progress(
@@ -113,7 +112,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
       ServerId self, HostedLineages volumes, StoreRoom room, ServerRuntime runtime) {}
 
   /**
-   * What is known of all servers, and the way to them.
+   * What is known about all servers, and how to call them.
    *
    * @param members the servers that are registered now
    * @param isDraining whether a server is being emptied, so that nothing is to move there
@@ -163,7 +162,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     return agent.resyncPace();
   }
 
-  /** Answers surveys from now on. Others ask as soon as this server is a member. */
+  /** Starts answering other servers' requests for planning input. Others ask as soon as this server is a member. */
   public void listen() {
     survey.start();
   }
@@ -177,7 +176,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
    * Enables automatic plans; see {@link AutoRebalance}. Of the servers that enable them, the one
    * with the first id acts. If two briefly both act, only one plan starts.
    *
-   * @param interval between two looks
+   * @param interval between two checks
    * @param isAllowed whether data may move without a command now
    */
   public void rebalanceAlone(Duration interval, BooleanSupplier isAllowed) {

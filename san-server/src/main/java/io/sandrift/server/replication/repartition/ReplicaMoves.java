@@ -20,8 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The moves of all plans. The reconciler at the partition's current primary makes each move. This
- * class gives it the moves and their rates, and describes its progress. Thread-safe.
+ * Passes the moves of all running plans, with their rate limits, to the reconciler, and reports their progress. The reconciler at a partition's current primary makes each move. Thread-safe.
  */
 final class ReplicaMoves {
 

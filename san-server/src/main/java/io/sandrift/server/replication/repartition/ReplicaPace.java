@@ -13,8 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The copy rate of this server's resyncs. All back off for clients. Resyncs caused by a plan also
- * obey its rate; the others are repairs and back off less. Called on one thread.
+ * Throttles the resyncs for which this server is the source. All of them back off when client latency rises. Resyncs caused by a plan also obey its rate limit; the others are repairs, and back off less. Called on one thread.
  */
 final class ReplicaPace implements ResyncPace {
 

@@ -3,7 +3,9 @@ package io.sandrift.server.replication.repartition;
 import java.io.IOException;
 import java.util.Map;
 
-/** The capacity of this server's store. Safe for all threads. */
+/**
+ * Reports the capacity and free space of this server's store, for planning. Thread-safe.
+ */
 public interface StoreRoom {
 
   /** The store's total capacity, in bytes. */

@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What must hold after every event. */
+/**
+ * Checks the replication protocol's invariants after every simulated event.
+ */
 final class Check {
 
   /** A rule of the protocol was broken; the message says how. */

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One partition of many grains in the simulation's world, led by {@link #a}, without any checks.
+ * A test fixture with one simulated partition of many grains, whose primary is {@link #a}. It checks no invariants.
  */
 final class Copies {
   static final int GRAINS = 64;

@@ -45,7 +45,7 @@ class InvariantsTest {
         "is FOLLOWING, and was to become FOLLOWING");
   }
 
-  /** The other server goes on alone, until a restart brings the replica back. */
+  /** The other server continues alone, until a restart brings the replica back. */
   private void goesOutOfService(SimulatedServer broken, ThrowingCallable step, String flaw) {
     SimulatedServer other = broken == scene.a ? scene.b : scene.a;
     assertThatThrownBy(step).hasMessageContaining(flaw);

@@ -6,7 +6,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A primary loses its replica with its disk, while its server goes on renewing leases. */
+/** A primary loses its replica with its disk, while its server keeps renewing leases. */
 @Tag("S12")
 class LostDiskTest {
   private final Scene scene = new Scene(3, SafetyRule.Book.ALL);

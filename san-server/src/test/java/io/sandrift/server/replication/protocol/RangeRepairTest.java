@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Damaged blocks are repaired from other replicas, and no replica leaves the set for that. */
+/** Damaged blocks are repaired from other replicas, and no replica falls out of sync for that. */
 @Tag("S12")
 class RangeRepairTest {
   private final Scene scene = new Scene(3, SafetyRule.Book.ALL);

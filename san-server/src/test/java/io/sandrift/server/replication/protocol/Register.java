@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class Register {
 
-  /** A read under way, with what it may give. */
+  /** A read in flight, with what it may give. */
   final class Read {
     private final BitSet may = (BitSet) Register.this.may.clone();
     private final int newest = written;
@@ -79,7 +79,7 @@ final class Register {
   /**
    * The write is acknowledged.
    *
-   * @param isStrict whether it can't have been lost with power while it was under way
+   * @param isStrict whether it can't have been lost with power while it was in flight
    */
   void acknowledged(boolean isStrict) {
     isWriting = false;
@@ -141,6 +141,6 @@ final class Register {
 
   @Override
   public String toString() {
-    return may + (isWriting ? " with a write under way" : "");
+    return may + (isWriting ? " with a write in flight" : "");
   }
 }

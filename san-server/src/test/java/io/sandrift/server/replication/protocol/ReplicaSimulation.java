@@ -12,8 +12,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * One schedule: servers with two partitions, clients that read and write, and whatever can happen
- * to machines, disks, networks and ZooKeeper, all in virtual time and out of one seed.
+ * One deterministic simulation of the replication protocol: servers with two partitions, clients that read and write, and random faults of machines, disks, networks and ZooKeeper, all in virtual time and derived from one seed.
  */
 final class ReplicaSimulation {
 

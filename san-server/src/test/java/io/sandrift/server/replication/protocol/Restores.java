@@ -13,9 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Backups of disks and of ZooKeeper that are put back during a schedule, and what servers and the
- * operator do about that by {@link Freshness}. Until {@link #begin}, it lets everything pass at
- * once.
+ * Simulates restoring old backups of disks and of ZooKeeper, and how servers and the operator react, following {@link Freshness}. Until {@link #begin}, all its checks pass at once.
  */
 final class Restores {
   /** What a server's disk holds beside its copies. */

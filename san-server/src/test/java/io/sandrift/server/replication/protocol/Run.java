@@ -1,9 +1,9 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * What decides one schedule of a simulation.
+ * The parameters of one simulation run.
  *
- * @param isRecorded whether a violation comes with all that happened
+ * @param isRecorded whether a violation is reported with the whole history of events
  */
 record Run(long seed, Cache cache, SafetyRule.Book rules, boolean isRecorded) {
 

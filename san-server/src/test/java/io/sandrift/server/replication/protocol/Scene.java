@@ -13,8 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The simulation's world with one partition, where nothing goes wrong but what a test says. It
- * begins with all in sync and {@link #a} leading. Wrong data throw {@link Check.Violation}.
+ * A test fixture with one simulated partition, in which only the faults that a test injects occur. It begins with all replicas in sync, and {@link #a} as primary. Wrong data throw {@link Check.Violation}.
  */
 final class Scene {
 

@@ -148,7 +148,7 @@ final class SimulatedCopy implements LocalCopy {
   /** Grains that don't match a checksum from before a power cut. */
   final BitSet doubted = new BitSet();
 
-  /** Grains that can't be read until they are written or mended. */
+  /** Grains that can't be read until they are written or repaired. */
   final BitSet rotten = new BitSet();
 
   private final World world;
@@ -171,7 +171,7 @@ final class SimulatedCopy implements LocalCopy {
   /** A new volume is forgotten in a power cut, with its record, until its first sync. */
   private boolean isKnownToStore;
 
-  /** Counts the replicas that were dropped: what they had under way changes no record or mark. */
+  /** Counts the replicas that were dropped: what they had in flight changes no record or mark. */
   private int dropped;
 
   private final List<Runnable> stuck = new ArrayList<>();
@@ -189,7 +189,7 @@ final class SimulatedCopy implements LocalCopy {
 
   long markedOnDisk;
 
-  /** Whether the next access waits for {@link #unstick}, while later ones go on. */
+  /** Whether the next access waits for {@link #unstick}, while later ones continue. */
   boolean holdsNextAccess;
 
   /** Whether comparisons find the same checksum for all values. */

@@ -2,7 +2,9 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.volume.partition.PartitionEntry;
 
-/** Has a replica of one partition run in one process for as long as the entry places one there. */
+/**
+ * Keeps a replica of one partition running in a simulated process for as long as the partition's entry places one there.
+ */
 final class SimulatedLifecycle {
 
   private final SimulatedServer server;

@@ -73,7 +73,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   private long pausedAt;
   private long pausedNanos;
 
-  /** Requests of clients by session: the newest, and whether it is under way. */
+  /** Requests of clients by session: the newest, and whether it is in flight. */
   private Map<Integer, Long> newest = new HashMap<>();
 
   private Map<Integer, List<Runnable>> underWay = new HashMap<>();
@@ -282,7 +282,7 @@ final class SimulatedServer implements ReplicaEnvironment {
     if (!isPaused) {
       return;
     }
-    world.say(() -> id + "  goes on");
+    world.say(() -> id + "  continues");
     isPaused = false;
     pausedNanos += Math.max(0, now() - pausedAt - World.SECOND / 5);
     List<Runnable> now = new ArrayList<>(missed);
@@ -314,7 +314,7 @@ final class SimulatedServer implements ReplicaEnvironment {
     }
   }
 
-  /** The session's request that was under way has ended. */
+  /** The session's request that was in flight has ended. */
   void ended(int session) {
     List<Runnable> waiting = underWay.remove(session);
     if (waiting != null) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who leaves the set when a primary and a member don't hear each other in time. */
+/** Which replica falls out of sync when a primary and a secondary cannot reach each other in time. */
 @Tag("S12")
 class SlowLinkTest {
 

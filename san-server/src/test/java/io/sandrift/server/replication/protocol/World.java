@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Virtual time, the network and ZooKeeper. All that happens is an event, and the seed decides when
- * and in which order.
+ * The discrete-event simulator: virtual time, the network and ZooKeeper. The seed decides when and in which order events happen.
  */
 final class World {
 
@@ -77,7 +76,7 @@ final class World {
   /** Null while the cache is in use all the time. */
   Supplier<CompletableFuture<Boolean>> mayHaveCachedWrites;
 
-  /** The server whose copies are to leave their sets, as far as so many others stay. */
+  /** The server whose copies are to be kept out of sync as slow, as long as enough others stay in sync. */
   ServerId aside;
 
   /** The server that was removed; null if none was. */

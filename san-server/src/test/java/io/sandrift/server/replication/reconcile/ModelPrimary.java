@@ -39,8 +39,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Server a with one volume, in virtual time. Its entries change as the reconciler asks, and nobody
- * resyncs unless the test says so. Servers are letters.
+ * A fake primary (server a) with one volume, for testing the reconciler in virtual time. Its entries change as the reconciler asks, and no replica resyncs unless the test says so. Servers are named by letters.
  */
 final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
 

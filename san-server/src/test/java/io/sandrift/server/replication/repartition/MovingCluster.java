@@ -51,8 +51,7 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Servers a and b in one process, with real stores and replicas, and a volume that begins at a. The
- * test says how they are doing. The caller gives ZooKeeper, and empties it.
+ * A test fixture of servers a and b in one process, with real stores and replicas, and a volume that begins at a. The test sets the servers' state. The caller supplies ZooKeeper, and empties it.
  */
 final class MovingCluster implements ClusterView, AutoCloseable {
 

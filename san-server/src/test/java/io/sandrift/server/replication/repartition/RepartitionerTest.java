@@ -388,7 +388,7 @@ class RepartitionerTest {
                 progress(begun).reports().stream()
                     .anyMatch(
                         report ->
-                            report.activity().contains("has no room")
+                            report.activity().contains("has no free space")
                                 && report.activity().contains("of volume 'v'")));
     awaitHolders("a", "a");
     b.freeBytes = b.capacityBytes;
@@ -403,7 +403,7 @@ class RepartitionerTest {
     b.freeBytes = 0;
     awaitState(begun, PlanState.FAILED);
     assertThat(progress(begun).record().note())
-        .contains("of volume 'v' can't move from a to b yet", "has no room");
+        .contains("of volume 'v' can't move from a to b yet", "has no free space");
     a.write(0, 1);
     assertThat(a.repartitioner.cancel(begun.id(), false)).isInstanceOf(Answer.Refused.class);
   }
