@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * <p>A connection may hold as much as is still free, see {@link DataShare}. So one greedy
  * connection gets half of the budget, two get a third each, and some always stays free.
  *
- * <p>Data that are read and sent within one turn of an event loop aren't counted. The limit leaves
+ * <p>Data that are read and sent within one iteration of an event loop aren't counted. The limit leaves
  * part of Java's direct memory for such data, for receive buffers and for the pools.
  */
 public final class DataInFlight {
@@ -71,7 +71,7 @@ public final class DataInFlight {
     return limit;
   }
 
-  /** How often data have had to wait for room. */
+  /** How often data have had to wait for memory. */
   public long waits() {
     return waits.sum();
   }

@@ -35,7 +35,7 @@ public final class DataShare {
     return isIdle() && uncounted == 0 ? Math.min(wanted, LEAST_BYTES) : 0;
   }
 
-  /** Whether there is room for data that can't be split. */
+  /** Whether the budget allows data that can't be split. */
   public boolean hasRoom(int wanted) {
     return held + wanted <= all.left() || isIdle();
   }
@@ -50,7 +50,7 @@ public final class DataShare {
     return Math.max(0, all.left() - held);
   }
 
-  /** Charges data, even without room. */
+  /** Charges data, even beyond the share. */
   public void take(long bytes) {
     held += bytes;
     all.add(bytes);
@@ -74,7 +74,7 @@ public final class DataShare {
     giveBack(bytes);
   }
 
-  /** Counts the start of a wait for room. */
+  /** Counts the start of a wait for memory. */
   public void countWait() {
     all.countWait();
   }

@@ -25,19 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event loop that calls disks itself, and survives one that hangs. A hand-off to another thread
- * costs more than a cached read or write, so it is made only after a call has failed to return.
+ * A Netty event loop that makes blocking disk calls on its own thread, and replaces that thread if a call hangs. A hand-off to another thread costs more than a cached read or write, so it is made only after a call has failed to return.
  *
- * <p>A <em>driver</em> thread runs the loop. It makes the {@link LoopCalls} between turns, when no
- * handler is on its stack. Netty's own thread only watches: if it finds the same call twice, it
- * starts a new driver. The old one posts the call's end to the loop when the disk answers, and
- * ends.
+ * <p>A <em>driver</em> thread runs the loop. It makes the {@link LoopCalls} between two iterations, when no handler is on its stack. Netty's own thread is only a watchdog: if two of its checks find the same call, it starts a new driver. When the disk answers, the old driver posts the call's result to the loop, and exits.
  *
  * <pre>
  *   driver 1   sockets, tasks, call, call ........................... posts "ended"
  *   watcher                          look      look, start driver 2
  *   driver 2                                       tasks, call, sockets, tasks, ...
  * </pre>
+ *
+ * <p>See docs/decisions/0002-io-on-the-event-loop.md.
  */
 public final class DiskLoop extends SingleThreadIoEventLoop {
 
@@ -45,7 +43,7 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** After this many looks without a call, the watcher sleeps until the next call. */
+  /** After this many checks without a call, the watcher sleeps until the next call. */
   private static final int IDLE_LOOKS = 4;
 
   /** The longest time for tasks before the sockets, which carry the leases, get their turn. */
@@ -69,7 +67,7 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     }
   }
 
-  /** The call under way. The driver or the watcher takes it out, and so decides who drives on. */
+  /** The call in progress. Whether the driver or the watcher clears it decides which thread continues to run the loop. */
   private final AtomicReference<@Nullable Call> running = new AtomicReference<>();
 
   private volatile @Nullable Thread watcher;

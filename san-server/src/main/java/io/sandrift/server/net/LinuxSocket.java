@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** A datagram socket of a kind that Java doesn't support. Used by one thread. */
+/**
+ * A Linux datagram or raw socket of a kind that Java doesn't support, such as netlink, packet or ICMP, accessed through JNA. Used by one thread.
+ */
 public final class LinuxSocket implements AutoCloseable {
 
   public static final short AF_NETLINK = 16;
@@ -34,7 +36,7 @@ public final class LinuxSocket implements AutoCloseable {
     }
   }
 
-  /** Room for one of the kernel's structures, in this machine's byte order. */
+  /** A buffer for one of the kernel's structures, in this machine's byte order. */
   public static ByteBuffer struct(int bytes) {
     return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
   }

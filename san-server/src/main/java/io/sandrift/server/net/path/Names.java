@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses of host names. They are looked up in each round, so they are as fresh as those that
- * connections get from Java's cache. For one thread, which never waits: {@code paths-dns} does.
+ * Resolves host names for the path monitor without blocking it. Names are looked up again in each round of pings, so the addresses are as fresh as those that connections get from Java's cache. It is used by one thread; the lookups run on the thread {@code paths-dns}.
  */
 final class Names implements AutoCloseable {
 

@@ -1,6 +1,8 @@
 package io.sandrift.server.net.path;
 
-/** What is wrong with a path. The names are stored. */
+/**
+ * The kinds of fault that a network path can have. The constants' names are stored.
+ */
 public enum PathFault {
   DOWN("is down; check its cables, switch ports and firewalls"),
   LARGE_FRAMES("drops large frames, and carries small ones; give its ports the same MTU"),

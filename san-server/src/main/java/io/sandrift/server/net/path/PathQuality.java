@@ -6,22 +6,21 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one path by a small and a large ping in each round. Time is counted in rounds, so a pause
- * of this server is no outage. Pure; for one thread.
+ * Classifies one network path as healthy, down, flapping, lossy or dropping large frames, from a small and a large ping in each round. Time is counted in rounds, so a pause of this server is no outage. It does no I/O, and is used by one thread.
  */
 final class PathQuality {
 
   static final Duration ROUND = Duration.ofMillis(400);
 
-  /** So many silent rounds are an outage: long enough to take copies out of their sets. */
+  /** This many silent rounds are an outage: long enough for replicas to fall out of sync. */
   static final int OUTAGE = 3;
 
-  /** A path that has flapped or lost packets is sound after a minute without that. */
+  /** A path that has flapped or lost packets is healthy after a minute without that. */
   static final int CALM = 150;
 
   private static final int FLAPS = 3;
 
-  /** So many losses within a minute are about one packet in a hundred. */
+  /** This many losses within a minute are about one packet in a hundred. */
   private static final int LOSSES = 6;
 
   /** Which pings of a round were answered. */

@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What follows from the running servers' reports on their paths. Pure and immutable. */
+/**
+ * Combines the running servers' {@link PathReport}s to say which network links are faulty, and which servers a host should avoid. Immutable.
+ */
 public final class PathView {
 
   static final PathView NONE = new PathView(Map.of());
@@ -28,7 +30,7 @@ public final class PathView {
     return hosts.stream();
   }
 
-  /** Whether some server has a sound path there for pings of this size; 0 for small ones. */
+  /** Whether some server has a healthy path there for pings of this size; 0 for small ones. */
   boolean isReached(String address, int bytes) {
     return reports.values().stream()
         .anyMatch(report -> report.reached().getOrDefault(address, -1) >= bytes);

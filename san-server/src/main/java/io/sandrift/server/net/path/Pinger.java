@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pinger implements AutoCloseable {
 
-  /** An answer may take so many rounds, since a full link isn't a faulty one. */
+  /** An answer may take this many rounds, since a full link isn't a faulty one. */
   static final int PATIENCE = 3;
 
   private static final short AF_INET = 2;
@@ -28,7 +28,7 @@ final class Pinger implements AutoCloseable {
   private static final int SMALL_BYTES = HEADER_BYTES + Long.BYTES;
   private static final int MOST_READS = 256;
 
-  /** So many pings in a row under new ids go unanswered behind a firewall, and seldom by chance. */
+  /** This many pings in a row under new ids go unanswered behind a firewall, and seldom by chance. */
   private static final int NEW_IDS = 3;
 
   private final boolean isV6;
@@ -110,7 +110,7 @@ final class Pinger implements AutoCloseable {
 
   /**
    * Whether a server that starts now would get answers too. A stateful firewall that is turned on
-   * lets the pings of a known id go on, and drops all others.
+   * keeps passing the pings of a known id, and drops all others.
    */
   boolean answersNewcomers() {
     return missedNewcomers < NEW_IDS;

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Answers a CALL that wasn't carried out; its data are the sentence.
+ * Answers a CALL that wasn't carried out; its data are the error message.
  *
  * <pre>
  *   1  reason

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A call; its data are the topic's name and the request.
+ * A remote procedure call; its data are the topic's name and the request.
  *
  * <pre>
  *    8  the caller's timeout in ms; 0 if it has none, or an older version

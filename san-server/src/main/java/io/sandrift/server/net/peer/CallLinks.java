@@ -16,8 +16,7 @@ import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.server.Handler;
 
 /**
- * Makes calls over dedicated connections. Their event loop carries no block requests, so calls and
- * block requests don't delay each other.
+ * Sends remote procedure calls to other servers over dedicated connections. Their event loop carries no block requests, so calls and block requests don't delay each other.
  */
 public final class CallLinks implements PeerCalls {
 
@@ -178,7 +177,7 @@ public final class CallLinks implements PeerCalls {
             case UNKNOWN_TOPIC ->
                 "server " + to + " has no answer to " + topic + "; it may still be starting";
             case NO_ANSWER ->
-                "the connection to server " + to + " was lost with " + topic + " under way";
+                "the connection to server " + to + " was lost with " + topic + " in flight";
             case UNREACHABLE, REFUSED, FAILED, OLDER_VERSION -> sentence;
           };
       answer.completeExceptionally(new PeerException(reason, message));

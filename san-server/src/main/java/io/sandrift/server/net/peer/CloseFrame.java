@@ -3,7 +3,7 @@ package io.sandrift.server.net.peer;
 import io.netty.buffer.ByteBuf;
 
 /**
- * A nexus has left. No answer.
+ * Closes a nexus that an {@link OpenFrame} has opened. It gets no answer.
  *
  * <pre>
  *   8  handle

@@ -10,12 +10,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a server of the previous release lacks, each with the version of the peer protocol that
- * brought it. A new feature is one more constant, with a version that no release has yet. This
- * server then speaks and announces that version.
+ * The features that a server of the previous release lacks, each with the peer protocol version that introduced it. To add a feature, add a constant with a version that no release has yet. This server then speaks and announces that version.
  */
 public enum Feature {
-  /** One verdict on a split, in ZooKeeper. */
+  /** Servers agree in ZooKeeper on which side of a network split keeps serving. */
   SIDES(7),
 
   /** Copies are compared by the checksum that combines CRC32C and CRC32. */

@@ -3,7 +3,9 @@ package io.sandrift.server.net.peer;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/** The kinds of frames, each with its reader. */
+/**
+ * The frame types of the peer protocol, each with its number on the wire and its decoder.
+ */
 enum FrameKind {
   HELLO(0, HelloFrame::read),
   WELCOME(1, WelcomeFrame::read),

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encodes frames onto one channel. The frames of one turn of the event loop share a system call;
+ * Encodes frames onto one channel. The frames of one iteration of the event loop share a system call;
  * headers and short data share a buffer. Confined to the channel's event loop, except {@link
  * #onLoop} and {@link #later}.
  */
@@ -20,7 +20,7 @@ final class FrameSender {
   /** Unflushed bytes that trigger an early flush, so that the peer works in parallel. */
   private static final int EAGER_BYTES = 256 * 1024;
 
-  /** The headers of as many requests as an initiator usually has under way. */
+  /** The headers of as many requests as an initiator usually has in flight. */
   private static final int HEADERS_BYTES = 40 * FrameHeader.BYTES;
 
   /** Data up to this length are copied behind their header. */
@@ -137,7 +137,7 @@ final class FrameSender {
     onFlushed.run();
   }
 
-  /** Has the work done on the channel's event loop, at once if this is it; from any thread. */
+  /** Runs the work on the channel's event loop; at once if called there. Any thread may call it. */
   void onLoop(Runnable work) {
     if (channel.eventLoop().inEventLoop()) {
       work.run();

@@ -21,7 +21,7 @@ final class PeerBackpressure {
   /** The most waiting reads; more than a peer may have in flight. */
   private static final int MAX_WAITING = 1 << 16;
 
-  /** Interval of checks for room that other connections have freed. */
+  /** Interval of checks for memory that other connections have freed. */
   private static final long LOOK_MILLIS = 50;
 
   private final Channel channel;
@@ -41,7 +41,7 @@ final class PeerBackpressure {
     this.begin = begin;
   }
 
-  /** Charges data, even without room. */
+  /** Charges data, even beyond the limit. */
   void take(int bytes) {
     heldBytes += bytes;
     share.take(bytes);
@@ -54,7 +54,7 @@ final class PeerBackpressure {
     share.giveBack(bytes);
   }
 
-  /** Whether the read must wait, because there is no room or earlier reads are waiting. */
+  /** Whether the read must wait, because there is no memory for it or earlier reads are waiting. */
   boolean mustWait(IoFrame read) {
     return !waiting.isEmpty() || !hasRoom(read);
   }
@@ -65,7 +65,7 @@ final class PeerBackpressure {
   }
 
   /**
-   * Queues a read until there is room for its data.
+   * Queues a read until there is memory for its data.
    *
    * @return false if the queue is full
    */
@@ -80,7 +80,7 @@ final class PeerBackpressure {
   }
 
   /**
-   * Starts the waiting reads for which there is room now. Reentrant: a read may complete at once
+   * Starts the waiting reads for which there is memory now. Reentrant: a read may complete at once
    * and call this again.
    */
   void look() {
@@ -120,7 +120,7 @@ final class PeerBackpressure {
     waiting.clear();
   }
 
-  /** Pauses or resumes reading from the socket, depending on the room left. */
+  /** Pauses or resumes reading from the socket, depending on the memory left. */
   void updateReading() {
     boolean reads = heldBytes < MAX_HELD_BYTES && !share.isOver() && channel.isWritable();
     if (channel.config().isAutoRead() != reads) {

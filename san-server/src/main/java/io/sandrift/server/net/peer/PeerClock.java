@@ -51,7 +51,7 @@ final class PeerClock {
     return (nowTicks + ticksLeft) << TICK_BITS;
   }
 
-  /** Enters a question among the requests and returns it, or null if none is due. */
+  /** Registers a request for a clock reading and returns its frame, or null if none is due. */
   @Nullable ClockFrame askIfDue(PendingRequests underWay) {
     long now = clocks.now();
     if (now - nextQuestionNanos < 0) {

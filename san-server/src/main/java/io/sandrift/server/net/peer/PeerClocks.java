@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class PeerClocks {
 
-  /** Clocks may drift apart by one part in so many. */
+  /** Clocks may drift apart by one part in this many. */
   private static final long DRIFT = 1000;
 
   /**
@@ -42,7 +42,7 @@ final class PeerClocks {
     return own.getAsLong();
   }
 
-  /** The question for a peer's next reading. */
+  /** The request for a peer's next reading. */
   ClockFrame question(int id, ServerId peer) {
     Reading known = last.get(peer);
     return known == null

@@ -28,17 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to another server, from its first attempt to its end. Confined to its event loop.
+ * One outgoing connection to another server: it performs the handshake, sends requests, matches their answers, and detects a silent peer. Confined to its event loop.
  *
  * <pre>
  *   CONNECTING ──▶ GREETED ──▶ PROVEN ──READY──▶ OPEN ──▶ CLOSED
  *       └──────────────┴──────────┴───────────────────────┘
  * </pre>
  *
- * <p>A peer that owes answers and says nothing for a while is asked whether it is there, and then
- * given up: all that is under way ends with CUT_OFF. So a request that a stopped peer has in its
- * socket can never be followed by a later one of the same nexus over this connection, and over
- * another one the nexus must be opened anew, which waits for the end of what came over this one.
+ * <p>If requests are unanswered and the peer is silent for a while, it is pinged, and then the connection is closed: all requests in flight end with CUT_OFF. So a request in a stopped peer's socket can never be followed by a later one of the same nexus over this connection. Over another connection the nexus must be opened again, which waits for the requests of this one to end.
+ *
+ * <p>See docs/decisions/0009-tcp-between-servers.md.
  */
 final class PeerConnection extends ChannelInboundHandlerAdapter {
 
@@ -151,7 +150,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Ends it, or the attempt at it; what is under way is cut off. */
+  /** Closes the connection, or aborts the attempt to connect. Requests in flight end with CUT_OFF. */
   void close(String why) {
     end(why, state == State.OPEN);
   }
@@ -178,8 +177,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     if (idleReadings != null) {
       idleReadings.cancel(false);
     }
-    // TLS says goodbye first, and what comes meanwhile would go into buffers that are others' by
-    // then: whoever is cut off asks again for the same ones.
+    // TLS sends close_notify first. Data that arrive meanwhile must not be decoded, since the failed requests are retried with the same buffers.
     decoder.stop();
     channel.close();
     if (isLoss) {
@@ -194,7 +192,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Other servers have given the peer up. For a while it has less time to answer, and pings don't
+   * Notes that other servers have declared the peer lost. For a while it has less time to answer, and pings don't
    * excuse a request that could go elsewhere: a server whose disk hangs still answers those.
    */
   void suspect() {
@@ -202,7 +200,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       suspectedUntil = RunningClock.SYSTEM.getAsLong() + SUSPICION_NANOS;
       tick();
     } else {
-      close("others have given it up");
+      close("other servers have declared it lost");
     }
   }
 
@@ -233,7 +231,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Sends a block request, or ends it with UNAVAILABLE when too much is under way. */
+  /** Sends a block request, or ends it with UNAVAILABLE when too much is in flight. */
   void submit(int handle, BlockRequest request) {
     PendingIo io = new PendingIo(request);
     if (!underWay.hasRoom(io)) {
@@ -291,7 +289,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     return underWay.add(request);
   }
 
-  /** Begins to watch the peer, if it has owed nothing until now. */
+  /** Begins to watch the peer, if no request was in flight until now. */
   private void wake() {
     if (underWay.isEmpty()) {
       lastHeardNanos = RunningClock.SYSTEM.getAsLong();
@@ -383,7 +381,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Returns whether the peer still owes answers. */
+  /** Returns whether requests are still in flight. */
   private boolean tick() {
     if (underWay.isEmpty()) {
       isPingUnderWay = false;
@@ -405,7 +403,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     return true;
   }
 
-  /** Why the peer is to be given up; null if it isn't. */
+  /** Why the connection has timed out; null if it hasn't. */
   private @Nullable String overdue() {
     long now = RunningClock.SYSTEM.getAsLong();
     long silence = now - lastHeardNanos;
@@ -420,7 +418,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";
     }
     return isSuspected && waited > suspectLimit
-        ? "others have given it up, and a request has waited for "
+        ? "other servers have declared it lost, and a request has waited for "
             + TimeUnit.NANOSECONDS.toMillis(waited)
             + " ms"
         : null;

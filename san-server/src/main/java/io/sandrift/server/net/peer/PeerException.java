@@ -1,6 +1,8 @@
 package io.sandrift.server.net.peer;
 
-/** A call to another server that brought no answer. */
+/**
+ * Signals that a call to another server failed or was refused. Its reason says whether the peer may have acted.
+ */
 public final class PeerException extends RuntimeException {
 
   /** Why the call failed. */

@@ -13,12 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of one topic for the data path, without a timer for each. They end with their connection.
- * Safe for all threads.
+ * Sends and serves the replication messages between servers: calls of one topic that have no timeout of their own, and fail only when their connection ends. Thread-safe.
  *
- * <p>They are answered on one of the {@link Lanes}, or by its helpers. An event loop of sessions
- * sends over a connection of its own to that lane, and gets the answer itself. It can't share the
- * one of its block requests: those may be waiting for these messages, and stop it from being read.
+ * <p>They are answered on one of the {@link Lanes}, or by its helpers. A session's event loop sends over its own connection to that lane, and gets the answer itself. It can't share the connection of its block requests: those may be waiting for these messages, and stop that connection from being read.
  */
 public final class PeerMessages {
   private final PeerServer server;

@@ -12,12 +12,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Asks other servers, and answers them, by {@link Topic}. Questions and answers arrive on one
- * executor. The data path uses {@link PeerMessages} instead. Safe for all threads.
+ * Typed remote procedure calls between servers: sends and serves requests by {@link Topic}. Requests and responses arrive on one executor. The data path uses {@link PeerMessages} instead. Thread-safe.
  */
 public final class PeerRpc {
 
-  /** Answers the questions of one topic. */
+  /** Answers the requests of one topic. */
   @FunctionalInterface
   public interface Handler<Q, A> {
 
@@ -32,7 +31,7 @@ public final class PeerRpc {
   private final Executor thread;
 
   /**
-   * Questions and answers arrive on an event loop, so handlers and dependent actions must not
+   * Requests and responses arrive on an event loop, so handlers and dependent actions must not
    * block.
    */
   public PeerRpc(PeerCalls peers) {
@@ -50,7 +49,7 @@ public final class PeerRpc {
         });
   }
 
-  /** If the executor rejects a question, the caller is told its reason. */
+  /** If the executor rejects a request, the caller is told its reason. */
   public PeerRpc(PeerCalls peers, Executor thread) {
     this.peers = peers;
     this.thread = thread;

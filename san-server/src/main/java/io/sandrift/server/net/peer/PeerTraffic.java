@@ -10,8 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * Counts the bytes of some connections between servers, from its making until it is closed. So the
- * data path pays for it only during a test. Safe for all threads.
+ * Counts the bytes on this server's existing connections to other servers, from its creation until it is closed. So the data path pays for the counting only during a test. Thread-safe.
  */
 @ChannelHandler.Sharable
 public final class PeerTraffic extends ChannelDuplexHandler implements AutoCloseable {

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The nexuses that are open over one connection from another server, and their requests to this
- * one's partitions. Confined to the connection's event loop.
+ * Serves the block requests that another server forwards over one connection, and tracks the nexuses (host sessions) that it has opened for them. Confined to the connection's event loop.
  */
 final class ServedNexuses {
 
@@ -57,7 +56,7 @@ final class ServedNexuses {
     isStopped = true;
   }
 
-  /** The connection has ended, and with it what was open over it. */
+  /** Closes all nexuses, because the connection has ended. */
   void leave() {
     for (Opened opened : handles.values()) {
       opened.volume.close(opened.gate);
@@ -145,7 +144,7 @@ final class ServedNexuses {
     }
   }
 
-  /** Carries out a block request, now or when there is room for what it reads. */
+  /** Carries out a block request, now or when there is memory for what it reads. */
   void submit(IoFrame io) {
     Opened opened = handles.get(io.handle());
     if (opened != null && !opened.volume.allows(io.operation(), io.offset(), io.length())) {

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /**
- * One kind of call between servers. Released topics keep their names and their bytes.
+ * The name, protocol version and codecs of one remote procedure between servers. Released topics keep their names and their encodings.
  *
  * @param name such as {@code distribution.reserve}
  * @param version of the peer protocol that both servers must speak
- * @param <Q> the question
- * @param <A> the answer
+ * @param <Q> the request's type
+ * @param <A> the response's type
  */
 public record Topic<Q, A>(String name, int version, Codec<Q> question, Codec<A> answer) {
 
@@ -20,7 +20,7 @@ public record Topic<Q, A>(String name, int version, Codec<Q> question, Codec<A> 
   /** Turns values into bytes and back. The decoder throws {@link PeerException} to refuse bytes. */
   public record Codec<T>(Function<T, byte[]> encoder, Function<byte[], T> decoder) {}
 
-  /** A topic whose question and answer are records in JSON. */
+  /** A topic whose request and response are records in JSON. */
   public static <Q, A> Topic<Q, A> json(String name, Class<Q> question, Class<A> answer) {
     return new Topic<>(name, ANY_VERSION, json(question), json(answer));
   }

@@ -14,8 +14,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Each server leaves notes of its versions beneath its persistent znode. By them, released servers
- * know what an absent server can do. Blocks on ZooKeeper.
+ * Records the peer protocol versions that a server speaks beneath its persistent znode, and checks that no running server is too old for one that starts. Servers of earlier releases read these records to learn what an absent server supports. Its methods block on ZooKeeper.
  */
 public final class ClusterVersions {
 
@@ -56,7 +55,7 @@ public final class ClusterVersions {
 
   /**
    * Says which running servers are too old for this one to start beside them. A server that has run
-   * this release before starts anyway, lest one stray server keep all others from restarting.
+   * this release before starts anyway, so that one outdated server can't keep all others from restarting.
    *
    * @param patience how long the registration of a killed server may outlast it
    */

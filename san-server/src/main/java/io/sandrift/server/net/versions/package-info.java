@@ -1,6 +1,5 @@
 /**
- * The notes of their versions that servers leave in ZooKeeper, and the check that no running server
- * is too old for one that starts. Uses {@code net.peer}, membership and ZooKeeper.
+ * Records each server's peer protocol versions in ZooKeeper, and checks at a start that no running server is too old to work with this one. It uses {@code net.peer}, membership and ZooKeeper.
  */
 @NullMarked
 package io.sandrift.server.net.versions;

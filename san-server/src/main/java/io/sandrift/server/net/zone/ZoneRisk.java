@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Says what would stop if a zone failed now. Pure. */
+/**
+ * Explains which volumes would stop, and whether ZooKeeper would lose its quorum, if a zone failed now. It does no I/O.
+ */
 public final class ZoneRisk {
 
   /**

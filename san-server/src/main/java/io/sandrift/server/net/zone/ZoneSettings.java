@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What administrators have set with {@code cluster zones}. Pure.
+ * The zone settings that administrators have made with {@code cluster zones}. Immutable.
  *
- * @param preferred the zone that goes on in a split; empty for the default
+ * @param preferred the zone that keeps serving in a network split; empty for the default
  * @param hosts the subnets of each zone's hosts
  */
 public record ZoneSettings(String preferred, Map<String, List<Subnet>> hosts) {

@@ -1,6 +1,5 @@
 /**
- * Says in which zone a server or a host stands, and which zone is preferred in a split. Only zones
- * that an administrator has named count here. Opened by the node; any thread may ask.
+ * Maps servers and hosts to their zones (failure domains), and says which zone keeps serving in a network split. Only zones that an administrator has named count here. The node opens it; any thread may call it.
  */
 @NullMarked
 package io.sandrift.server.net.zone;
