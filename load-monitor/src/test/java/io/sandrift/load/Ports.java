@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ports for programs that are told their port, or come back on it. They lie below the ephemeral
+ * Allocates TCP ports for tests whose programs must be told their port, or must restart on the same one. They lie below the ephemeral
  * ports, which any connection may take while a server is down. A process claims a block by
  * listening on its first port until it ends, so tests that run side by side never get the same
  * port. Safe for all threads.

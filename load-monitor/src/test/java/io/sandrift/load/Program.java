@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The foreign programs that tests drive, and how to install them. None is on the {@link TestPath}
+ * The external programs that tests drive, and how to install them. None is on the {@link TestPath}
  * until a test calls {@link #require}. Each also needs its package in {@code .ci/lib.sh}.
  */
 public enum Program {

@@ -16,17 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a client from connecting to a ZooKeeper that hasn't been checked. Safe for all threads.
+ * Keeps a ZooKeeper client from connecting until the ZooKeeper server has passed a check. Thread-safe.
  *
- * <p>ZooKeeper may have been restored from a backup while the client was disconnected. So each
- * attempt to connect first opens a short session of its own, the probe, and runs the check there.
- * Until a check passes, the client's users see what they see while ZooKeeper is down. None of their
- * requests, retries or watches can reach an old ZooKeeper.
+ * <p>ZooKeeper may have been restored from a backup while the client was disconnected. So each connection attempt first opens a short session of its own, the probe, and runs the check there. Until a check passes, ZooKeeper looks down to the client's users. None of their requests, retries or watches can reach an outdated ZooKeeper.
  */
 public final class ConnectionGate {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionGate.class);
 
-  /** After a refusal, in place of the pause that the client makes between attempts. */
+  /** The pause after a failed check. It replaces the pause that the client makes between attempts. */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /** Decides whether the client may connect. */
@@ -47,7 +44,7 @@ public final class ConnectionGate {
     check = next;
   }
 
-  /** The same hosts, each handed out only after it has passed. */
+  /** Wraps a list of hosts, so that each is handed to the client only after it has passed the check. */
   HostProvider before(HostProvider hosts, Probes probes) {
     return new HostProvider() {
       @Override
@@ -57,7 +54,7 @@ public final class ConnectionGate {
         if (now == null) {
           return host;
         }
-        // An interrupt asks for haste; see PacedAttempts.
+        // An interrupt means that the pause is to be skipped; see PacedAttempts.
         boolean isHurried = Thread.interrupted();
         if (!passes(now, probes, new OneAttempt(host, hosts.size()))) {
           LockSupport.parkNanos(isHurried ? 0 : PAUSE.toNanos());

@@ -32,11 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ZooKeeper of a cluster, and how this process speaks to it.
+ * The settings for connecting to a cluster's ZooKeeper ensemble. It creates the Curator clients, and sets the access lists of the cluster's znodes.
  *
  * @param connectString host:port of its members with commas, then a path if the cluster's znodes
  *     are to lie below one
- * @param tls how the links are protected; null: not at all
+ * @param tls the TLS settings; null for unencrypted connections
  * @param identity the ZooKeeper identity; null for anonymous access, which leaves all znodes open
  * @param isOpen whether znodes stay open to all clients even with an identity
  * @param fallback if the connect string names the member on this machine, the other members; null
@@ -49,7 +49,7 @@ public record Ensemble(
     boolean isOpen,
     @Nullable Supplier<List<InetSocketAddress>> fallback) {
 
-  /** Above everything that the cluster keeps. */
+  /** The parent of all the cluster's znodes. */
   public static final String ROOT = "/sandrift";
 
   private static final Logger log = LoggerFactory.getLogger(Ensemble.class);
@@ -58,10 +58,7 @@ public record Ensemble(
   private static final Duration ANSWERS_LIMIT = Duration.ofSeconds(60);
   private static final int QUESTIONS = 5;
 
-  /**
-   * The longest answer that is taken. ZooKeeper's client has 1 MiB, which the names of 26,000
-   * znodes exceed; its server answers whatever the length.
-   */
+  /** The maximum size of a response. The client's default is 1 MiB, which the names of 26,000 znodes exceed; ZooKeeper's server sends responses of any length. */
   private static final int MAX_ANSWER_BYTES = 256 << 20;
 
   /** Maximum number of concurrent access list requests. */
@@ -83,7 +80,7 @@ public record Ensemble(
   /**
    * A client, to be started and closed by the caller.
    *
-   * @param sessionTimeout silence after which ZooKeeper takes this process for dead
+   * @param sessionTimeout silence after which ZooKeeper considers this process dead
    */
   public CuratorFramework client(Duration sessionTimeout) {
     return client(connectString, sessionTimeout, null);
@@ -139,15 +136,13 @@ public record Ensemble(
     configuration.setProperty(ZKClientConfig.ZOOKEEPER_SERVER_PRINCIPAL, "unused");
   }
 
-  /** Who may do what with the cluster's znodes. */
+  /** The access list of the cluster's znodes. */
   public List<ACL> accessList() {
     return identity == null || isOpen ? Ids.OPEN_ACL_UNSAFE : identity.alone();
   }
 
   /**
-   * Makes ready what a server needs: the path of the connect string, our identity known to
-   * ZooKeeper, and the access list of every znode of the cluster as it is to be, also where it was
-   * made under another setting. Asks ZooKeeper once for each znode. Blocks.
+   * Prepares ZooKeeper for a server. It creates the path of the connect string, checks that ZooKeeper knows our identity, and corrects the access list of every znode of the cluster, including those created under other settings. Sends a request for each znode, and blocks.
    *
    * @param client connected
    * @throws EnsembleException if ZooKeeper authenticates this process as another user, or denies
@@ -157,11 +152,7 @@ public record Ensemble(
     settle(client, Integer.MAX_VALUE);
   }
 
-  /**
-   * The same for a process that has settled with these settings before, and has had no others
-   * since. Unless an access list turns out wrong, it skips long lists of znodes, such as thousands
-   * of volumes.
-   */
+  /** Like {@link #settle}, for a process that has called that with these settings before, and has used no others since. Unless an access list turns out wrong, it skips long lists of znodes, such as thousands of volumes. */
   public void settleAgain(CuratorFramework client) throws EnsembleException {
     settle(client, LONG_LIST);
   }

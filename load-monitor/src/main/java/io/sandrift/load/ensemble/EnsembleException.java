@@ -1,6 +1,6 @@
 package io.sandrift.load.ensemble;
 
-/** ZooKeeper can't be used as configured; the message gives the cause and the remedy. */
+/** Thrown when ZooKeeper can't be used as configured; the message gives the cause and the remedy. */
 public final class EnsembleException extends Exception {
 
   public EnsembleException(String message) {

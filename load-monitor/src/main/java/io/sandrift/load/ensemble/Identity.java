@@ -10,7 +10,7 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /**
- * The ZooKeeper user shared by all processes of a cluster.
+ * The ZooKeeper user and password that all processes of a cluster share.
  *
  * @param scheme the authentication scheme
  * @param user the user name, without a colon

@@ -9,16 +9,13 @@ import java.util.function.Supplier;
 import org.apache.zookeeper.client.HostProvider;
 
 /**
- * Connects a client to the member on its own machine, and to the others only if that one stays
- * away.
+ * Makes a ZooKeeper client connect to the ensemble member on its own machine, and to the other members only if that one stays unreachable.
  *
- * <p>A client of a hung member waits for two thirds of its session timeout. The local member
- * notices a hung leader much sooner, and drops its clients. During the election that follows,
- * trying other members would risk the hung one. Safe for all threads.
+ * <p>A client of a hung member waits for two thirds of its session timeout. The local member notices a hung leader much sooner, and drops its clients. During the election that follows, a client that tried other members might reach the hung one. Thread-safe.
  */
 final class LocalFirst implements HostProvider {
 
-  /** Longer than an election. */
+  /** How long only the local member is tried. This is longer than an election. */
   static final Duration PATIENCE = Duration.ofSeconds(3);
 
   /** ZooKeeper gives each attempt the session timeout divided by this. */

@@ -13,10 +13,7 @@ import org.apache.curator.framework.api.Pathable;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
-/**
- * Requests to ZooKeeper as futures, which complete with the answer, whatever its code. Curator
- * repeats a request while ZooKeeper is away. Safe for all threads; never blocks.
- */
+/** Sends ZooKeeper requests asynchronously. Each future completes with the response, whatever its result code. Curator retries a request while ZooKeeper is unreachable. Thread-safe; never blocks. */
 public final class ZnodeRequests {
 
   private interface Sending {
@@ -51,7 +48,7 @@ public final class ZnodeRequests {
     };
   }
 
-  /** For those who catch all that Curator throws: that may be the thread's interrupt. */
+  /** Restores the thread's interrupt flag if the failure is an interrupt. For callers that catch everything that Curator throws. */
   public static void keepInterrupt(Throwable failure) {
     if (failure instanceof InterruptedException) {
       Thread.currentThread().interrupt();

@@ -35,10 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small table in ZooKeeper: one znode for each key, changed by compare-and-set, and a copy in
- * memory that stays while ZooKeeper is away. The copy shows this process's own changes at once.
+ * A small key-value table in ZooKeeper, with one znode for each key, changed by compare-and-set. A cached copy in memory stays readable while ZooKeeper is unreachable, and shows this process's own changes at once.
  *
- * <p>Safe for all threads. {@link #cached} never blocks; reads and changes wait for ZooKeeper.
+ * <p>Thread-safe. {@link #cached} never blocks; other reads and all changes wait for ZooKeeper.
  *
  * @param <T> an immutable value
  */
@@ -57,7 +56,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
     @Nullable T decode(ChildData znode) throws IOException;
   }
 
-  /** How values are stored, and which exception tells callers that they can't be. */
+  /** How values are encoded and decoded, and which exception is thrown when a request fails. */
   public record Format<T>(
       Function<T, byte[]> encoder,
       Decoder<T> decoder,
@@ -150,7 +149,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
     return Collections.unmodifiableSortedMap(values);
   }
 
-  /** Asks ZooKeeper itself. */
+  /** Reads a value from ZooKeeper, bypassing the cached copy. */
   public Optional<T> read(String key) {
     return asking("read", key, () -> decoded(fetch(key)));
   }

@@ -4,13 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * The trees beneath {@link Ensemble#ROOT}, and what a recovery of the catalog and the deletion of a
- * volume do with each. {@code docs/architecture.md} tells what they contain.
- */
+/** Lists the trees of znodes beneath {@link Ensemble#ROOT}, and says what happens to each when the catalog is recovered or a volume is deleted. {@code docs/architecture.md} describes their contents. */
 public enum ZnodeTree {
   VOLUMES("volumes", Recovery.SAVES),
-  /** A map goes with its volume's record, unless an older server deleted the volume. */
+  /** A map is deleted with its volume's record, unless an older server deleted the volume. */
   MAPS("maps", Recovery.SAVES, Deletion.WITH_VOLUME),
   LINEAGES("lineages", Recovery.SAVES),
   SCHEDULES("schedules", Recovery.SAVES),
@@ -85,7 +82,7 @@ public enum ZnodeTree {
   }
 
   private enum Deletion {
-    /** The tree's children are named by volume ids, and go with the mark of a deleted volume. */
+    /** The tree's children are named by volume ids, and are removed with a deleted volume's deletion marker. */
     WITH_VOLUME,
     BY_ITS_OWNER
   }

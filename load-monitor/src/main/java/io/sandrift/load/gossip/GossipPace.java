@@ -4,13 +4,12 @@ import io.sandrift.load.sample.SampleJson;
 import java.time.Duration;
 
 /**
- * Gossip interval and sample size for a number of monitors. Each of N monitors receives N samples
- * per period, so the period grows and the size shrinks with N to bound the traffic.
+ * How often servers publish their load samples, and how large a sample may be, for a given number of servers. Each of N load monitors receives N samples per period, so the period grows and the size shrinks with N to bound the traffic.
  *
  * @param heartbeat the longest time between two samples
  * @param shortest the shortest time between two samples, and between two reads of other servers'
  *     samples
- * @param maxBytes the most bytes of one sample
+ * @param maxBytes the maximum size of one sample
  */
 public record GossipPace(Duration heartbeat, Duration shortest, int maxBytes) {
 

@@ -1,7 +1,7 @@
 package io.sandrift.load.gossip;
 
 /**
- * Counts the ZooKeeper traffic of the gossip.
+ * Counters of the ZooKeeper traffic that the exchange of load samples causes.
  *
  * @param writes samples written
  * @param bytesWritten the size of the written samples

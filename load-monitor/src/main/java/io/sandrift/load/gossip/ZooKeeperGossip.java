@@ -33,21 +33,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gossip through ZooKeeper: the ephemeral znode {@code /sandrift/load/<id>} holds a server's last
- * sample.
+ * Exchanges load samples between servers through ZooKeeper. The ephemeral znode {@code /sandrift/load/<id>} holds a server's last sample.
  *
- * <p>One persistent recursive watch reports every change, without being set again. Changed znodes
- * are marked, and read at this monitor's own pace, many in one request. So a monitor's reads are
- * bounded, however often other servers write.
+ * <p>One persistent recursive watch reports every change, without being set again. Changed znodes are noted, and read at this monitor's own pace, many in one request. So a monitor's reads are bounded, however often other servers write.
  *
  * <pre>
  *   watch: changed a, b, a ──▶ {a, b} ──every "shortest"──▶ one multi-read of a and b ──▶ listener
  * </pre>
  *
- * <p>When the connection comes back, with the old session or a new one, the watch is set again and
- * everything is read once; this server's znode is created again if it has vanished, or belongs to a
- * session that is about to expire. All requests are made on one thread, {@code load-gossip}, so
- * that a ZooKeeper that doesn't answer holds up nothing else.
+ * <p>When the connection comes back, with the old session or a new one, the watch is set again and everything is read once. This server's znode is created again if it has vanished, or belongs to a session that is about to expire. All requests are made on one thread, {@code load-gossip}, so that a ZooKeeper that doesn't answer blocks nothing else.
  */
 public final class ZooKeeperGossip implements AutoCloseable {
 
@@ -94,7 +88,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
 
   /**
    * @param zookeeper the caller starts it, and closes it after this object
-   * @param pace queried before each round
+   * @param pace queried before each batch of reads
    * @param listener receives other servers' samples, on {@code load-gossip}
    */
   public ZooKeeperGossip(
@@ -166,7 +160,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
       try {
         zookeeper.delete().inBackground().forPath(path(self));
       } catch (Exception e) {
-        LOG.debug("{} goes with the session", path(self), e);
+        LOG.debug("{} will be removed when the session ends", path(self), e);
       }
     }
   }
@@ -210,7 +204,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     reading.wake();
   }
 
-  /** Runs one round of reads, and returns whether another round is needed. */
+  /** Reads the changed samples once, and returns whether a retry is needed. */
   private boolean round() {
     try {
       if (isListDue) {
@@ -235,7 +229,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
       }
 
     } catch (KeeperException.NoNodeException e) {
-      LOG.debug("nobody has said anything yet");
+      LOG.debug("No server has published a load sample yet");
     }
   }
 

@@ -131,7 +131,7 @@ public final class Membership implements AutoCloseable {
     return Optional.ofNullable(members.get(id));
   }
 
-  /** Whether that server, registered or not, runs the jobs that any member could run. */
+  /** Whether that server's id sorts before those of all other members, so that it runs the jobs that any member could run. The server itself need not be registered. */
   public boolean isFirst(ServerId id) {
     return isFirst(id, Stream.concat(Stream.of(id), members.keySet().stream()).toList());
   }
@@ -144,10 +144,7 @@ public final class Membership implements AutoCloseable {
     return candidates.contains(id) && Collections.min(candidates).equals(id);
   }
 
-  /**
-   * The members, the one that has run longest first, and equals by id. This order suits a job that
-   * depends on what a server has seen: a server that returns doesn't take it over.
-   */
+  /** The members, sorted by uptime, longest first, and then by id. This order suits a job that depends on what a server has seen: a restarted server doesn't take it over. */
   public List<ServerId> longestRunning() {
     return members().stream()
         .sorted(Comparator.comparing(Member::started))
@@ -159,7 +156,7 @@ public final class Membership implements AutoCloseable {
    * Waits until no process is registered as that server. A dead one's registration ends with its
    * session.
    *
-   * @return false if one is still registered after the limit
+   * @return false if one is still registered after the timeout
    */
   public static boolean awaitUnregistered(
       CuratorFramework zookeeper, ServerId server, Duration limit) {
@@ -282,7 +279,7 @@ public final class Membership implements AutoCloseable {
       zookeeper.delete().withVersion(stat.getVersion()).forPath(path);
       log.info("Replaced the registration that an earlier process of this server left behind");
     } catch (KeeperException.NoNodeException e) {
-      log.debug("{} went by itself", path);
+      log.debug("{} has already been removed", path);
     }
   }
 

@@ -30,7 +30,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's load monitor.
+ * Measures this server's load once a second, publishes it, and keeps a view of the load of all servers.
  *
  * <pre>
  *   sampler ──each window──▶ own sample ──▶ tracker ──▶ SystemLoad
@@ -39,8 +39,7 @@ import org.jspecify.annotations.Nullable;
  *                             gossip ◀──▶ others' samples
  * </pre>
  *
- * <p>A server's own sample goes into its own view directly, not through ZooKeeper, so that a server
- * that is cut off still knows its own load.
+ * <p>A server's own sample goes into its own view directly, not through ZooKeeper, so that a server that is cut off still knows its own load.
  */
 public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
 

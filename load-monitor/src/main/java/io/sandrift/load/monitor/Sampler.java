@@ -2,7 +2,7 @@ package io.sandrift.load.monitor;
 
 import io.sandrift.load.sample.Sample;
 
-/** Measures this server. Called on {@code load-monitor} alone, once in each window. */
+/** Measures this server's load for the {@link LoadMonitor}. Called only on the {@code load-monitor} thread, once in each window. */
 @FunctionalInterface
 public interface Sampler {
 

@@ -8,15 +8,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether one server serves worse than the others, and remembers it. Confined to one
- * thread.
+ * Detects whether one server performs worse than the other servers, and remembers the finding. Confined to one thread.
  *
- * <p>Waiting alone is no impairment, because a healthy server under too much load makes clients
- * wait too. A server is impaired if they wait at work that a typical server handles well. Disks are
- * left to the planner, which can tell a slow one from a busy one.
+ * <p>Waiting alone is no impairment, because a healthy server under too much load makes clients wait too. A server is impaired if its clients wait under a load that a typical server handles well. Disks are left to the planner, which can tell a slow disk from a busy one.
  *
- * <p>The waiting ends when the clients leave, but its cause doesn't. So the finding stays until the
- * server does as much as then without waits, or until it expires. One that returns stays longer.
+ * <p>The waiting ends when the clients leave, but its cause doesn't. So the finding stays until the server handles the same load without waits, or until it expires. A finding that recurs is kept longer.
  */
 public final class Impairments {
 
@@ -26,7 +22,7 @@ public final class Impairments {
   static final Duration MEMORY = Duration.ofMinutes(15);
   private static final Duration LONGEST_MEMORY = Duration.ofHours(2);
 
-  /** A short burst of another program, or the compiler after a start, soon passes. */
+  /** A short burst of another program, or of the JIT compiler after a start, soon passes. */
   static final Duration FIRST_PROCESSOR_MEMORY = Duration.ofMinutes(1);
 
   /** A full link is slow if it carries less than this share of what it should. */
@@ -71,7 +67,7 @@ public final class Impairments {
     return found;
   }
 
-  /** Judges the server's next sample, and returns it with the current finding. */
+  /** Evaluates the server's next sample, and returns it with the current finding. */
   public Sample judge(Sample own, TypicalServer typical) {
     update(own, typical);
     double usualMillis = typical.pressure(Bottleneck.PROCESSOR) * PressureFormula.WORK_WAIT_MILLIS;

@@ -63,7 +63,7 @@ public record Pressure(double value, Map<Part, Double> parts) {
     parts = Collections.unmodifiableMap(sorted);
   }
 
-  /** The largest of the parts that a move of partitions can change. */
+  /** The largest of the parts that moving partitions to other servers can change. */
   public double ofPartitions() {
     Bottleneck cause = largest().bottleneck();
     return cause == null || cause == Bottleneck.DISK

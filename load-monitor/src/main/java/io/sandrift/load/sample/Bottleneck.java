@@ -1,6 +1,6 @@
 package io.sandrift.load.sample;
 
-/** A cause for which a server's clients wait, or fail. */
+/** The reason why a server's clients have to wait, or why their commands fail. */
 public enum Bottleneck {
   /** The network between the server and its hosts. */
   LINK,

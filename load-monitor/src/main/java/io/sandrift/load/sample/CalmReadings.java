@@ -1,6 +1,6 @@
 package io.sandrift.load.sample;
 
-/** Lets system tests keep the speed of their machine out of what servers decide. */
+/** A switch for system tests that makes a server report no latency or waits, so that the speed of the test machine doesn't affect its decisions. */
 public final class CalmReadings {
 
   /**

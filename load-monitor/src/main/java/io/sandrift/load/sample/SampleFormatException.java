@@ -1,6 +1,6 @@
 package io.sandrift.load.sample;
 
-/** Bytes are not a valid sample; the message says what is wrong with them. */
+/** Thrown when bytes are not a valid load sample; the message says what is wrong with them. */
 public final class SampleFormatException extends Exception {
 
   SampleFormatException(String message) {

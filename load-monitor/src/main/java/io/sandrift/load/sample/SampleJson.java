@@ -113,7 +113,7 @@ public final class SampleJson {
           (long) number(node, "guaranteedIops"),
           node.has("waits") ? waits(node.path("waits")) : null);
     } catch (IllegalArgumentException | DateTimeParseException e) {
-      throw new SampleFormatException("a sample that can't be: " + e.getMessage(), e);
+      throw new SampleFormatException("an invalid sample: " + e.getMessage(), e);
     }
   }
 

@@ -1,9 +1,7 @@
 /**
- * A server's measurements in one window, as immutable values: the load monitor's metrics (many of
- * them, so that a master can weigh them), the load of each resource, and the load of each session.
+ * A server's load measurements in one time window, as immutable values: its overall metrics, the load of each resource, and the load of each session. There are many metrics, so that a distribution policy can weigh them.
  *
- * <p>Filled by the server's sampler, carried by the gossip, read by pressure, view and policies. A
- * resource is opaque here: a name and numbers.
+ * <p>The server's sampler creates them, the gossip carries them, and {@code pressure}, {@code view} and the policies read them. A resource is opaque here: a name and numbers.
  */
 @NullMarked
 package io.sandrift.load.sample;

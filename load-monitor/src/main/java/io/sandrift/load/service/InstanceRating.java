@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * One service instance as its node's control process sees it.
+ * How fit one server instance is to take clients, as rated by the control process of its machine.
  *
  * @param instance the instance's id
  * @param status its last reported status

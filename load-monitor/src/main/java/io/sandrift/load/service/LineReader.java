@@ -5,7 +5,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads lines of bounded length. Used by one thread. */
+/** Reads lines of bounded length from a stream. Used by one thread. */
 final class LineReader {
 
   private final InputStream in;

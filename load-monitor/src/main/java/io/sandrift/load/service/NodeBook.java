@@ -14,11 +14,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out the instances' ratings and the node's load from their service messages, and keeps the
- * node's list of intakes. The caller passes the time with each call. Safe for all threads.
+ * Rates the server instances on one machine (node) and computes the node's load, from the instances' service messages. It also keeps the node's list of intakes, the servers that take each service's new clients. The caller passes the time with each call. Safe for all threads.
  *
  * <pre>
- *   rating    = max(0, 1 − pressure) × what the status lets through:
+ *   rating    = max(0, 1 − pressure) × a factor for the status:
  *               SERVING 1, IMPAIRED 0.25, all others 0
  *   node load = mean pressure of the instances, each weighted with its knee
  * </pre>

@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The intake of a type of service, according to a node's own list.
+ * Says which server is the intake of a type of service (takes its new clients), according to the list that one machine's control process keeps.
  *
  * @param service the type of service
  * @param intake the intake, on any node; null while there is none

@@ -11,11 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes a node's report as the ephemeral znode {@code /sandrift/nodes/<node>}: when its list of
- * instances, their status or an intake changed, when a rating or the load moved enough, and at a
- * heartbeat.
+ * Publishes a machine's {@link NodeReport} as the ephemeral znode {@code /sandrift/nodes/<node>}. It writes when the instances, their status or an intake have changed, when a rating or the load has changed enough, and at each heartbeat.
  *
- * <p>Runs on {@code node-publish}, a thread of its own.
+ * <p>Runs on its own thread, {@code node-publish}.
  */
 public final class NodePublisher implements AutoCloseable {
 

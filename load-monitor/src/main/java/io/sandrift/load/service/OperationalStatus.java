@@ -1,6 +1,6 @@
 package io.sandrift.load.service;
 
-/** The state that a service instance reports. */
+/** The state that a server instance reports to the control process of its machine. */
 public enum OperationalStatus {
   /** Not ready yet. */
   STARTING,

@@ -1,6 +1,6 @@
 package io.sandrift.load.service;
 
-/** A line is not a valid service message or node report. */
+/** Thrown when a line is not a valid service message or node report. */
 final class ServiceFormatException extends Exception {
 
   ServiceFormatException(String message) {

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the service messages of a node's instances. Each message is one JSON line, and is
+ * Receives, in a machine's control process, the status messages of the server instances on that machine. Each message is one JSON line, and is
  * answered with one line, the node's report. Listens on a loopback address only, because the
  * instances are on the same machine.
  *
@@ -154,7 +154,7 @@ public final class ServiceListener implements AutoCloseable {
     try {
       closeable.close();
     } catch (Exception e) {
-      LOG.debug("{} did not close well", closeable, e);
+      LOG.debug("Could not close {}", closeable, e);
     }
   }
 }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a service instance's messages to the control process of its node, and keeps the node's
+ * Sends this server's status and load once a second to the control process of its machine (node), and keeps the node's
  * report from the reply. If the control process is down, the instance keeps serving, and each
  * message tries to connect again.
  *
@@ -103,7 +103,7 @@ public final class ServiceReporter implements AutoCloseable {
       if (!isTroubleTold && !closed) {
         isTroubleTold = true;
         LOG.warn(
-            "No control process answers at {} ({}); it is looked for again, and 'sandrift monitor'"
+            "No control process answers at {} ({}); retrying, and 'sandrift monitor'"
                 + " starts one",
             monitor,
             e.getMessage());
@@ -155,7 +155,7 @@ public final class ServiceReporter implements AutoCloseable {
       try {
         connected.close();
       } catch (IOException e) {
-        LOG.debug("{} did not close well", connected, e);
+        LOG.debug("Could not close {}", connected, e);
       }
     }
   }

@@ -4,23 +4,19 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/**
- * The time of day, for whatever deletes or ends something by it. While this server's clock agrees
- * with the other servers' and with its own past, all three times are the same. Safe for all
- * threads, and never blocks.
- */
+/** A wall clock with error bounds, for code that deletes or ends something at a given time. While this server's clock agrees with the other servers' clocks and with its own past, {@link #earliest}, {@link #instant} and {@link #latest} are equal. Thread-safe, and never blocks. */
 public interface CheckedClock extends InstantSource {
 
-  /** A time that has surely come. Something has expired only if its end is before this. */
+  /** A lower bound of the true time. Something has expired only if its end is before this. */
   Instant earliest();
 
-  /** A time that has surely not passed. A period that protects something begins at this. */
+  /** An upper bound of the true time. A period that protects something begins at this. */
   Instant latest();
 
-  /** Why nothing may be deleted by {@link #instant} now; empty if it may. */
+  /** The reason why {@link #instant} can't be trusted for deletions now; empty if it can. */
   Optional<String> doubt();
 
-  /** A clock that is taken at its word. */
+  /** Wraps a clock that is trusted without checks. */
   static CheckedClock trusting(InstantSource clock) {
     return new CheckedClock() {
       @Override

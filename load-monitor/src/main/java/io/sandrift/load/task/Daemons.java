@@ -6,7 +6,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Named threads that don't keep the process alive. Most work belongs on a {@link Worker}. */
+/** Creates named daemon threads and thread pools. Most background work belongs on a {@link Worker} instead. */
 public final class Daemons {
 
   private Daemons() {}
@@ -18,7 +18,7 @@ public final class Daemons {
     return thread;
   }
 
-  /** Threads that end when they are idle. Further tasks are rejected while so many wait. */
+  /** Threads that end when they are idle. Further tasks are rejected while the queue is full. */
   public static ThreadPoolExecutor pool(String name, int threads, int mostWaiting) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(

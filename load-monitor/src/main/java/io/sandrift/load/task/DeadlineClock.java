@@ -17,7 +17,7 @@ public final class DeadlineClock implements LongSupplier {
   /** This process's clock. */
   public static final DeadlineClock SYSTEM = new DeadlineClock(BootClock.SYSTEM);
 
-  /** A smaller lag is ignored: it may be drift, and no host gives up a write that soon. */
+  /** A smaller lag is ignored: it may be drift, and no host times out a write that soon. */
   public static final Duration TOLERANCE = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(DeadlineClock.class);
@@ -56,7 +56,7 @@ public final class DeadlineClock implements LongSupplier {
       if (skipped.compareAndSet(before, before + lag)) {
         LOG.warn(
             "This machine's clock has missed {} s that passed at {}; was the machine paused? Hosts"
-                + " must confirm their connections before their writes go on",
+                + " must confirm their connections before their writes continue",
             Duration.ofNanos(lag).toSeconds(),
             witness);
         return;

@@ -3,7 +3,7 @@ package io.sandrift.load.task;
 import java.util.function.IntSupplier;
 
 /**
- * Skips runs of one periodic task while the process is short of processor time, so that hosts'
+ * Skips some runs of a periodic task while the process is short of processor time, so that hosts'
  * commands get that time. The task's timer keeps its period, so the normal rate returns as soon as
  * the lag ends. Not for leases, heartbeats or repairs. For one thread at a time.
  */
@@ -23,7 +23,7 @@ public final class Deferral {
     this.stretch = stretch;
   }
 
-  /** Returns whether the run whose time has come takes place. */
+  /** Returns whether the scheduled run should take place, or else be skipped. */
   public boolean isDue() {
     int maxSkipped = (stretch.getAsInt() - 1) * (MAX_FACTOR - 1) / (Stretch.MAX - 1);
     skipped = skipped < maxSkipped ? skipped + 1 : 0;

@@ -5,10 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/**
- * A task that repeats while there is work, and wakes no thread otherwise. Made by {@link
- * Worker#whileNeeded}. Safe for all threads.
- */
+/** A periodic task that repeats only while there is work, and wakes no thread otherwise. Created by {@link Worker#whileNeeded}. Thread-safe. */
 public final class Rounds {
   private final Worker worker;
   private final Supplier<Duration> pause;
@@ -21,7 +18,7 @@ public final class Rounds {
     this.round = round;
   }
 
-  /** Announces work: a round begins after this call, within one pause. */
+  /** Announces work: the task runs after this call, within one pause. */
   public void wake() {
     if (!isScheduled.get() && !isScheduled.getAndSet(true)) {
       worker.after(pause.get(), this::run);

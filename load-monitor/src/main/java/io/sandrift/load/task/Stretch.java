@@ -1,12 +1,9 @@
 package io.sandrift.load.task;
 
-/**
- * Names the levels of the factor by which a server stretches its timeouts while it is short of
- * processor time. {@link ProcessorLag} measures the factor.
- */
+/** Defines the overload levels (lagging, overloaded, starved) of the factor by which a server stretches its timeouts while it is short of processor time. {@link ProcessorLag} measures the factor. */
 public final class Stretch {
 
-  /** The limit of the factor. A server that is later still counts as failed. */
+  /** The maximum factor. A server that answers even later counts as failed. */
   public static final int MAX = 10;
 
   private Stretch() {}

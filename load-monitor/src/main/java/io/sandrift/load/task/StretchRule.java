@@ -12,7 +12,7 @@ final class StretchRule {
   /** Threads of a server that is merely busy wait less, and its timeouts stay as they are. */
   private static final double TOLERATED_SHARE = 0.5;
 
-  /** The factor halves in this time, since queues outlast the lack that has filled them. */
+  /** The factor halves in this time, since queues outlast the CPU shortage that has filled them. */
   private static final Duration HALF_LIFE = Duration.ofSeconds(2);
 
   /** One short wait must not count as much as a lasting one. */

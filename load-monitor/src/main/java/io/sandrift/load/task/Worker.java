@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A named background thread. Safe for all threads.
+ * Runs background tasks on a named thread, at once, after a delay, or repeatedly. Safe for all threads.
  *
  * <ul>
  *   <li>A task that throws is reported to the {@link FaultHandler}. It affects no other task, and
@@ -226,8 +226,8 @@ public final class Worker implements Executor, AutoCloseable {
   /**
    * Repeats a task only while there is work, from each {@link Rounds#wake} on.
    *
-   * @param pause before each round
-   * @param round returns whether another is needed; one that throws is repeated
+   * @param pause before each run
+   * @param round returns whether another run is needed; a run that throws is repeated
    */
   public Rounds whileNeeded(Duration pause, BooleanSupplier round) {
     return whileNeeded(() -> pause, round);
@@ -256,7 +256,7 @@ public final class Worker implements Executor, AutoCloseable {
     executor.shutdown();
   }
 
-  /** Waits for the thread's end after {@link #close} or {@link #finish}; false if it goes on. */
+  /** Waits for the thread's end after {@link #close} or {@link #finish}; false if it is still running. */
   public boolean awaitEnd(Duration limit) {
     try {
       return executor.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS);

@@ -5,10 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * What the workers of one name have done since this process started. Kept for the whole process, so
- * that it includes workers that no {@link ServerRuntime} has made. Safe for all threads.
- */
+/** Counts the queued tasks, delays and failures of all {@link Worker}s of one name since this process started. The counters are kept for the whole process, so that they include workers that no {@link ServerRuntime} has created. Thread-safe. */
 public final class WorkerStats {
 
   private static final Map<String, WorkerStats> BY_NAME = new ConcurrentSkipListMap<>();

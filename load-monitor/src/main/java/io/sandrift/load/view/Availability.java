@@ -3,10 +3,7 @@ package io.sandrift.load.view;
 import io.sandrift.load.membership.ServerId;
 import java.util.Set;
 
-/**
- * The administrator's settings for each server: whether it is draining, and which services it
- * serves. Implemented by client distribution; called on any thread, and must not block.
- */
+/** Tells the load monitor which servers may take sessions: whether each is draining, and which services it serves. Implemented by client distribution; called on any thread, and must not block. */
 public interface Availability {
 
   /** Every server takes sessions of every type of service. */

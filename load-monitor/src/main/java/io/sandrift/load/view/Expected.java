@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import java.time.Instant;
 
 /**
- * A session that was sent to a server. Its load counts there before it arrives.
+ * The load that is reserved on a server for a session that was sent there and hasn't arrived yet.
  *
  * @param session its identity, as in samples
  * @param server where it was sent

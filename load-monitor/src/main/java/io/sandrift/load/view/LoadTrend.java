@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * How the system's load varied lately: a bounded number of points, the oldest forgotten first. Safe
- * for all threads.
- */
+/** The recent history of the cluster's load, as a bounded list of points. The oldest point is dropped first. Thread-safe. */
 public final class LoadTrend {
 
   /** In a larger cluster, the points omit the load of individual servers, to bound memory. */

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server in a {@link SystemLoad}.
+ * One server's current load and state, as part of a {@link SystemLoad}.
  *
  * @param server the server's id
  * @param liveness whether the server is alive, suspect or dead

@@ -5,7 +5,7 @@ import io.sandrift.load.sample.Sample;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's load at one moment of the past.
+ * One server's load at one point of a {@link LoadTrend}.
  *
  * @param pressure the pressure, with its parts
  * @param operationsPerSecond completed reads and writes

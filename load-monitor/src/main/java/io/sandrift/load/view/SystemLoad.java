@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system's load at one moment.
+ * An immutable snapshot of the load of all servers, as one server sees it.
  *
  * @param at when the snapshot was made, by this server's clock
  * @param servers all servers that are registered, or were until recently, by id

@@ -35,7 +35,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /** How long a dead server is still shown. */
   private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
-  /** A sample that is older than the last by more wasn't overtaken: a clock was set back. */
+  /** A sample that is older than the last one by more than this wasn't reordered in transit: a clock was set back. */
   private static final Duration OVERTAKEN = Duration.ofSeconds(10);
 
   /** Maximum number of expected sessions; beyond it the oldest is dropped. */

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The system's load at one moment of the past.
+ * The cluster's load at one point of a {@link LoadTrend}.
  *
  * @param mean mean pressure of the servers that were alive
  * @param max the largest of those pressures

@@ -6,7 +6,7 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Makes Awaitility look at once, and then after 20, 40, 60, 80 and every 100 ms, or 250 after 3 s.
+ * Makes Awaitility poll at once, and then after 20, 40, 60, 80 and every 100 ms, or 250 after 3 s.
  * Most waits end early, and a long one must leave the processors to the servers. JUnit finds this
  * class as a service, in every module whose tests use this module's.
  */

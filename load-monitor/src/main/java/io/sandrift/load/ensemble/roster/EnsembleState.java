@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The ensemble at one moment.
+ * A snapshot of the ZooKeeper ensemble that Sandrift runs: its machines, which of them vote, and which are running.
  *
  * @param seats ZooKeeper's configuration, by number
  * @param version the configuration's version
@@ -34,10 +34,7 @@ public record EnsembleState(
     return presence != null && presence.leader();
   }
 
-  /**
-   * The seats in the order in which a server tries them. When its room is cut off from the leader,
-   * each member in the other room would cost it seconds.
-   */
+  /** The members in the order in which a server tries them, witnesses first. When its site is cut off from the leader, each member at the other site would cost it seconds. */
   public List<Seat> witnessesFirst() {
     List<Integer> witnesses =
         roster.machines().stream().filter(Machine::witness).map(Machine::number).toList();

@@ -1,6 +1,6 @@
 package io.sandrift.load.ensemble.roster;
 
-/** A machine may not join. The message says why, and what to do. */
+/** Thrown when a machine may not join the cluster. The message says why, and what to do. */
 public final class JoinRefusedException extends RuntimeException {
 
   private final boolean isTokenBad;

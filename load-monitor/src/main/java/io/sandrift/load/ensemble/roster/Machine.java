@@ -1,15 +1,15 @@
 package io.sandrift.load.ensemble.roster;
 
 /**
- * A machine of the cluster.
+ * A machine of the cluster, which runs a member of the ZooKeeper ensemble.
  *
  * @param number its member's id in ZooKeeper; never used twice
  * @param name also the id of its server
  * @param address an IP address, without brackets
- * @param zone empty if it fails alone
+ * @param zone its failure domain; empty if it shares none with other machines
  * @param witness whether it runs no server
  * @param attempt a random id by which a repeated join is recognised
- * @param leaving whether it is being removed, and must give up its vote
+ * @param leaving whether it is being removed, and must stop voting
  */
 public record Machine(
     int number,

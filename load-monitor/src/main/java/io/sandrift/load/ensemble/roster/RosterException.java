@@ -1,6 +1,6 @@
 package io.sandrift.load.ensemble.roster;
 
-/** The roster can't be read or changed in ZooKeeper. Repeating may help. */
+/** Thrown when the cluster's list of machines can't be read or changed in ZooKeeper. A retry may help. */
 public final class RosterException extends RuntimeException {
 
   RosterException(String message, Exception cause) {

@@ -6,13 +6,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** One line of ZooKeeper's configuration: a member that is a voter or an observer. */
+/** One member in ZooKeeper's configuration (a {@code server.N} line), which is either a voter or an observer. */
 public record Seat(int number, String address, boolean voter) {
 
   private static final Pattern LINE =
       Pattern.compile("(?m)^server\\.(\\d+)=\\[?([^\\]\\s]+?)]?:\\d+:\\d+:(participant|observer)");
 
-  /** Spells an IPv6 address in one way, so that seats can be compared. */
+  /** Spells an IPv6 address in one way, so that members can be compared. */
   public Seat {
     if (address.contains(":")) {
       try {
@@ -23,7 +23,7 @@ public record Seat(int number, String address, boolean voter) {
     }
   }
 
-  /** Returns the seats of a configuration, by number. */
+  /** Returns the members of a configuration, by number. */
   public static List<Seat> parse(String configuration) {
     return LINE.matcher(configuration)
         .results()

@@ -8,11 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Decides who votes: one machine of one or two, three of three or four, and five of more. Three
- * vote instead of five if only that lets any zone fail. Voters are spread over zones, and otherwise
- * keep their votes. The other machines are observers.
- */
+/** Decides which machines vote in the ZooKeeper ensemble; the others are observers. A cluster of one or two machines has one voter, one of three or four has three, and a larger one has five. Three vote instead of five if only that lets the ensemble survive the loss of any zone. Voters are spread over zones, and otherwise keep their votes. */
 public final class VoterPlan {
 
   private VoterPlan() {}
@@ -24,7 +20,7 @@ public final class VoterPlan {
    * observers. So an observer is promoted in two steps: it is left out, which makes it a follower
    * without a vote, and then it is added as a voter.
    *
-   * @param lost the members that have been away for so long that they should be replaced
+   * @param lost the members that have been down for so long that they should be replaced
    */
   public static Optional<List<Seat>> next(EnsembleState state, Set<Integer> lost) {
     Set<Integer> wanted = wantedVoters(state, lost);
