@@ -1,7 +1,7 @@
 package io.sandrift.server.block;
 
 /**
- * A run of bytes that are all allocated, or all not.
+ * A range of a volume's bytes that are either all allocated or all unallocated.
  *
  * @param length 1 or more
  */

@@ -10,7 +10,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on a volume's stripe units. It passes from {@linkplain Stage stage} to stage and
+ * One block I/O request, such as a read, a write or a flush, on a volume's stripe units. It passes from {@linkplain Stage stage} to stage and
  * from server to server, and returns with its result. One thread at a time owns it.
  *
  * <p>Addresses are a stripe unit's index in the volume and an offset in bytes within that unit.
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class BlockRequest {
 
-  /** The most units that one ALLOCATION asks about. */
+  /** The maximum number of stripe units that one ALLOCATION asks about. */
   public static final int MAX_ALLOCATION_UNITS = 4096;
 
   /** The longest WRITE that a write log takes. Writing longer ones twice would cost too much. */
@@ -117,7 +117,7 @@ public class BlockRequest {
   /**
    * @param unit the stripe unit; for FLUSH and ALLOCATION, the first one
    * @param offset the byte offset in the unit
-   * @param buffer the data to write, or room for the data read; empty if the operation has no data
+   * @param buffer the data to write, or space for the data read; empty if the operation has no data
    * @param index where the data begin in the buffer
    * @param length the length of the range in bytes; for FLUSH and ALLOCATION, in units
    * @param asker is notified when the request ends
@@ -205,7 +205,7 @@ public class BlockRequest {
 
   /**
    * The time, by this server's {@link DeadlineClock}, from which a change must not begin, since its
-   * host may have given it up. {@link #NO_DEADLINE} for all other requests.
+   * host may have timed it out. {@link #NO_DEADLINE} for all other requests.
    */
   public final long deadlineNanos() {
     return deadlineNanos;
@@ -273,7 +273,7 @@ public class BlockRequest {
     wantsDurability = wants;
   }
 
-  /** Whether the caller of a READ can bear {@link IoStatus#BUFFER_LOST}, which saves a copy. */
+  /** Whether the caller of a READ can handle {@link IoStatus#BUFFER_LOST}, which saves a copy. */
   public final boolean mayLoseBuffer() {
     return mayLoseBuffer;
   }
@@ -356,10 +356,7 @@ public class BlockRequest {
     isReplicated = replicated;
   }
 
-  /**
-   * Whether a read of a block that a power cut has left in doubt ends with MEDIUM_ERROR, so that
-   * other copies can be asked. Otherwise the store decides alone.
-   */
+  /** Whether a read of a block that is unverified since a power cut ends with MEDIUM_ERROR, so that the caller can try other replicas. Otherwise the store decides by itself. */
   public final boolean reportsDoubts() {
     return reportsDoubts;
   }

@@ -11,13 +11,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The stage that keeps a write from landing after its host has given it up, and has read or written
- * there again. Once a write's deadline has passed, one of these holds:
+ * Enforces the deadlines of writes, so that a delayed write can't land after its host has timed it out and has read or written the same blocks again. Once a write's deadline has passed, one of these holds:
  *
  * <ul>
  *   <li>It hasn't come here yet, and is refused when it does.
  *   <li>It has ended.
- *   <li>It is still under way, and all reads and writes of its partition are refused until it ends.
+ *   <li>It is still in flight, and all reads and writes of its partition are refused until it ends.
  *       Secondaries may answer reads for {@link #READ_LEASE_NANOS} longer.
  * </ul>
  *
@@ -29,7 +28,7 @@ public final class DeadlineGate implements Stage {
   /** Deadlines are rounded down to a multiple of this (0.27 s), so that writes share counters. */
   static final long STEP_NANOS = 1L << 28;
 
-  /** A primary promises no read lease for longer, which allows for a slow clock. */
+  /** The maximum time for which a primary grants a read lease, including a margin for a slow clock. */
   public static final long READ_LEASE_NANOS = Duration.ofMillis(1500).toNanos();
 
   private final StripeLayout layout;

@@ -3,13 +3,13 @@ package io.sandrift.server.block;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.stream.LongStream;
 
-/** The space that a store keeps for a lineage, all layers together. Safe for all threads. */
+/** Reports and frees the space that a store has allocated for a lineage (a volume with its snapshots and clones), over all layers. Thread-safe. */
 public interface ExtentUsage {
 
-  /** Returns a limit: this unit and all later ones are unallocated. */
+  /** Returns an upper bound: this stripe unit and all later ones are unallocated. */
   long unitLimit();
 
-  /** Whether some layer has something of the unit. */
+  /** Whether any layer holds data of the stripe unit. */
   boolean isAllocated(long unit);
 
   /** The first allocated unit from this one on, or -1. */

@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The volumes that are open at this server; also opens closed ones. Safe for all threads; doesn't
- * block.
- */
+/** Finds the lineages (volumes with their snapshots and clones) that are open on this server, and opens closed ones. Thread-safe; doesn't block. */
 public interface HostedLineages {
 
   Optional<HostedLineage> hosted(VolumeId id);

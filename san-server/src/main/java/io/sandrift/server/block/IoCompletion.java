@@ -1,10 +1,6 @@
 package io.sandrift.server.block;
 
-/**
- * Receives the end of one I/O, of which only the status matters. Called exactly once: before the
- * call that began the I/O returns, on its thread, when the I/O needed no waiting; else later, on a
- * thread of the side that completes it. It must not block.
- */
+/** A completion callback for one I/O, which receives only the status. It is called exactly once. If the I/O needs no waiting, that happens on the caller's thread, before the call that began the I/O returns. Otherwise it happens later, on the thread that completes the I/O. It must not block. */
 @FunctionalInterface
 public interface IoCompletion extends EndListener {
   void done(IoStatus status);

@@ -1,6 +1,6 @@
 package io.sandrift.server.block;
 
-/** How one I/O ended. The SCSI layer translates it to a status and sense data. */
+/** The result of a block I/O request. The SCSI layer translates it to a status and sense data. */
 public enum IoStatus {
   /** Done. A write is acknowledged from the page cache; only a flush makes it durable. */
   OK,
@@ -29,7 +29,7 @@ public enum IoStatus {
    * Hosts never see this status: {@link Route} finds the primary and retries.
    */
   MOVED,
-  /** A request reaches beyond its unit. Nothing was done, and a retry would fail too. */
+  /** A request reaches beyond its stripe unit. Nothing was done, and a retry would fail too. */
   SPLIT,
   /** A request that must not be carried out twice may have taken effect, and no replica knows. */
   IN_DOUBT,

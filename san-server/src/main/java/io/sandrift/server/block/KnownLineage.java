@@ -8,7 +8,7 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.Optional;
 
 /**
- * The facts that this server has about a lineage without opening it.
+ * What this server knows about a lineage (a volume with its snapshots and clones) without opening it.
  *
  * @param extents empty if the store has nothing of the lineage
  */

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** All lineages, open or closed. Lags a little behind ZooKeeper. Safe for all threads. */
+/** This server's cached view of all lineages (volumes with their snapshots and clones), open or closed. It lags a little behind ZooKeeper. Thread-safe. */
 public interface KnownLineages {
 
   /** Returns a lineage; empty until its partitions are placed. */
@@ -28,7 +28,7 @@ public interface KnownLineages {
   /** The servers that hold, or are to hold, any partition. */
   Set<ServerId> holders();
 
-  /** Those of them that have part of a lineage with several copies. */
+  /** The servers that hold, or are to hold, a partition of a replicated lineage. */
   default Set<ServerId> replicaHolders() {
     return holders();
   }

@@ -1,9 +1,6 @@
 package io.sandrift.server.block;
 
-/**
- * Exclusive access to a partition's extents, usually for its replica. The partition's gate stays
- * shut meanwhile. Safe for all threads.
- */
+/** A handle for exclusive access to a partition's extents, usually held by the partition's replica. The partition's gate stays shut until the handle is released. Thread-safe. */
 public final class LentPartition {
   private final PartitionGate gate;
   private final Runnable giveBack;
@@ -23,7 +20,7 @@ public final class LentPartition {
     gate.count(request);
   }
 
-  /** Returns the partition, so that its gate follows the map again. */
+  /** Ends the exclusive access, so that the partition's gate follows the map again. */
   public void giveBack() {
     giveBack.run();
   }

@@ -15,17 +15,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point to this server's partitions of one lineage. Every request, from a local session
- * or from another server, comes in through a {@link NexusGate}. Safe for all threads.
+ * Admits or refuses the I/O to this server's partitions of one lineage (a volume with its snapshots and clones). Every request, from a local session or from another server, comes in through a {@link NexusGate}. Thread-safe.
  *
- * <p>A request passes two gates. The nexus gate is shut once the nexus logs in again at any server,
- * so a leftover write of an earlier login can't overwrite data of the later one. The partition gate
- * is open only while this server is the primary. For an unreplicated partition it always knows
- * that, since the primary changes only by a move in which it takes part. So a server that has lost
- * ZooKeeper continues to serve those partitions.
+ * <p>A request passes two gates. The nexus gate is shut once the nexus logs in again at any server, so a delayed write of an earlier login can't overwrite data of the later one. The partition gate is open only while this server is the primary. For an unreplicated partition it always knows that, since the primary changes only by a move in which it takes part. So a server that has lost ZooKeeper continues to serve those partitions.
  *
- * <p>Replicated partitions are {@linkplain #lend lent} to their replicas, which take their requests
- * {@linkplain #interpose between the two gates}.
+ * <p>A replica gets {@linkplain #lend exclusive access} to its partition, and takes that partition's requests {@linkplain #interpose between the two gates}.
  */
 public final class LineageGates {
 
@@ -61,7 +55,7 @@ public final class LineageGates {
     follow(map);
   }
 
-  /** Applies a newer map. A partition that is lent follows the map once it is given back. */
+  /** Applies a newer map. A partition that is held exclusively follows the map once it is released. */
   public synchronized void follow(PartitionMap map) {
     if (map.version() >= newest.version()) {
       newest = map;
@@ -98,7 +92,7 @@ public final class LineageGates {
     return lineage;
   }
 
-  /** Leaves a partition to its replica; null while its gate is open, or I/O is still under way. */
+  /** Gives a replica exclusive access to its partition; null while the partition's gate is open, or I/O is still in flight. */
   public synchronized @Nullable LentPartition lend(int partition) {
     follow(newest, partition);
     PartitionGate gate = partitions.get(partition);
@@ -115,7 +109,7 @@ public final class LineageGates {
     follow(newest, partition);
   }
 
-  /** How often a replica has given a partition back; it may have left extents to be freed. */
+  /** How often a replica has released a partition; it may have left extents to be freed. */
   public synchronized int givenBack() {
     return givenBack;
   }
@@ -125,10 +119,7 @@ public final class LineageGates {
     return newest.entry(partition).replicas().contains(self);
   }
 
-  /**
-   * Lends a partition out so that its leftovers can be freed; null if the map places it here or it
-   * is still in use.
-   */
+  /** Gives exclusive access to a partition so that its orphaned extents can be freed; null if the map places it here or it is still in use. */
   public synchronized @Nullable LentPartition lendLeftovers(int partition) {
     PartitionGate gate = partitions.get(partition);
     if (isRetired || isPlacedHere(partition) || !gate.lend()) {
@@ -143,12 +134,12 @@ public final class LineageGates {
     lentLeftovers--;
   }
 
-  /** Whether a write whose login or deadline has ended is under way, so that reads are refused. */
+  /** Whether a write whose login or deadline has ended is in flight, so that reads are refused. */
   public boolean hasAbandonedWrites(int partition) {
     return nexuses.hasAbandonedChanges() || deadlines.hasOverdue(partition);
   }
 
-  /** Whether a nexus is open, of this server or another, or still has I/O under way. */
+  /** Whether a nexus is open, of this server or another, or still has I/O in flight. */
   public boolean hasNexuses() {
     return !nexuses.isEmpty();
   }
@@ -211,7 +202,7 @@ public final class LineageGates {
     hasSuspended = isSuspended;
   }
 
-  /** Whether no request of a single copy is under way. */
+  /** Whether no request to an unreplicated partition is in flight. */
   public boolean isQuiet(int partition) {
     return partitions.get(partition).underWay() == 0;
   }
@@ -229,7 +220,7 @@ public final class LineageGates {
         gate.reads.sum(), gate.writes.sum(), gate.bytesRead.sum(), gate.bytesWritten.sum());
   }
 
-  /** The nexus has left. */
+  /** Closes the gate of a nexus that has left. */
   public void close(NexusGate gate) {
     nexuses.close(gate);
   }

@@ -3,10 +3,7 @@ package io.sandrift.server.block;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The thread of an event loop that may call a disk. If a call doesn't return, another thread takes
- * the loop over, so only that call waits for the disk.
- */
+/** Lets an event loop's thread make disk calls that may block. If a call doesn't return, another thread takes the loop over, so only that call waits for the disk. */
 public interface LoopCalls {
 
   /** One call, made after the loop has handled what it has received. */
@@ -15,7 +12,7 @@ public interface LoopCalls {
     /** May block. It must use nothing that belongs to the loop, and throw nothing. */
     void run();
 
-    /** Told on another thread that the loop goes on without this call. Must not block. */
+    /** Called on another thread when the loop continues without waiting for this call. Must not block. */
     void leftBehind();
 
     /** Run on the loop, after {@link #run}. */
@@ -36,9 +33,6 @@ public interface LoopCalls {
   /** An eventfd that wakes the loop; -1 if it can't have one. Also for use within a call. */
   int signal();
 
-  /**
-   * Has a task run after each {@link #signal}, until it returns false. Another thread runs it now
-   * and then, in case the loop is blocked, so it must not block. Only for use within a call.
-   */
+  /** Runs a task after each {@link #signal}, until it returns false. Another thread also runs it occasionally, in case the loop is blocked, so it must not block. Only for use within a call. */
   void poll(BooleanSupplier task);
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Fails a session's next flush after unflushed writes of its volume were lost. This stage comes
+ * Tells a host that unflushed writes of its volume were lost, by failing its session's next flush. This stage comes
  * before the session's {@link Route}. Safe for all threads.
  *
  * <p>The partition map {@linkplain PartitionMap#losses counts losses}, and primaries refuse a flush
@@ -36,7 +36,7 @@ public final class LossNotice implements Stage {
   private final OwedNotices owed;
   private final String nexus;
 
-  /** The losses that were noticed. Written under this object's lock, like the fields below. */
+  /** The number of losses that the session knows of. Written under this object's lock, like the fields below. */
   private volatile long known = UNKNOWN;
 
   private volatile boolean hasWritten;
@@ -72,7 +72,7 @@ public final class LossNotice implements Stage {
     this.nexus = nexus;
   }
 
-  /** Asks all primaries for an answer, unless that is under way. To be called at the login. */
+  /** Probes all primaries, unless a probe is in flight. To be called at the login. */
   public void start() {
     synchronized (this) {
       if (isProbing || known != UNKNOWN) {

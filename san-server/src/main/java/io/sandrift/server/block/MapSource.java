@@ -17,9 +17,6 @@ public interface MapSource {
    */
   CompletableFuture<PartitionMap> refresh(PartitionMap known);
 
-  /**
-   * A request waits for another server to take over: the next map is wanted as soon as there is
-   * one.
-   */
+  /** Signals that a request is waiting for a failover, so the next map should be fetched as soon as it exists. */
   default void expectChange() {}
 }

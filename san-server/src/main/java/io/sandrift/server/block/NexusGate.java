@@ -4,11 +4,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the I/O of one nexus, at one epoch, to one server's partitions of a volume. The gate
- * counts requests in flight, and is shut when the nexus logs in again.
+ * Fences the I/O of outdated logins. A gate admits the requests of one nexus (an iSCSI session's identity), at one epoch, to one server's partitions of a volume. It counts the requests in flight, and is shut when the nexus logs in again.
  *
- * <p>Shutting completes only when no request is in flight, so no older request can follow once the
- * newer epoch is admitted. Safe for all threads.
+ * <p>Shutting completes only when no request is in flight, so no older request can follow once the newer epoch is admitted. Thread-safe.
+ *
+ * <p>See docs/decisions/0006-nexus-epochs-and-gates.md.
  */
 public final class NexusGate implements Stage, EndListener {
 
@@ -22,10 +22,10 @@ public final class NexusGate implements Stage, EndListener {
   private final int opening;
   private final Stage next;
 
-  /** Set once, before the gate is shown to anybody else. */
+  /** Set once, before the gate is published. */
   private volatile @Nullable Runnable onFenced;
 
-  /** Changes and other requests under way, and whether it is shut. */
+  /** Changes and other requests in flight, and whether it is shut. */
   private final AtomicLong state = new AtomicLong();
 
   private volatile @Nullable Runnable whenQuiet;

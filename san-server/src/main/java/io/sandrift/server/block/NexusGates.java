@@ -15,8 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A primary's record of one volume's nexuses: the gate of each open nexus, and the highest epoch
- * ever admitted for each. Safe for all threads.
+ * Decides which logins may do I/O to a volume on this server, and fences older ones. It keeps the {@link NexusGate} of each open nexus (an iSCSI session's identity), and the highest epoch ever admitted for each. Safe for all threads.
  *
  * <p>While a write from a shut gate is still in flight, all reads and writes are refused, and their
  * senders retry. The write's host may be back under another nexus, whose login waits for that write
@@ -39,7 +38,7 @@ final class NexusGates {
   private final Map<String, NexusGate> open = new HashMap<>();
   private final LinkedHashMap<String, Long> left = new LinkedHashMap<>();
 
-  /** The shut gates that had changes under way when last seen. */
+  /** The shut gates that had changes in flight when last seen. */
   private final Set<NexusGate> abandoned = ConcurrentHashMap.newKeySet();
 
   private long floor;
@@ -212,7 +211,7 @@ final class NexusGates {
     readLogins();
   }
 
-  /** Begins a reading, unless one is under way. */
+  /** Begins to read the valid logins, unless a read is in progress. */
   private void readLogins() {
     Supplier<CompletableFuture<ValidLogins>> fresh;
     long floorBefore;

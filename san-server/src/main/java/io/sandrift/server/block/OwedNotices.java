@@ -4,10 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The nexuses of a volume that must still be notified of lost writes. A host whose own server lost
- * power returns with a new session, which learns of the loss here. Nothing here blocks.
- */
+/** Records which nexuses (iSCSI session identities) of a volume must still be notified of lost writes. A host whose own server lost power returns with a new session, which learns of the loss here. Nothing here blocks. */
 public interface OwedNotices {
 
   /** Remembers nobody. */

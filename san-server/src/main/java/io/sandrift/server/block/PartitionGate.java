@@ -4,11 +4,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Admits and counts the requests of one partition at one server.
+ * Admits and counts the requests to one partition on one server.
  *
- * <p>The gate is open while this server has the only replica, and admits requests that carry the
- * map entry's epoch. When it is shut and idle, the partition can be lent to a replica, or for
- * freeing leftovers. Safe for all threads; admitting a request is one atomic addition.
+ * <p>The gate is open while this server has the only replica, and admits requests that carry the map entry's epoch. When it is shut and idle, exclusive access to the partition can be given to a replica, or to the code that frees orphaned extents. Thread-safe; admitting a request is one atomic addition.
  */
 final class PartitionGate {
 
@@ -25,7 +23,7 @@ final class PartitionGate {
   /** Guarded by this, like all transitions. */
   private boolean isLent;
 
-  /** Whether the replica that borrowed the partition is its primary. */
+  /** Whether the replica that holds the partition is its primary. */
   volatile boolean isLed;
 
   final LongAdder reads = new LongAdder();
@@ -35,7 +33,7 @@ final class PartitionGate {
 
   /**
    * @param version the version of this server's first map, which reflects all partitions that an
-   *     earlier process gave up
+   *     earlier process handed over
    */
   PartitionGate(int version) {
     shutBy = version;
@@ -56,21 +54,21 @@ final class PartitionGate {
   }
 
   /**
-   * Whether a request that concerns all of this server's partitions may go on: not if a newer map
+   * Whether a request that concerns all of this server's partitions may proceed: not if a newer map
    * than the sender's has shut this gate. Nothing is counted.
    */
   boolean passes(long mapVersion) {
     return isOpen() || mapVersion >= shutBy;
   }
 
-  /** This server has the only copy at this epoch of the entry. */
+  /** Opens the gate, because this server has the only replica at this epoch of the map entry. */
   synchronized void own(long newEpoch) {
     epoch = newEpoch;
     state.getAndUpdate(value -> value & ~NOT_OPEN);
   }
 
   /**
-   * The partition has replicas now, or is another server's.
+   * Shuts the gate, because the partition is replicated now, or belongs to another server.
    *
    * @param newEpoch of the entry that says so
    * @param version of its map
@@ -92,17 +90,17 @@ final class PartitionGate {
     return epoch;
   }
 
-  /** Requests under way now. */
+  /** The number of requests in flight. */
   int underWay() {
     return (int) (state.get() & ~(NOT_OPEN | SUSPENDED));
   }
 
-  /** While it is suspended, the gate admits nothing and can't be lent, whatever the map says. */
+  /** While it is suspended, the gate admits nothing and can't be acquired, whatever the map says. */
   void setSuspended(boolean isSuspended) {
     state.getAndUpdate(value -> isSuspended ? value | SUSPENDED : value & ~SUSPENDED);
   }
 
-  /** Lends the extents to the caller. Returns false while anything else uses them. */
+  /** Gives the caller exclusive access to the extents. Returns false while anything else uses them. */
   synchronized boolean lend() {
     boolean isFree = !isLent && state.get() == NOT_OPEN;
     isLent |= isFree;

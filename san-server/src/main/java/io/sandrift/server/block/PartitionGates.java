@@ -2,10 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.volume.stripe.StripeLayout;
 
-/**
- * The stage at which a request enters its partition, or learns that the partition has moved. Every
- * partition of a volume has a gate, wherever its primary is. Safe for all threads.
- */
+/** The stage that passes each request through its partition's {@link PartitionGate}, or ends it with MOVED if the partition isn't served here. Every partition of a volume has a gate, wherever its primary is. Thread-safe. */
 final class PartitionGates implements Stage, EndListener {
 
   private final StripeLayout layout;

@@ -2,7 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
 
-/** Connects one nexus of one volume to primaries at other servers. */
+/** Creates the links over which one nexus (an iSCSI session's identity) reaches a volume's primaries on other servers. */
 @FunctionalInterface
 public interface PrimaryLocator {
 

@@ -3,7 +3,7 @@ package io.sandrift.server.block;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One nexus's link to the partitions of one volume at another server.
+ * The link over which one nexus (an iSCSI session's identity) sends requests to a volume's partitions on another server.
  *
  * <p>Called on the nexus's own thread. An attempt that could not reach the primary ends with
  * UNAVAILABLE if nothing was sent, and with CUT_OFF if the request may have arrived.
@@ -16,7 +16,7 @@ public interface RemotePrimary extends Stage, AutoCloseable {
    */
   CompletableFuture<Void> open();
 
-  /** The nexus leaves. May be called twice. */
+  /** Closes the link. May be called twice. */
   @Override
   void close();
 }

@@ -10,7 +10,7 @@ import io.sandrift.volume.partition.PartitionMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request of a nexus to its primary, and retries until it has a final result.
+ * Sends one block request to the primary of its partition, and retries until it has a final result.
  *
  * <pre>
  *   MOVED                                  fetch a newer map, and ask the primary that it names

@@ -26,11 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first stage, one for each nexus. It sends a request to the primary of its partition (see
- * {@link RequestRetry}), or to all primaries of its range (see {@link RangeRequestRetry}).
+ * Routes the block requests of one nexus (an iSCSI session's identity) to the servers that hold the data. It sends a request to the primary of its partition (see {@link RequestRetry}), or to all primaries of its range (see {@link RangeRequestRetry}).
  *
- * <p>Requests arrive on any thread, mostly on the nexus's own event loop. Remote primaries are
- * called on that loop, and local partitions on the calling thread.
+ * <p>Requests arrive on any thread, mostly on the nexus's own event loop. Remote primaries are called on that loop, and local partitions on the calling thread.
  */
 public final class Route implements Stage, AutoCloseable {
 
@@ -213,9 +211,7 @@ public final class Route implements Stage, AutoCloseable {
     return lease;
   }
 
-  /**
-   * A change that may land until then was under way when its connection to the primary was lost.
-   */
+  /** Records that a change was in flight when its connection to the primary was lost, and may land until this deadline. */
   synchronized void cutOff(long deadlineNanos) {
     if (lastCutOffDeadline == BlockRequest.NO_DEADLINE || deadlineNanos - lastCutOffDeadline > 0) {
       lastCutOffDeadline = deadlineNanos;
@@ -326,7 +322,7 @@ public final class Route implements Stage, AutoCloseable {
     }
   }
 
-  /** The nexus has logged in anew elsewhere, or its view is gone. */
+  /** Records that the nexus is fenced: it has logged in again elsewhere, or its view is gone. */
   void fenced() {
     boolean isFirst;
     synchronized (this) {

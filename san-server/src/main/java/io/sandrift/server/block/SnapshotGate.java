@@ -11,13 +11,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that gives each request its {@link View}, and holds writes for the cut of a snapshot.
- * Safe for all threads.
+ * The stage that pauses writes while a snapshot is taken, and that gives each request its {@link View} of the lineage's layers. Thread-safe.
  *
- * <p>A pending point affects writes here from {@link #hold} on, not from when this server learns of
- * it; otherwise each server would cut at a different moment. A server that takes over partitions
- * can't know whether the previous primary held writes, so it counts all points. If that spoils a
- * cut, the cut is refused and retried.
+ * <p>A pending snapshot point affects writes here from {@link #hold} on, not from when this server learns of it; otherwise each server would take the snapshot at a different moment. A server that takes over partitions can't know whether the previous primary held writes, so it treats all points as taken. If that makes a snapshot inconsistent, the snapshot is refused and retried.
+ *
+ * <p>See docs/decisions/0012-snapshots.md.
  */
 public final class SnapshotGate implements Stage {
 
@@ -65,7 +63,7 @@ public final class SnapshotGate implements Stage {
     countAll(lineage);
   }
 
-  /** The newest that this server knows. */
+  /** The newest version of the lineage that this server knows. */
   public Lineage lineage() {
     return known.lineage();
   }

@@ -3,7 +3,7 @@ package io.sandrift.server.block;
 import io.sandrift.load.membership.ServerId;
 import java.util.Collection;
 
-/** Space that can be freed for a write that found none. Safe for all threads; doesn't block. */
+/** Frees disk space on request, for a write that has failed for lack of it. Thread-safe; doesn't block. */
 @FunctionalInterface
 public interface SpaceSource {
   /**

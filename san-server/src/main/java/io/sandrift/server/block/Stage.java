@@ -1,7 +1,7 @@
 package io.sandrift.server.block;
 
 /**
- * One stage on the path from a volume's requests to its data. A stage knows only the next one, so
+ * One step of the pipeline through which a volume's {@link BlockRequest}s pass on their way to the data. A stage knows only the next one, so
  * stages can be stacked in any sensible order:
  *
  * <pre>

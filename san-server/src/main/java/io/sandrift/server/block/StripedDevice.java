@@ -107,7 +107,7 @@ public final class StripedDevice {
     submit(Operation.READ, offset, size, destination, index, completion);
   }
 
-  /** As {@link #read}, for a caller that can bear {@link IoStatus#BUFFER_LOST}. */
+  /** As {@link #read}, for a caller that can handle {@link IoStatus#BUFFER_LOST}. */
   public void readInPlace(
       long offset, ByteBuf destination, int index, int size, IoCompletion completion) {
     if (layout.lengthInUnit(offset, size) < size) {

@@ -2,10 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.task.DeadlineClock;
 
-/**
- * The time until which a host can't have given up its writes. Each write takes that time along as
- * its deadline, which {@link DeadlineGate} enforces. Safe for all threads.
- */
+/** The time until which a host is known not to have timed out its writes. Each write carries that time as its deadline, which {@link DeadlineGate} enforces. Thread-safe. */
 public interface WriteLease {
 
   /** For requests that no host waits for. They have no deadline. */

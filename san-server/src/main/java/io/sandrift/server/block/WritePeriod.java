@@ -6,17 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The writes that a {@link SnapshotGate} lets in while its views stay the same. Safe for all
- * threads.
- */
+/** Counts the writes in flight that a {@link SnapshotGate} has admitted since its views last changed, so that a snapshot can wait for them to end. Thread-safe. */
 final class WritePeriod implements EndListener {
 
   private static final long ENDED = 1L << 62;
 
   private final Map<Long, View> views;
 
-  /** Writes under way, and whether more may come. */
+  /** The writes in flight, and whether more may come. */
   private final AtomicLong state = new AtomicLong();
 
   private final CompletableFuture<Void> quiet = new CompletableFuture<>();
@@ -44,7 +41,7 @@ final class WritePeriod implements EndListener {
     request.end(status);
   }
 
-  /** Lets no more in; completes when none is under way. */
+  /** Admits no more writes; completes when none is in flight. */
   CompletableFuture<Void> end() {
     if (state.getAndAdd(ENDED) == 0) {
       quiet.complete(null);

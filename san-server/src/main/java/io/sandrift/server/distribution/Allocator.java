@@ -23,10 +23,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * This server's policy objects, one for each type of service. An object is replaced when the
- * service's policy is set. Confined to distribution's thread.
- */
+/** Applies the distribution policies on this server: selects a server for a login, and proposes session moves. It keeps one policy object for each type of service, and replaces it when an administrator changes that service's policy. Confined to the {@code distribution} thread. */
 final class Allocator {
 
   private final DistributionEnvironment environment;

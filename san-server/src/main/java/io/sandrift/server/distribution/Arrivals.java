@@ -19,10 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Notes where sessions begin and end, and tells the servers that wait for them. Confined to
- * distribution's thread.
- */
+/** Records the start and end of each iSCSI session on this server, and notifies the servers that are waiting for the session to arrive. Confined to the {@code distribution} thread. */
 final class Arrivals {
 
   private static final Duration NEWS_LIMIT = Duration.ofSeconds(1);
@@ -56,7 +53,7 @@ final class Arrivals {
   }
 
   /**
-   * @param onLocalHost told the target, if the host is on this machine
+   * @param onLocalHost called with the target's name if the host is on this machine
    */
   void began(Session session, Consumer<String> onLocalHost) {
     SessionIdentity identity = session.identity();
@@ -107,9 +104,7 @@ final class Arrivals {
     return DistributionMessages.Done.OK;
   }
 
-  /**
-   * The next master must also leave the session in place, regardless of what requested the move.
-   */
+  /** Reports a finished move to this server's policy. If this server becomes the master, it must also leave the session in place, whoever requested the move. */
   private void remember(DistributionMessages.Moving move, ServerId arrivedAt) {
     Target target = targets.find(move.who().target());
     ServerId from = new ServerId(move.from());
@@ -121,7 +116,7 @@ final class Arrivals {
     }
   }
 
-  /** Sandrift's own client only fills or reads a volume, for hosts that may be anywhere. */
+  /** Whether the session belongs to a host on this server's machine. Sandrift's own client doesn't count: it only fills or reads a volume, for hosts that may be anywhere. */
   private boolean isOwnHost(Session session, Target target) {
     DistributionMessages.Who who = Handover.who(session, Trace.NONE);
     return Optional.ofNullable(who.address())
@@ -133,8 +128,7 @@ final class Arrivals {
   }
 
   /**
-   * The other servers that wait to hear of a session's start. All have heard of a move; of any
-   * other login only the server that the client contacted knows.
+   * The other servers that wait to be notified of a session's start. A move was announced to all servers; any other login is known only to the server that the client contacted.
    *
    * @param why null if the reservation has expired, so that this server is unknown
    */

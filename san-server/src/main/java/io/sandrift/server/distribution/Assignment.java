@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One placement decision, with its inputs.
+ * An entry in the log of distribution decisions: which server was chosen for a session, or as intake or master, and why.
  *
  * @param atMillis the time, in milliseconds since 1970, by the clock of {@code by}
  * @param kind the kind of decision

@@ -6,10 +6,7 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The latest decisions on clients that this server took or carried out. The oldest are dropped
- * first. Safe for all threads.
- */
+/** A bounded in-memory log of the latest {@link Assignment}s that this server decided or carried out. The oldest are dropped first. Thread-safe. */
 final class AssignmentLog {
 
   private final int limit;
@@ -54,7 +51,7 @@ final class AssignmentLog {
     entries.addLast(entry);
   }
 
-  /** Gives an entry other numbers, unless it has been dropped. */
+  /** Replaces an entry's {@link Assignment#numbers}, unless the entry has been dropped. */
   synchronized void renumber(Assignment entry, Map<String, Double> numbers) {
     int index = entries.lastIndexOf(entry);
     if (index >= 0) {

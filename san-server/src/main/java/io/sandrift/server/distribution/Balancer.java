@@ -17,10 +17,7 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The master's balancing. In each window it asks the balancing policies for moves, orders them, and
- * reports the results back. Confined to distribution's thread.
- */
+/** Balances iSCSI sessions across the servers while this server is the elected master. Once a second it asks the balancing policies for session moves, orders them, and reports the results back to the policies. Confined to the {@code distribution} thread. */
 final class Balancer {
 
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);

@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Size limits for state that remote requests create on this server. */
+/** Creates maps that drop their oldest entry when full, so that remote requests can't exhaust this server's memory. */
 public final class BoundedMaps {
 
   static final int MOST = 20_000;
@@ -18,7 +18,7 @@ public final class BoundedMaps {
   /**
    * Returns a map that drops its eldest entry when it is full.
    *
-   * @param most the most entries
+   * @param most the maximum number of entries
    */
   public static <K, V> Map<K, V> map(int most) {
     return new LinkedHashMap<>() {

@@ -12,10 +12,7 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * How clients reach the selected server: by redirect, or relayed by this server. Tracks clients
- * that came back after a redirect, and relayed connections. Confined to distribution's thread.
- */
+/** Sends a client to the server that was selected for it, either by an iSCSI redirect or by relaying its connection through this server. It tracks the relayed connections, and remembers the clients that did not follow a redirect. Confined to the {@code distribution} thread. */
 final class ClientLinks {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientLinks.class);

@@ -12,11 +12,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Records which servers became intake or master. One znode holds the cluster's last {@link #KEPT}
- * entries and is changed by compare-and-set, so the history outlives the servers in it. Safe for
- * all threads; only the given executor waits for ZooKeeper.
- */
+/** The cluster's history of which servers became intake (the server that takes a service's new clients) or master. One znode holds the last {@link #KEPT} entries and is changed by compare-and-set, so the history outlives the servers in it. Thread-safe; only the given executor waits for ZooKeeper. */
 final class DesignationLog implements AutoCloseable {
 
   /** Keeps the znode far below its size limit. */

@@ -36,17 +36,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Client distribution of one server.
+ * Balances client load across the cluster: selects the server for each iSCSI login, moves established sessions, and drains servers. Each server has one instance, which wires the classes of this package together and is their facade.
  *
- * <p>It wires the parts, and is their facade. All state but that of the boards is confined to the
- * thread {@code distribution}; the public methods are safe for all threads.
+ * <p>All state except the cached ZooKeeper tables is confined to the {@code distribution} thread; the public methods are thread-safe.
  */
 public final class Distribution
     implements ClientDistribution, Availability, ClientTransfer, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Distribution.class);
 
-  /** How long a stop waits for the next intakes. */
+  /** How long a stopping server waits for its intake roles to be handed over. */
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
 
   private final DistributionEnvironment environment;
@@ -166,7 +165,7 @@ public final class Distribution
     rpc.serve(DistributionMessages.SELECT, (from, asked) -> master.select(asked));
   }
 
-  /** Takes part from now on. ZooKeeper need not answer yet. */
+  /** Starts distribution on this server. ZooKeeper need not be reachable yet. */
   public void start() throws Exception {
     policies.start();
     drains.onChange(waiting.whileNeeded(Duration.ofSeconds(1), maintenance::endOverdue)::wake);
@@ -207,7 +206,7 @@ public final class Distribution
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.info("the others will take over by themselves what this server is the intake of: {}", e);
+      LOG.info("Could not hand over this server's intake roles; the other servers will take them over: {}", e);
     }
   }
 
@@ -299,10 +298,7 @@ public final class Distribution
     thread.execute(() -> arrivals.began(session, onLocalHost));
   }
 
-  /**
-   * Tells a listener the target whenever a host on this machine has got this server. It must not
-   * block.
-   */
+  /** Sets a listener that is called with the target's name whenever a host on this machine begins a session with this server. It must not block. */
   public void onLocalHost(Consumer<String> listener) {
     onLocalHost = listener;
   }
@@ -324,22 +320,21 @@ public final class Distribution
     return survey().thenApply(SessionSurvey::sessions);
   }
 
-  /** The same, plus the servers that don't answer. */
+  /** Lists the sessions of all servers, and the servers that don't answer. */
   public CompletableFuture<SessionSurvey> survey() {
     return lists.survey(SessionQuery.ALL);
   }
 
-  /** Searches, pages and counts of them. */
+  /** Gives access to searching, paging and counting the cluster's sessions. */
   public SessionLists lists() {
     return lists;
   }
 
   /**
-   * Ends sessions, wherever they are served; their initiators may log in again if they are let in.
+   * Ends sessions, wherever they are served; their initiators may log in again if they still have access.
    *
    * @param reason for the servers' logs
-   * @return those that have ended; one whose server doesn't answer, or is of a version that can't,
-   *     is missing
+   * @return the sessions that have ended; a session is left out if its server doesn't answer, or is too old to end sessions on request
    */
   public CompletableFuture<List<SessionInfo>> end(List<SessionInfo> sessions, String reason) {
     return directory.end(sessions, reason);
@@ -373,7 +368,7 @@ public final class Distribution
   /**
    * As {@link #transfer(String, ServerId, String)}.
    *
-   * @param trace what the log lines about it are to have in common
+   * @param trace the trace id for all log lines about this move
    */
   public CompletableFuture<Void> transfer(String session, ServerId to, String reason, Trace trace) {
     DistributionMessages.Order order =
@@ -393,12 +388,12 @@ public final class Distribution
             thread);
   }
 
-  /** Moves the sessions away that suffer from this server's faulty paths. Any thread. */
+  /** Starts to move away the sessions that are affected by this server's faulty network paths. May be called on any thread. */
   public void pathsAreFaulty() {
     wakeDrainer.run();
   }
 
-  /** Has these slow servers give up their sessions, and take no new ones. Any thread. */
+  /** Sets the servers that the planner has found slow. They hand over their sessions and take no new ones. May be called on any thread. */
   public void setAside(Set<ServerId> servers) {
     aside = servers;
     wakeDrainer.run();
@@ -422,13 +417,13 @@ public final class Distribution
     return environment.services(server);
   }
 
-  /** The servers that are being emptied, or are empty and kept so. */
+  /** The servers that are draining or drained. */
   public Map<ServerId, Drain> draining() {
     return drains.all();
   }
 
   /**
-   * Empties a server and holds new sessions off. Waits for ZooKeeper.
+   * Drains a server: moves its sessions away, and stops it from taking new ones. Waits for ZooKeeper.
    *
    * @param by who asks for it
    */
@@ -436,7 +431,7 @@ public final class Distribution
     drains.set(server, by);
   }
 
-  /** As {@link #drain}, for good: once it has stopped, nobody waits for its replicas. */
+  /** Drains a server permanently. Once it has stopped, the cluster doesn't wait for its replicas. */
   public void remove(ServerId server, String by) {
     drains.setRemoval(server, by);
   }
@@ -462,7 +457,7 @@ public final class Distribution
     return policies.all();
   }
 
-  /** The policy that holds for a service. */
+  /** The policy in effect for a service. */
   public ServicePolicy policy(String service) {
     return policies.of(service);
   }
@@ -482,7 +477,7 @@ public final class Distribution
     return policies.notes(service);
   }
 
-  /** The intakes as they were announced here; for any thread, without waiting. */
+  /** The intakes that were announced to this server. May be called on any thread, and doesn't block. */
   public List<NodeIntake> announcedIntakes() {
     return intakes.announced();
   }
@@ -492,7 +487,7 @@ public final class Distribution
     return now(intakes::list);
   }
 
-  // ---- Odds and ends.
+  // ---- Miscellaneous.
 
   private <T> CompletableFuture<T> now(Supplier<T> answer) {
     return CompletableFuture.supplyAsync(answer, thread);

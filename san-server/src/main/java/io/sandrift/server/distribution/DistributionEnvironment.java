@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Client distribution's view of the rest of the server. Safe for all threads; never blocks. */
+/** What client distribution needs to know from the rest of the server: the cluster's members, their load, portals, zones and network faults. Implementations are thread-safe and never block. */
 public interface DistributionEnvironment extends Nodes {
 
   ServerId self();
@@ -29,7 +29,7 @@ public interface DistributionEnvironment extends Nodes {
     return servers.stream().filter(server -> !server.equals(self())).toList();
   }
 
-  /** Whether a host that has come through that portal has no way to those of the server. */
+  /** Whether a host that connected through the given portal can't reach any portal of the server. */
   default boolean isOutOfReach(ServerId server, TargetAddress reached) {
     return false;
   }
@@ -63,7 +63,7 @@ public interface DistributionEnvironment extends Nodes {
   default void onNewMember(Runnable listener) {}
 
   /**
-   * Enters an intake in the list of this server's node, before the intake is announced.
+   * Records an intake in the list that this machine's control process keeps, before the intake is announced.
    *
    * @return the list's resulting entry; empty if no control process keeps a list. Completes within
    *     a few seconds, on any thread, and never fails

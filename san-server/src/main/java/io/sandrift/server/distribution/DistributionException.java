@@ -1,6 +1,6 @@
 package io.sandrift.server.distribution;
 
-/** A distribution request failed, usually because ZooKeeper doesn't answer. */
+/** Thrown when a request to client distribution fails, usually because ZooKeeper doesn't answer. */
 public final class DistributionException extends RuntimeException {
 
   public DistributionException(String message, Throwable cause) {

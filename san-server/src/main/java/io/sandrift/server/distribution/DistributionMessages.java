@@ -11,10 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The topics and JSON records of client distribution. Fields that a newer version added are
- * ignored; fields that an older version lacks are null or 0.
- */
+/** The RPC topics and JSON records that servers exchange to place and move sessions. Fields that a newer version added are ignored; fields that an older version lacks are null or 0. */
 final class DistributionMessages {
 
   /** Asks a server to expect a client (a {@link Reservation}); answered with {@link Done}. */
@@ -56,7 +53,7 @@ final class DistributionMessages {
   static final Topic<Which, Assignments> ASSIGNMENTS =
       Topic.json("distribution.assignments", Which.class, Assignments.class);
 
-  /** Tells a server that a connection to it is a client's ({@link Carries}). */
+  /** Tells a server which client is behind a relayed connection ({@link Carries}). */
   static final Topic<Carries, Done> CARRIES =
       Topic.json("distribution.carries", Carries.class, Done.class);
 
@@ -64,13 +61,11 @@ final class DistributionMessages {
   static final Topic<Select, Selected> SELECT =
       Topic.json("distribution.select", Select.class, Selected.class);
 
-  /**
-   * Tells servers of an intake ({@link IntakeNews}); {@link Done} when the intake is sure of it.
-   */
+  /** Announces an intake ({@link IntakeNews}). {@link Done} says whether the receiver is that intake and has confirmed its role. */
   static final Topic<IntakeNews, Done> INTAKE =
       Topic.json("distribution.intake", IntakeNews.class, Done.class);
 
-  /** The new intake's own word to all servers ({@link IntakeNews}). */
+  /** The new intake's confirmation of its role, sent to all servers ({@link IntakeNews}). */
   static final Topic<IntakeNews, Done> INTAKE_CONFIRMED =
       Topic.json("distribution.intake-confirmed", IntakeNews.class, Done.class);
 
@@ -81,11 +76,10 @@ final class DistributionMessages {
   }
 
   /**
-   * What came of a move.
+   * The outcome of a session move.
    *
    * @param detail why the session isn't where it should be, for people; empty if it is
-   * @param reason the same for programs; null if all is well, or if the server is of another
-   *     version and has none that is known here
+   * @param reason the same as a code; null on success, or if a server of another version sent no code that this version knows
    */
   record Moved(
       boolean ok,
@@ -113,7 +107,7 @@ final class DistributionMessages {
   record End(String session, String reason) {}
 
   /**
-   * @param session the session's lasting id
+   * @param session the session's id, which stays the same across logins and moves
    * @param isid of its last login
    * @param trace of the login or the move that this is part of
    * @param address the host's IP address; null if it is that of loopback, or unknown
@@ -149,7 +143,7 @@ final class DistributionMessages {
   }
 
   /**
-   * @param validMillis how long the place is kept
+   * @param validMillis how long the reservation lasts
    * @param pressure what the session is expected to add
    * @param masterEpoch of the master that decided; 0 when no master did
    */

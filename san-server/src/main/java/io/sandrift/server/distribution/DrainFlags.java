@@ -14,11 +14,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records which servers are draining, in one znode each, which outlives the server's restarts.
- * Reads never block. Changes wait for ZooKeeper, and throw {@link DistributionException} if they
- * fail.
- */
+/** Records which servers are draining, in one znode each, so that a drain survives the server's restarts. Reads never block. Changes wait for ZooKeeper, and throw {@link DistributionException} if they fail. */
 final class DrainFlags implements AutoCloseable {
 
   static final String DRAINING = ZnodeTree.DRAINING.path();
@@ -92,7 +88,7 @@ final class DrainFlags implements AutoCloseable {
         });
   }
 
-  /** Gives a drain an end, or begins one. Returns false, and changes nothing, for a removal. */
+  /** Sets the time at which a drain ends, and begins the drain if there is none. Returns false, and changes nothing, if the server is being removed. */
   boolean setMaintenance(ServerId server, Instant until, String by) {
     return table
         .update(

@@ -14,11 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Empties this server during a drain, and of hosts to which its path is faulty. Sessions are moved
- * a few at a time, and relayed clients are redirected to their servers. Confined to distribution's
- * thread.
- */
+/** Moves sessions off this server. It moves all of them while the server is drained or set aside as slow, and otherwise those of hosts to which its network path is faulty. Sessions are moved a few at a time, and relayed clients are redirected to their servers. Confined to the {@code distribution} thread. */
 final class Drainer {
 
   /** The policy name of drain moves in the assignment log. */
@@ -31,7 +27,7 @@ final class Drainer {
 
   private static final Duration JUDGING_PAUSE = Duration.ofSeconds(5);
 
-  /** How sessions leave this server: where each goes, and the two steps that take it there. */
+  /** The objects that choose a destination for a session and move it there. */
   record Means(
       ServerId self,
       Allocator allocator,
@@ -55,7 +51,7 @@ final class Drainer {
   private final Clock clock;
   private final ReserveWaits reserveWaits;
 
-  /** The multipath sessions that were looked at lately. */
+  /** The multipath sessions that were checked recently. */
   private final ExpiringMap<Boolean> judged;
 
   /** Allows one request at a time, because ZooKeeper may be unavailable for a long time. */
@@ -93,7 +89,7 @@ final class Drainer {
   /**
    * Takes the next steps; returns whether this server is being emptied.
    *
-   * @param isAside whether the planner has set it aside
+   * @param isAside whether the planner has found this server slow, and set it aside
    */
   boolean goOn(boolean isAside) {
     Drain drain = flags.find(self);
@@ -149,7 +145,7 @@ final class Drainer {
         .exceptionally(FaultHandler::endOfChain);
   }
 
-  /** A silent host can't be asked to move. */
+  /** Whether this server's path to the host is faulty, and the host has sent something recently. A silent host can't be asked to move. */
   private boolean suffersHere(ServedSessions.Served each) {
     return each.session().silence().compareTo(HEARD_LATELY) < 0
         && paths.isBadHere(Handover.who(each.session(), Trace.NONE), each.target().service());

@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Values that expire, by key and by group. The cost of a call doesn't grow with their number. When
- * it is full, the oldest entry makes room. For one thread.
- */
+/** A bounded map whose entries expire, and can be looked up by key or by group. The cost of a call doesn't grow with the number of entries. When the map is full, the oldest entry is dropped. Not thread-safe. */
 final class ExpiringMap<V> {
 
   private record Entry<V>(String key, String group, V value, Instant expires) {}

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Moves sessions that this server serves to others. Confined to distribution's thread.
+ * Moves an iSCSI session from this server to another one, by making its initiator log in again. Confined to the {@code distribution} thread.
  *
  * <pre>
  *   MARKED ──▶ reserve at the destination ──▶ tell all servers ──▶ ask for a logout (event 1)
@@ -33,17 +33,16 @@ import org.slf4j.spi.LoggingEventBuilder;
  *                                                                     └── arrived: done
  * </pre>
  *
- * <p>The session is served until its logout arrives. The client then logs in at its usual portal.
- * All servers know of the move, so any server that the client reaches sends it to the destination.
+ * <p>The session is served until its logout arrives. The client then logs in at its usual portal. All servers know of the move, so any server that the client reaches sends it to the destination.
  */
 final class Handover {
 
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
-  /** The most concurrent moves from this server. */
+  /** The maximum number of concurrent moves from this server. */
   private static final int MAX_MOVES = 16;
 
-  /** A generous timeout: no client waits for a move, as the session is served meanwhile. */
+  /** A move waits this many times as long for its reservation as a login does. No client waits for it, because the session is served meanwhile. */
   private static final int PATIENCE = 4;
 
   private static final Duration NEWS_LIMIT = Duration.ofSeconds(3);
@@ -140,7 +139,7 @@ final class Handover {
       return refused(id, "it is at " + to + " already");
     }
     if (!hasRoom()) {
-      return refused(id, moves.size() + " moves are under way; try again");
+      return refused(id, moves.size() + " moves are in progress; try again");
     }
     Optional<MoveCheck> check =
         MoveCheck.begin(id, environment.self(), to, environment.load(), clock.instant());

@@ -11,15 +11,12 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Knows the servers that a host should keep away from: those to which its path is faulty, and those
- * to which a group portal has sent it in vain. Confined to distribution's thread.
- */
+/** Tracks the servers to which a host should not be sent: those to which its network path is faulty, and those at which it did not arrive after a group portal redirected it. Confined to the {@code distribution} thread. */
 final class HostPaths {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostPaths.class);
 
-  /** A host that is back sooner may only have asked for the way. */
+  /** A host that returns to the group portal sooner may only have looked up its redirect, without trying to connect. */
   static final Duration ATTEMPT = Duration.ofSeconds(2);
 
   /** Longer than initiators try to connect. */
@@ -68,7 +65,7 @@ final class HostPaths {
     }
   }
 
-  /** Never all servers that take sessions, nor the one on the host's own machine. */
+  /** The servers that a host should avoid. These are never all servers that take sessions, and never include the server on the host's own machine. */
   Set<ServerId> avoidedBy(DistributionMessages.Who who, String service) {
     String address = who.address();
     if (address == null) {

@@ -12,10 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 
-/**
- * Stores the intake of each type of service in a znode. Changes use compare-and-set, so if two
- * servers try to succeed the same intake, only one wins.
- */
+/** Stores in ZooKeeper which server is the intake of each type of service, that is, the server that takes its new clients. Changes use compare-and-set, so if two servers try to succeed the same intake, only one wins. */
 final class IntakeTable implements AutoCloseable {
 
   static final String INTAKES = ZnodeTree.INTAKES.path();

@@ -30,8 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this server's list of intakes, makes the changes that the rules propose, and exchanges the
- * intake messages. Confined to distribution's thread, except for blocking ZooKeeper requests.
+ * Runs the protocol by which servers agree on each service's intake, the one server that takes all new clients under the {@code intake} policy. It keeps this server's list of intakes, makes the changes that the rules propose, and exchanges the intake messages. Confined to the {@code distribution} thread, except for blocking ZooKeeper requests.
  *
  * <pre>
  *   rules: change ──▶ silent intake? asked for a sign of life ──▶ answers: it stays
@@ -42,10 +41,7 @@ import org.slf4j.LoggerFactory;
  *   list unconfirmed ──▶ asks the intake, which may have confirmed while this server was down
  * </pre>
  *
- * <p>The servers' samples serve as status messages, with identity and load. They travel through
- * ZooKeeper and may be late although the intake is healthy. So an intake that answers a probe is
- * never replaced. An intake that doesn't answer, but is registered and running, may only be busy:
- * it gets a second silence period.
+ * <p>The servers' load samples serve as status messages, with identity and load. They travel through ZooKeeper and may be late although the intake is healthy. So an intake that answers a probe is never replaced. An intake that doesn't answer, but is registered and running, may only be busy: it gets a second silence period.
  */
 final class Intakes implements AutoCloseable {
 
@@ -196,7 +192,7 @@ final class Intakes implements AutoCloseable {
     return all;
   }
 
-  /** Returns whether any service has an intake by its policy. */
+  /** Reviews all intakes. Returns whether any service's policy uses an intake. */
   private boolean look() {
     listeningClock.look();
     services().forEach(this::review);

@@ -2,7 +2,7 @@ package io.sandrift.server.distribution;
 
 import java.util.Optional;
 
-/** The view of the master that other servers need. Safe for all threads. */
+/** Tells which server is the elected master of client distribution, and whether a master's decision is still valid. Thread-safe. */
 interface KnownMaster {
 
   /** The latest master that is known; it may be dead. */

@@ -27,20 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides where each login is served.
+ * Decides which server serves each iSCSI login, and whether the client is redirected or relayed there.
  *
  * <pre>
  *   login ──▶ expected here (reserved)? ──▶ here
  *         ──▶ a path to a multipath volume? ──▶ here, unless this server is being emptied
- *         ──▶ on its way elsewhere (moving)? ──▶ there
+ *         ──▶ being moved to another server? ──▶ there
  *         ──▶ the policy, or the master, selects ──▶ reserve there ──▶ redirect or relay
  *                        ▲                              │ refused
  *                        └──────────────────────────────┘ at most twice, then here
  * </pre>
  *
- * <p>A login that was sent here by such a decision finds its reservation, and is served: nobody is
- * sent on twice. The methods of {@link ClientDistribution} may be called on any thread; the rest is
- * confined to distribution's thread.
+ * <p>A login that another server has sent here finds its reservation and is served, so no client is forwarded twice. The methods of {@link ClientDistribution} may be called on any thread; the rest is confined to the {@code distribution} thread.
  */
 final class LoginRouter {
 
@@ -49,7 +47,7 @@ final class LoginRouter {
   /** The portal that a client has connected to, as it knows it. */
   private record Reached(TargetAddress portal, boolean isGroup) {}
 
-  /** The parts that know where a session belongs, and take it there. */
+  /** The objects that find a session's server and send the client there. */
   record Means(
       SessionLocator locator,
       HostPaths paths,
@@ -193,11 +191,10 @@ final class LoginRouter {
       paths.asks(who);
     }
     ServerId to = locator.isExpected(id) ? self : locator.destination(id);
-    // A host at this server's own portal has reached it, whatever was feared.
+    // A host that connects to this server's own portal can reach it, even if its path was thought faulty.
     if (!reached.isGroup() && self.equals(to)) {
       if (!takesNoSessions.test(self)) {
-        // A login that waits for its volume comes again and again, and must keep its place in the
-        // queue.
+        // A login that waits for its volume is retried repeatedly, and must keep its reservation.
         locator.extend(id, clock.instant().plus(limits.arrival()));
       }
       return CompletableFuture.completedFuture(new LoginRoute.Here(id, who.tracing()));
@@ -252,7 +249,7 @@ final class LoginRouter {
             thread);
   }
 
-  /** A move's destination may have been lost since, and count as alive still. */
+  /** Whether a server answers a request. A move's destination may have failed since, and still count as alive. */
   private CompletableFuture<Boolean> answers(ServerId server, String session) {
     return rpc.ask(
             server,

@@ -13,11 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The servers that are in maintenance. That is a drain with an end, during which the others wait
- * for the server's copies and don't rebuild them.
+ * Begins, lists and ends the maintenance of servers. A maintenance is a drain with an end time, during which the other servers wait for the server's replicas instead of rebuilding them.
  *
- * <p>Safe for all threads. Reads never block. Changes wait for ZooKeeper, and throw {@link
- * DistributionException} if they fail.
+ * <p>Thread-safe. Reads never block. Changes wait for ZooKeeper, and throw {@link DistributionException} if they fail.
  */
 public final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
@@ -30,7 +28,7 @@ public final class Maintenance {
     this.clock = CheckedClock.trusting(clock);
   }
 
-  /** Ends maintenances only by this clock from now on. */
+  /** Sets the clock that decides from now on when a maintenance is over. */
   public void checkBy(CheckedClock checked) {
     clock = checked;
   }
@@ -69,7 +67,7 @@ public final class Maintenance {
     flags.clearMaintenance(server, Instant.MAX);
   }
 
-  /** Ends those whose time is over. Every server does so. Returns whether any is left. */
+  /** Ends the maintenances whose time is over. Every server does this. Returns whether any maintenance is left. */
   boolean endOverdue() {
     boolean isAnyLeft = false;
     for (Map.Entry<ServerId, Drain> drain : flags.all().entrySet()) {

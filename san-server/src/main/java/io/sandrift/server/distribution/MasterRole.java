@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Answers other servers' selection requests as the master: selects a server, reserves a place
- * there, and then replies. Confined to distribution's thread.
- */
+/** The master's side of choosing a server for a login. On another server's request it selects a server, makes a reservation there, and then replies. Confined to the {@code distribution} thread. */
 final class MasterRole {
 
   private static final Logger LOG = LoggerFactory.getLogger(MasterRole.class);

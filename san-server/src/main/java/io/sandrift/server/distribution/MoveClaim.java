@@ -12,11 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/**
- * Finds the moving session that one login continues. It asks the sources of all candidates whether
- * their session has left, and claims those that have, one at a time, until a destination agrees.
- * Confined to distribution's thread.
- */
+/** Matches a login with an unknown ISID to the moving session that it continues, because some initiators choose a new ISID at each login. It asks the source server of each candidate whether the session has left. It then claims those that have, one at a time, until a destination agrees. Confined to the {@code distribution} thread. */
 final class MoveClaim {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
@@ -46,7 +42,7 @@ final class MoveClaim {
           .whenCompleteAsync(
               (left, failure) -> {
                 unanswered--;
-                // A source that doesn't answer serves nobody.
+                // A source that doesn't answer can't be serving the session any more.
                 if (failure != null || left.ok()) {
                   departed.add(move);
                 }

@@ -8,10 +8,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * Adds to the log what each move away from this server gained, whoever asked for the move. Confined
- * to distribution's thread.
- */
+/** Measures the throughput and latency of each session after it was moved away from this server, and adds the result to the move's entry in the {@link AssignmentLog}. It does so whoever requested the move. Confined to the {@code distribution} thread. */
 final class MoveGains {
 
   private static final Duration WINDOW = Duration.ofSeconds(1);

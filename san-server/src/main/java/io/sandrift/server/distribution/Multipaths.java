@@ -10,12 +10,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/**
- * Says which paths to multipath volumes a server may give up while it takes no sessions. Each
- * server is a target port of its own, and a host's registration holds at one port only (SPC-4
- * 5.13.7). So a path is closed, and not moved, unless it is its host's last and has no
- * registration. For distribution's thread.
- */
+/** Decides which sessions to multipath volumes a server may close while it takes no sessions, as during a drain. Each server is a target port of its own, and a host's persistent reservation key is registered at one port only (SPC-4 5.13.7). So a path is closed instead of moved, unless it is its host's last path and has no registration. Confined to the {@code distribution} thread. */
 final class Multipaths {
 
   /** The policy name in the assignment of a login at this server's own portal. */
@@ -67,7 +62,7 @@ final class Multipaths {
         !environment.isRegistered(identity)
             && environment.load().admitting(path.target().service()).stream()
                 .anyMatch(other -> !takesNoSessions.test(other.server()));
-    // Whoever was sent here, as by a group portal, asks there again and gets another port.
+    // A host that was sent here, as by a group portal, logs in there again and gets another port.
     if (why != null && !why.policy().equals(POLICY)) {
       return CompletableFuture.completedFuture(mayMove);
     }

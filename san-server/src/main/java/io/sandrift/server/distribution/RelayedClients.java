@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class RelayedClients {
 
-  /** The client's first request follows at once. */
+  /** How long an announcement is kept. The client's first request follows it at once. */
   private static final Duration VALID = Duration.ofSeconds(10);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);

@@ -4,11 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/**
- * Limits how long a drain waits for hosts to release a SCSI RESERVE. That reservation ends with its
- * session, so a host that is moved after the timeout gets a unit attention. For distribution's
- * thread.
- */
+/** Limits how long a drain waits for hosts to release a SCSI RESERVE. That reservation ends with its session, so a host that is moved after the timeout gets a unit attention. Confined to the {@code distribution} thread. */
 final class ReserveWaits {
 
   /** VMFS reserves for milliseconds, but some hosts keep a reservation for good. */
@@ -25,7 +21,7 @@ final class ReserveWaits {
     this.waitingSince = new ExpiringMap<>(clock);
   }
 
-  /** Whether a session that is to leave stays for now. Ask again about every second. */
+  /** Whether the move of a session must still wait. Call this about once a second. */
   boolean mustWait(String session, boolean holdsReserve) {
     if (!holdsReserve) {
       waitingSince.remove(session);

@@ -13,13 +13,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions that this server serves. Confined to distribution's thread. */
+/** The table of the iSCSI sessions that this server serves. Confined to the {@code distribution} thread. */
 final class ServedSessions {
 
   /**
-   * One of them.
+   * A session that this server serves.
    *
-   * @param why the decision by which it is here; null when there was none
+   * @param why the decision that placed it here; null when there was none
    */
   record Served(Session session, Target target, @Nullable Assignment why) {
     String id() {

@@ -11,10 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/**
- * Selects a server by this server's own policies, and asks it to reserve a place. Confined to
- * distribution's thread.
- */
+/** Selects the server for a login by this server's own policy objects, and asks the selected server for a reservation. Confined to the {@code distribution} thread. */
 final class ServerSelector {
 
   /**

@@ -12,15 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Asks all servers about their sessions, and has them end some. Safe for all threads. */
+/** Sends requests about sessions to the cluster's servers: finds a session, collects the logged decisions, ends sessions, and checks whether a session belongs to another CHAP user. Thread-safe. */
 final class SessionDirectory {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  /** For each question that a login waits for. */
+  /** The timeout of each request that a login waits for. */
   private static final Duration LOGIN_LIMIT = Duration.ofSeconds(1);
 
-  /** A session has ended when none of its I/O is under way, which a hanging disk may keep up. */
+  /** A session has ended only when none of its I/O is in flight, which a hung disk may delay. */
   private static final Duration ENDING_LIMIT = Duration.ofSeconds(4);
 
   private final DistributionEnvironment environment;

@@ -20,19 +20,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists the sessions of all servers. Each server searches and sorts its own, and sends no more than
- * the page can need. Safe for all threads.
- */
+/** Lists, searches and counts the sessions of all servers. Each server filters and sorts its own sessions, and sends no more than the requested page can need. Thread-safe. */
 public final class SessionLists {
-  /** The most sessions in one answer; a call carries 4 MiB. */
+  /** The maximum number of sessions in one response; a call carries up to 4 MiB. */
   static final int PER_ANSWER = 2000;
 
-  /** A longer question on the same topic. */
+  /** The sessions topic, with the extended request and response. */
   private static final Topic<Question, Answer> PAGE =
       Topic.json(DistributionMessages.SESSIONS.name(), Question.class, Answer.class);
 
-  /** The short question, with the longer answer. */
+  /** The sessions topic, with the basic request and the extended response. */
   private static final Topic<DistributionMessages.Which, Answer> STAMP =
       Topic.json(PAGE.name(), DistributionMessages.Which.class, Answer.class);
 
@@ -134,7 +131,7 @@ public final class SessionLists {
     return page(SessionQuery.ALL, "", 0, 0).thenApply(SessionPage::counts);
   }
 
-  /** A number that changes when a session begins or ends anywhere. Looks at no session. */
+  /** A number that changes when a session begins or ends anywhere. No session is listed for it. */
   public CompletableFuture<Long> stamp() {
     return rpc.askAll(members.get(), STAMP, new DistributionMessages.Which(NOBODY, 0), STAMP_LIMIT)
         .thenApply(answers -> answers.values().stream().mapToLong(Answer::changes).sum());

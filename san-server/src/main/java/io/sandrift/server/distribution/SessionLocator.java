@@ -13,17 +13,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's view of session locations, expected sessions and moves in progress. Confined to
- * distribution's thread.
+ * Tracks where sessions are, which are expected on this server, and which are being moved, as far as this server knows. Confined to the {@code distribution} thread.
  *
- * <p>It also gives each login its session's id. That is a hash of the login's names and ISID. But
- * some initiators draw a new ISID at each login, and a session keeps its id when it moves. So the
- * destination of a move hands the id to one login, and to no other.
+ * <p>It also gives each login its session's id, which is a hash of the login's names and ISID. But some initiators choose a new ISID at each login, and a session must keep its id when it moves. So the destination of a move hands the id to exactly one login.
  */
 final class SessionLocator {
 
   /**
-   * A place that is kept here.
+   * A reservation on this server.
    *
    * @param isUnclaimed whether it is for a moving session that hasn't logged in again yet
    */
@@ -57,7 +54,7 @@ final class SessionLocator {
     this.abandoned = new ExpiringMap<>(clock);
   }
 
-  /** Keeps a place here. */
+  /** Stores a reservation for a session that is to log in here. */
   void expect(DistributionMessages.Reservation reservation, Instant expires) {
     boolean isMove = reservation.decision().kind() == Assignment.Kind.MOVE;
     reservations.put(
@@ -68,7 +65,7 @@ final class SessionLocator {
   }
 
   /**
-   * Gives the place that is kept here for a session to a login, unless another login has it.
+   * Gives a session's reservation to a login, unless another login has it.
    *
    * @param login with the session's id
    */
@@ -90,7 +87,7 @@ final class SessionLocator {
     return true;
   }
 
-  /** Keeps a place for longer, if there is one. */
+  /** Extends a session's reservation, if there is one. */
   void extend(String session, Instant expires) {
     Place place = reservations.get(session);
     if (place != null) {
@@ -102,13 +99,13 @@ final class SessionLocator {
     return reservations.contains(session);
   }
 
-  /** Takes the place that was kept, and says by which decision; null when there was none. */
+  /** Removes a session's reservation and returns its decision; null if there was none. */
   @Nullable Assignment take(String session) {
     Place held = reservations.remove(session);
     return held == null ? null : held.reservation().decision();
   }
 
-  /** A session is about to move. */
+  /** Records that a session is about to move. */
   void moving(DistributionMessages.Moving news) {
     onTheWay.put(
         news.who().session(),
@@ -137,7 +134,7 @@ final class SessionLocator {
         who.loopback());
   }
 
-  /** Where a session is on its way to, or null. */
+  /** The server to which a session is being moved, or null. */
   @Nullable ServerId destination(String session) {
     DistributionMessages.Moving move = onTheWay.get(session);
     return move == null ? null : new ServerId(move.to());
@@ -156,7 +153,7 @@ final class SessionLocator {
     return onTheWay.contains(session) || abandoned.contains(session);
   }
 
-  /** A session is at a server; gives the move that has ended by it, or null. */
+  /** Records a session's arrival at a server. Returns the move that this ends, or null. */
   DistributionMessages.@Nullable Moving arrived(DistributionMessages.Who who, ServerId at) {
     abandoned.remove(who.session());
     locations.remove(who.session());
@@ -164,7 +161,7 @@ final class SessionLocator {
     return onTheWay.remove(who.session());
   }
 
-  /** A session isn't there any more. */
+  /** Records that a session has left a server. */
   void left(String session, ServerId server) {
     locations.computeIfPresent(
         session, (id, known) -> known.server().equals(server) ? null : known);
@@ -208,7 +205,7 @@ final class SessionLocator {
     return location == null ? null : location.isid();
   }
 
-  /** A login's own id is in use if a twin took it over while its session was moving. */
+  /** Finds a free id. A login's own id is in use if another login of the same initiator and target took it over during a move. */
   private String unusedId(DistributionMessages.Who who) {
     String id = who.session();
     for (String isid = isidOf(id); isid != null && !isid.equals(who.isid()); isid = isidOf(id)) {

@@ -43,7 +43,7 @@ final class SessionMover {
               if (failure != null) {
                 throw new TransferException(
                     TransferException.Reason.FAILED,
-                    from + " didn't say what came of it: " + failure.getMessage());
+                    from + " did not report the result of the move: " + failure.getMessage());
               }
               if (!moved.ok()) {
                 throw moved.failure();

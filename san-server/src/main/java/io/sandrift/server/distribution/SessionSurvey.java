@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import java.util.List;
 
 /**
- * The sessions that the servers report.
+ * The result of asking all servers for their sessions.
  *
  * @param sessions of all servers that answer, by server and volume
  * @param silent servers that don't answer, and whose sessions are therefore missing

@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Selects a server for each login that reaches this server. If the service's policy leaves that to
- * the master, it asks the master, and includes this server's load in the request.
+ * Selects a server for each login that reaches this server, and makes a reservation there. If the service's policy leaves the choice to the master, it asks the master, and includes this server's load in the request.
  *
  * <pre>
  *   select ──▶ reserve there ──▶ decided
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *     └─────────────┘ at most twice, then no server is selected
  * </pre>
  *
- * <p>Confined to distribution's thread.
+ * <p>Confined to the {@code distribution} thread.
  */
 final class SlaveRole {
 

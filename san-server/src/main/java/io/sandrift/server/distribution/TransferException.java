@@ -1,6 +1,6 @@
 package io.sandrift.server.distribution;
 
-/** A session wasn't moved; the message says why. */
+/** Thrown when a session could not be moved to another server; the message says why. */
 public final class TransferException extends RuntimeException {
 
   /** Why the session wasn't moved. */

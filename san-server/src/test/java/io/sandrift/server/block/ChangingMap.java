@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** Gives requests their map, as a {@link Route} does, and can change it at each flush. */
+/** A test stage that sets each request's partition map, as a {@link Route} does, and can change the map at each flush. */
 public final class ChangingMap implements Stage {
 
   private final Stage next;

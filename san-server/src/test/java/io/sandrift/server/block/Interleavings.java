@@ -154,7 +154,7 @@ public final class Interleavings {
       turn.release();
     }
 
-    /** One that waits for a monitor goes on by itself when another one has left that. */
+    /** A thread that waits for a monitor continues by itself once another thread has released it. */
     boolean isRunning() {
       return !isStopped && !hasEnded && getState() != State.BLOCKED;
     }

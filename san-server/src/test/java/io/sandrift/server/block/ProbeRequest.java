@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A request of a test, which remembers how often and how it ended. */
+/** A block request for tests, which records how often and with which status it ended. */
 public final class ProbeRequest extends BlockRequest {
 
   private final List<IoStatus> ends;

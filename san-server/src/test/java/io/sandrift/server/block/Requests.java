@@ -3,7 +3,7 @@ package io.sandrift.server.block;
 import io.netty.buffer.ByteBuf;
 import io.sandrift.server.block.BlockRequest.Operation;
 
-/** Requests in few words, for tests that make many. */
+/** Short factory methods for block requests in tests. */
 public final class Requests {
 
   private Requests() {}

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A fake environment with some other registered servers, and no load unless the test sets it. */
+/** A fake {@link DistributionEnvironment} with some other registered servers, and no load unless the test sets it. */
 final class Alone implements DistributionEnvironment {
 
   static final ServerId SELF = new ServerId("server-a");

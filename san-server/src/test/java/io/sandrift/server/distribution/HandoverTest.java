@@ -265,7 +265,7 @@ class HandoverTest {
       move(session(), B);
       assertThat(sessions).hasSizeLessThan(100);
     }
-    assertThat(ended(move(session(), B)).detail()).contains("moves are under way; try again");
+    assertThat(ended(move(session(), B)).detail()).contains("moves are in progress; try again");
     handover.arrived(sessions.get(0).id(), B);
     assertThat(handover.hasRoom()).isTrue();
   }

@@ -28,16 +28,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends new clients to servers that have low pressure and hold the clients' blocks. Also moves
- * established sessions to such servers, from servers that stay hotter than the others.
+ * The default distribution policy: sends new clients to servers that have low pressure and hold the clients' blocks. It also moves established sessions to such servers, away from servers whose pressure stays above the others'.
  *
- * <p>A host is served on its own machine, or else in its zone, on {@link Homing}'s terms.
+ * <p>A host is preferably served on its own machine, or else in its zone, within the limits that {@link Homing} sets.
  *
- * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row,
- * by more than the noise of its samples. A moved session stays for a while. The cluster has a
- * budget of moves, and each move must gain more than it costs. A server from which moves didn't
- * help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but
- * not yet measured count as done, so that stale samples don't cause a second move.
+ * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row, by more than the noise of its samples. A moved session stays for a while. The cluster has a budget of moves, and each move must gain more than it costs. A server from which moves didn't help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but not yet measured count as done, so that stale samples don't cause a second move.
  */
 final class AdaptivePolicy implements BalancingPolicy {
 
@@ -54,7 +49,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   /** A server that has been silent for this long is not evaluated. */
   private static final Duration STALE = Duration.ofSeconds(30);
 
-  /** From this pressure on, a server that doesn't measure waits may have any. */
+  /** From this pressure on, a server that doesn't measure waits may have long ones. */
   private static final double NEARLY_FULL = 0.8;
 
   /** A server with less than this many times a session's pressure has two such sessions at most. */
@@ -269,9 +264,9 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   /**
-   * Where a session would rather be, the best first.
+   * The servers that a session prefers to its current one, the best first.
    *
-   * @param inZone the calmest server of its host's zone
+   * @param inZone the least loaded server of its host's zone
    */
   private List<ServerTrack> homes(
       SessionLoad session, ServerTrack from, @Nullable ServerTrack inZone) {
@@ -294,7 +289,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     return homes;
   }
 
-  /** For each zone, the sound server with the lowest pressure that takes sessions. */
+  /** For each zone, the unimpaired server with the lowest pressure that takes sessions. */
   private Map<String, ServerTrack> calmestByZone(List<ServerTrack> servers, String service) {
     Map<String, ServerTrack> calmest = new HashMap<>();
     for (ServerTrack server : servers) {
@@ -320,7 +315,7 @@ final class AdaptivePolicy implements BalancingPolicy {
                 + nearness(
                         isHome && session.isHostAtHome(), isHome, isIn(session.zone(), home.load()))
                     .orElse("")
-                + ", and has room for the session",
+                + ", and has capacity for the session",
             Map.of("pressure.from", from.belief(), "pressure.to", home.belief()));
     budget.take();
     homing.noteReturn(session.session(), now);
@@ -352,7 +347,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     }
   }
 
-  /** Updates and returns the tracks of the servers to evaluate. */
+  /** Updates and returns the load estimates of the servers to evaluate. */
   private List<ServerTrack> observe(String service, SystemLoad load, Instant now) {
     List<ServerLoad> counted = new ArrayList<>();
     Map<ServerId, SampleWindow> measured = new HashMap<>();
@@ -421,7 +416,7 @@ final class AdaptivePolicy implements BalancingPolicy {
         done.add(from);
         boolean isHot = from.temperature() == Temperature.HOT;
         if (isHot && hasSettlingSession(from, now)) {
-          isOnlyHot = true; // It may soon need the room on the cold servers.
+          isOnlyHot = true; // It may soon need the spare capacity of the cold servers.
         } else if (isHot) {
           from.rest(now); // No move is worthwhile, so don't search again in every window.
         }

@@ -4,8 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The user's settings of the adaptive policy. Thresholds are shares of the mean pressure of the
- * service's servers.
+ * The configurable parameters of {@link AdaptivePolicy}. Thresholds are relative to the mean pressure of the service's servers.
  *
  * @param choices how many servers are drawn at random and compared, for a new client and for a move
  * @param enter a server is hot above this many times the mean
@@ -56,13 +55,13 @@ record AdaptiveRules(
       PolicyParameter.number("choices", 2, 1, 64, "", "Servers drawn at random and compared.");
   private static final PolicyParameter ENTER =
       PolicyParameter.number(
-          "enter", 1.15, 1.01, 10, "", "A server is hot above so many times the mean pressure.");
+          "enter", 1.15, 1.01, 10, "", "A server is hot above this multiple of the mean pressure.");
   private static final PolicyParameter LEAVE =
       PolicyParameter.number(
-          "leave", 1.06, 1, 10, "", "A hot server stays hot above so many times the mean.");
+          "leave", 1.06, 1, 10, "", "A hot server stays hot above this multiple of the mean.");
   private static final PolicyParameter IDLE =
       PolicyParameter.number(
-          "idle", 0.3, 0.05, 1, "", "A server is cold so far below the mean, as a share of it.");
+          "idle", 0.3, 0.05, 1, "", "A server is cold when it is this fraction below the mean.");
   private static final PolicyParameter WINDOWS =
       PolicyParameter.number(
           "windows", 3, 1, 100, "", "Windows in a row before a server counts as hot or cold.");
@@ -79,13 +78,13 @@ record AdaptiveRules(
           "smoothing", 10, 0.5, 600, "s", "Time constant over which pressures are averaged.");
   private static final PolicyParameter LOW =
       PolicyParameter.number(
-          "low", 0.15, 0, 1, "", "Nothing begins while all pressures are below this.");
+          "low", 0.15, 0, 1, "", "No move begins while all pressures are below this.");
   private static final PolicyParameter HIGH =
       PolicyParameter.number(
           "high", 1.5, 0.1, 100, "", "With all pressures above this, 'high-enter' applies.");
   private static final PolicyParameter HIGH_ENTER =
       PolicyParameter.number(
-          "high-enter", 1.5, 1, 100, "", "Above 'high', moves begin at so many times the mean.");
+          "high-enter", 1.5, 1, 100, "", "Above 'high', moves begin at this multiple of the mean.");
   private static final PolicyParameter RESIDENCE =
       PolicyParameter.number(
           "residence",
@@ -96,7 +95,7 @@ record AdaptiveRules(
           "How long a moved session stays, unless a server is impaired or new.");
   private static final PolicyParameter SETTLE =
       PolicyParameter.number(
-          "settle", 4, 0, 600, "s", "How long a session is there before its load is believed.");
+          "settle", 4, 0, 600, "s", "How long a session must be on a server before its load is trusted.");
   private static final PolicyParameter MOVES_PER_SECOND =
       PolicyParameter.number(
           "moves-per-second", 3, 0.01, 1000, "/s", "Moves that may begin in the whole cluster.");
@@ -110,22 +109,22 @@ record AdaptiveRules(
           "Share of all sessions that may move, if that is more.");
   private static final PolicyParameter HORIZON =
       PolicyParameter.number(
-          "horizon", 60, 1, 86_400, "s", "How long a move is taken to be of use.");
+          "horizon", 60, 1, 86_400, "s", "How long a move is assumed to be useful.");
   private static final PolicyParameter COST =
       PolicyParameter.number(
           "cost", 0.2, 0, 1000, "s", "What a move costs: seconds of a server's full pressure.");
   private static final PolicyParameter FORWARDING =
       PolicyParameter.number(
-          "forwarding", 0.3, 0, 10, "", "What a command costs more whose blocks are elsewhere.");
+          "forwarding", 0.3, 0, 10, "", "Extra cost of a command whose blocks are on another server.");
   private static final PolicyParameter LOCALITY =
       PolicyParameter.number(
-          "locality", 0.5, 0, 10, "", "Worth of having a session where its blocks are.");
+          "locality", 0.5, 0, 10, "", "Bonus for serving a session where its blocks are.");
   private static final PolicyParameter SIBLING =
       PolicyParameter.number(
-          "sibling", 0.5, 0, 10, "", "What a server loses that serves a session of this client.");
+          "sibling", 0.5, 0, 10, "", "Penalty for a server that already has a session of this client.");
   private static final PolicyParameter CROWD =
       PolicyParameter.number(
-          "crowd", 0.1, 0, 10, "", "Worth of spreading new sessions evenly by number.");
+          "crowd", 0.1, 0, 10, "", "Weight of spreading new sessions evenly by number.");
   private static final PolicyParameter HOLD =
       PolicyParameter.number(
           "hold",
@@ -202,7 +201,7 @@ record AdaptiveRules(
     return 1 + forwarding * (1 - share);
   }
 
-  /** The least relief, in pressure, that is worth a move. */
+  /** The minimum reduction in pressure that is worth a move. */
   double leastBenefit() {
     return cost / (horizon.toMillis() / 1000.0);
   }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The server that is to serve a client, and why.
+ * A policy's choice of the server for a client, with the reason.
  *
  * @param server the selected server
  * @param reason a readable sentence

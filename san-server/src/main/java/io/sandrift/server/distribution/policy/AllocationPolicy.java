@@ -4,7 +4,7 @@ import io.sandrift.load.view.SystemLoad;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Selects the server for a client that asks. */
+/** A distribution policy: selects the server for each client that logs in. */
 public interface AllocationPolicy {
 
   /** The policy's name for users, such as {@code round-robin}. */

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's request to be served.
+ * What a distribution policy knows about a client's login when it selects a server.
  *
  * @param session the session's identity, the same wherever it is served; see {@code SessionLoad}
  * @param client the client's name, such as an initiator's name

@@ -4,20 +4,20 @@ import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
 
 /**
- * The pressure that a moved session will add at its destination.
+ * An estimate of the pressure that a moved session will add at its destination.
  *
  * @param expected the best estimate
  * @param atMost with a safety margin; a move must be worthwhile even then
  */
 record Arrival(double expected, double atMost) {
 
-  /** A move must gain a tenth of the load that it shifts; swapping two loads gains nothing. */
+  /** A move must gain a tenth of the load that it transfers; swapping two loads gains nothing. */
   private static final double UNSURE = 1.1;
 
   /** Waits vary more than commands in flight do. */
   private static final double UNSURE_OF_WAITS = 1.5;
 
-  /** Estimates from the two servers' knees, which suits servers whose clients don't wait. */
+  /** Estimates from the two servers' knees (the queue depths at which they saturate). This suits servers whose clients don't wait. */
   static Arrival byKnees(double leaving, Sample source, Sample destination) {
     double knees = Candidates.bounded(source.knee() / destination.knee());
     // A server that was never loaded doesn't know its knee, so don't rely on that knee being

@@ -7,15 +7,13 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** An allocation policy that also moves sessions that are established. */
+/** A distribution policy that also moves established sessions between servers. */
 public interface BalancingPolicy extends AllocationPolicy {
 
-  /** Tells how to find a server's zone, which is empty for none. Until then, no server has one. */
+  /** Sets the function that returns a server's zone, or the empty string for none. Until then, no server has a zone. */
   default void findZonesBy(Function<ServerId, String> zones) {}
 
-  /**
-   * Tells how to find the starved servers. No session is moved there, since its host would wait.
-   */
+  /** Sets the test for servers that are starved of processor time. No session is moved to them, because its host would wait. */
   default void findStarvedBy(Predicate<ServerId> isStarved) {}
 
   /**

@@ -12,11 +12,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Facts about a view that several policies need: which servers may be selected, and the weight of a
- * session of unknown demand. Computed once for each view, because a thousand requests may be
- * decided on the same view.
- */
+/** Derives from a {@link SystemLoad} what several policies need: which servers may be selected, their relative capacities, and the assumed load of a new session. The result is cached, because a thousand logins may be decided on the same view of the load. */
 final class Candidates {
 
   /** Minimum load of an unknown session on an average server. */

@@ -12,10 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Tells which sessions wait for their data: for disks, or for the links between servers. Such a
- * session would wait as long on any other server. For one thread.
- */
+/** Detects sessions that are slow because of disks or of the links between servers. Moving such a session is useless, because it would wait as long on any other server. Not thread-safe. */
 final class DataWaits {
   /** Shorter waits are those of a healthy disk or link. */
   private static final double LONG_MILLIS = 10;

@@ -9,10 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Says when a session belongs at its volume's home server. Elsewhere its commands are forwarded,
- * and the home server still works for them. The servers of its host's zone count as homes too. So a
- * session leaves only a home server that is loaded, and returns on stricter terms than it left on.
- * For one thread.
+ * Decides when a session should be served by its volume's home server, the primary of most of its partitions. On any other server its commands are forwarded, so the home server still does work for them. The servers in the host's zone are preferred in the same way. A session therefore leaves a home server only if that is loaded, and the conditions for returning are stricter than those for leaving. Not thread-safe.
+ *
+ * <p>See docs/decisions/0019-home-servers.md.
  */
 final class Homing {
 
@@ -74,8 +73,7 @@ final class Homing {
   }
 
   /**
-   * Whether the home server would stay calm with the session, or no other would be worth
-   * forwarding.
+   * Whether a session may return to its home server: that server's pressure would stay low, or no other server is idle enough to make up for the cost of forwarding.
    *
    * @param home the home server's pressure
    * @param elsewhere the lowest pressure of any server, without the session

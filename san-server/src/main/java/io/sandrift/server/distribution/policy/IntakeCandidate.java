@@ -3,9 +3,9 @@ package io.sandrift.server.distribution.policy;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * A resource that may become the intake, as described by its data messages and its node.
+ * A server that may become the intake (the server that takes a service's new clients), with the load and rating by which it is ranked.
  *
- * @param server the resource's unique id
+ * @param server the server's id
  * @param node the machine that it runs on; an intake prefers a successor on its own node
  * @param rating how suitable it is, 0 to 1, larger is better
  * @param load the load value that is compared with the threshold: its node's load, normalised so

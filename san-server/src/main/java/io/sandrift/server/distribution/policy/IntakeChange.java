@@ -6,8 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A proposed change of a service's intake. The caller applies it by compare-and-set from {@code
- * before}, and then sends the intake message.
+ * A proposed change of a service's intake, the server that takes its new clients. The caller applies it by compare-and-set from {@code before}, and then announces it to all servers.
  *
  * @param kind the kind of change
  * @param before the state on which the decision was based
@@ -22,9 +21,9 @@ public record IntakeChange(
   public enum Kind {
     /** The intake names its successor. */
     HAND_OVER,
-    /** The intake gives the designation up, and the resource whose time-out ends first takes it. */
+    /** The intake resigns, and the server whose timeout expires first takes the role. */
     GIVE_UP,
-    /** A resource takes the designation by itself, as it is free or its holder is silent. */
+    /** A server takes the role by itself, because the role is vacant or its holder is silent. */
     TAKE_OVER
   }
 

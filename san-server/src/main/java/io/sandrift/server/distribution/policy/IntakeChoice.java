@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** How the next intake is found. */
+/** How the {@code intake} policy chooses the next server to take all new clients. */
 public enum IntakeChoice {
   /** The next larger identifier, and after the largest the smallest. */
   IDENTIFIER,
   /** The best rating. */
   RATING,
-  /** The resource whose timeout expires first; a better rating gives a shorter timeout. */
+  /** The server whose timeout expires first; a better rating gives a shorter timeout. */
   TIMEOUT;
 
   /** The name that users type. */

@@ -6,8 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One resource's own list of each service's intake. Intake messages change an entry, and the new
- * intake's confirmation completes it. Messages of older epochs are ignored. Owned by one thread.
+ * One server's own record of which server is each service's intake, that is, takes its new clients. An announcement changes an entry, and the new intake's confirmation completes it. Messages of older epochs are ignored. Not thread-safe.
  *
  * <pre>
  *   unknown ──announce(epoch n)──▶ announced n ──confirm(epoch n, by the intake)──▶ confirmed n
@@ -42,9 +41,9 @@ public final class IntakeList {
   }
 
   /**
-   * Applies a resource's confirmation that it is the intake.
+   * Applies a server's confirmation that it is the intake.
    *
-   * @return whether that resource was announced as the intake of that epoch
+   * @return whether that server was announced as the intake of that epoch
    */
   public boolean confirm(String service, ServerId by, long epoch) {
     Entry known = entries.get(service);

@@ -18,12 +18,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Sends all new clients to the intake of their service, where they stay for as long as they are
- * served. {@link #assume} tells the policy which server is the intake. {@link #review} says whether
- * that should change, and counts the clients already sent to the intake as load.
+ * A distribution policy that sends all new clients of a service to one server, the intake, until its load passes a threshold. Clients stay where they were sent for as long as they are served. {@link #assume} tells the policy which server is the intake. {@link #review} says whether that should change, and counts the clients already sent to the intake as load.
  *
- * <p>While there is no intake, or the intake can't be used, the server that the rules would choose
- * serves the client. That alone doesn't make it the intake.
+ * <p>While there is no intake, or the intake can't be used, the server with the lowest predicted pressure serves the client. That alone doesn't make it the intake.
  */
 public final class IntakePolicy implements AllocationPolicy {
 
@@ -53,7 +50,7 @@ public final class IntakePolicy implements AllocationPolicy {
     return KIND.name();
   }
 
-  /** The rules by which the designation changes. */
+  /** The rules by which the intake role changes hands. */
   public IntakeRules rules() {
     return rules;
   }
@@ -114,15 +111,14 @@ public final class IntakePolicy implements AllocationPolicy {
   }
 
   /**
-   * Whether the intake should change, from the viewpoint of the intake itself or of another
-   * resource.
+   * Whether the intake should change, from the viewpoint of the intake itself or of another server.
    */
   public Optional<IntakeChange> review(ServerId self, SystemLoad load, Instant now) {
     return review(self, load, Nodes.NONE, now);
   }
 
   /**
-   * Reviews the intake when several resources may run on one machine. A successor on the same
+   * Reviews the intake when several servers may run on one machine. A successor on the same
    * machine is preferred.
    */
   public Optional<IntakeChange> review(ServerId self, SystemLoad load, Nodes nodes, Instant now) {
@@ -132,7 +128,7 @@ public final class IntakePolicy implements AllocationPolicy {
   /**
    * Reviews the intake, allowing for missed messages.
    *
-   * @param listeningSince since when this resource could receive the intake's messages; earlier
+   * @param listeningSince since when this server could receive the intake's messages; earlier
    *     time doesn't count as silence
    */
   public Optional<IntakeChange> review(

@@ -16,8 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which resource is the intake of a service, and when that changes. Pure: each resource
- * passes in its own view, and carries out the result.
+ * Decides which server is the intake of a service (the one that takes its new clients), and when that changes. It has no side effects: each server passes in its own view, and carries out the result.
  *
  * <pre>
  *              TAKE_OVER (the first ever)
@@ -27,26 +26,18 @@ import org.jspecify.annotations.Nullable;
  *         a TAKE_OVER again                    └── TAKE_OVER: the intake is silent
  * </pre>
  *
- * <p>A resource takes the designation over by itself when it is free, or when the intake's status
- * messages have stopped for {@code silence}. Nodes take turns: the silent intake's own node is
- * first, then the other nodes. Each node is represented by its resource that the choice ranks
- * first. With a choice by identifier or rating, a node waits one {@code step} for each node ahead
- * of it. With a choice by time-out, a node waits longer the worse its best rating is. A node's
- * other resources come last, in case its first resource fails. The first resource to try wins by
- * compare-and-set; the others see the new epoch.
+ * <p>A server takes the role by itself when the role is vacant, or when the intake's status messages have stopped for {@code silence}. Nodes (machines) try one after another: the silent intake's own node first, then the others. Each node is represented by its best-ranked server. With a choice by identifier or rating, a node waits one {@code step} for each node ahead of it. With a choice by timeout, a node waits longer the worse its best rating is. A node's other servers come last, in case its first server fails. The first server to try wins by compare-and-set; the others see the new epoch.
  *
- * <p>The threshold applies to the load of the intake's node. The successor's node must have spare
- * capacity. Only if no node has any, a clearly less loaded resource on the intake's node takes
- * over.
+ * <p>The threshold applies to the load of the intake's node. The successor's node must have spare capacity. Only if no node has any does a clearly less loaded server on the intake's node take over.
  *
  * @param choice how the successor is chosen
  * @param threshold load value above which the intake hands over
- * @param hysteresis how far below the threshold a resource's load must be to become the intake
+ * @param hysteresis how far below the threshold a server's load must be to become the intake
  * @param tenure the minimum time as intake before a handover
  * @param silence how long an intake's status messages must have stopped for others to take over;
  *     see {@link #at}
- * @param step the delay between two successive turns; also the shortest time-out of the best rated
- * @param longest the time-out of a resource whose rating is 0
+ * @param step the delay between two successive takeover attempts; also the shortest time-out of the best rated
+ * @param longest the time-out of a server whose rating is 0
  */
 public record IntakeRules(
     IntakeChoice choice,
@@ -85,12 +76,12 @@ public record IntakeRules(
           LEAST_HEARTBEATS * HEARTBEAT.toSeconds(),
           600,
           "s",
-          "Without status messages for so long, others take over; a living intake has one every "
+          "Others take over after this long without a status message; a running intake sends one every "
               + HEARTBEAT.toSeconds()
               + " s.");
   static final PolicyParameter STEP =
       PolicyParameter.number(
-          "step", 0.5, 0.05, 60, "s", "How much later each next resource takes over.");
+          "step", 0.5, 0.05, 60, "s", "Delay between the takeover attempts of successive servers.");
   static final PolicyParameter LONGEST =
       PolicyParameter.number(
           "longest", 5, 0.1, 600, "s", "With choice=timeout, the wait of a server rated 0.");
@@ -135,12 +126,11 @@ public record IntakeRules(
   }
 
   /**
-   * Decides for the intake itself. It hands over, or gives up, when its load is above the threshold
-   * and a fit successor exists, or when it takes no more new clients. It stays while all other
-   * resources are as loaded as it is.
+   * Decides for the intake itself. It hands over, or resigns, when its load is above the threshold
+   * and a fit successor exists, or when it takes no more new clients. It stays while all other servers are as loaded as it is.
    *
    * @param state the current state; no change is proposed unless {@code self} is its intake
-   * @param candidates all resources that serve the service, including {@code self}
+   * @param candidates all servers that serve the service, including {@code self}
    */
   public Optional<IntakeChange> asIntake(
       IntakeState state, ServerId self, List<IntakeCandidate> candidates, Instant now) {
@@ -192,11 +182,10 @@ public record IntakeRules(
   }
 
   /**
-   * Decides for a resource that isn't the intake. It takes the designation over when the
-   * designation is free or the intake is silent, and its own turn has come.
+   * Decides for a server that isn't the intake. It takes the role when the role is vacant or the intake is silent, and its own delay has passed.
    *
    * @param intakeHeardAt when the intake's last status message arrived; before the first intake,
-   *     when this resource began to take part; ignored while the designation is free
+   *     when this server began to take part; ignored while the role is vacant
    */
   public Optional<IntakeChange> asOther(
       IntakeState state,
@@ -224,10 +213,9 @@ public record IntakeRules(
   }
 
   /**
-   * Returns when a resource's turn to take over comes, if no message arrives until then. For a
-   * timer.
+   * Returns the time at which a server will take over if no message arrives until then, so that the caller can set a timer.
    *
-   * @return empty if the resource may not become the intake
+   * @return empty if the server may not become the intake
    */
   public Optional<Instant> turn(
       IntakeState state, ServerId self, Instant intakeHeardAt, List<IntakeCandidate> candidates) {
@@ -241,7 +229,7 @@ public record IntakeRules(
   }
 
   /**
-   * How long a resource waits when the choice is by time-out: {@code step} when its rating is 1,
+   * How long a server waits when the choice is by time-out: {@code step} when its rating is 1,
    * {@code longest} when it is 0.
    */
   public Duration timeout(double rating) {
@@ -251,7 +239,7 @@ public record IntakeRules(
 
   private static Instant waitsFrom(IntakeState state, Instant intakeHeardAt) {
     // A newly named intake has had no time to send a message yet. Before the first intake,
-    // each resource waits from the time when it learned that an intake is needed.
+    // each server waits from the time when it learned that an intake is needed.
     boolean isFree = state.intake() == null && state.epoch() > 0;
     return isFree || state.since().isAfter(intakeHeardAt) ? state.since() : intakeHeardAt;
   }
@@ -287,7 +275,7 @@ public record IntakeRules(
     return order;
   }
 
-  /** Returns the possible successors, best first. Resources on the same node come before others. */
+  /** Returns the possible successors, best first. Servers on the same node come before others. */
   private List<IntakeCandidate> followers(
       ServerId self,
       @Nullable IntakeCandidate own,

@@ -5,12 +5,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The intake of a type of service. Each change increments the epoch, and a server that has seen a
- * higher epoch rejects a lower one. Changes use compare-and-set, so an epoch never has two intakes.
+ * Says which server is the intake of a type of service, that is, takes its new clients. Each change increments the epoch, and a server that has seen a higher epoch rejects a lower one. Changes use compare-and-set, so an epoch never has two intakes.
  *
  * @param service the type of service
- * @param intake the intake's id; null while the designation is free, because no server has taken it
- *     yet or the last intake has given it up
+ * @param intake the intake's id; null while the role is vacant, because no server has taken it yet or the last intake has resigned
  * @param previous the previous intake; null if there was none
  * @param epoch 0 if there has never been an intake, one more with each change
  * @param since the time of the change, by the clock of the server that made it
@@ -33,7 +31,7 @@ public record IntakeState(
     return new IntakeState(service, null, null, 0, Instant.EPOCH);
   }
 
-  /** The next state: {@code server} has the designation. */
+  /** The next state: {@code server} is the intake. */
   public IntakeState takenBy(ServerId server, Instant now) {
     if (server.equals(intake)) {
       throw new IllegalArgumentException(server + " is the intake of " + service + " already");
@@ -41,7 +39,7 @@ public record IntakeState(
     return new IntakeState(service, server, intake == null ? previous : intake, epoch + 1, now);
   }
 
-  /** The next state: the intake has given the designation up, and nobody has it yet. */
+  /** The next state: the intake has resigned, and has no successor yet. */
   public IntakeState givenUp(Instant now) {
     if (intake == null) {
       throw new IllegalArgumentException("nobody is the intake of " + service);

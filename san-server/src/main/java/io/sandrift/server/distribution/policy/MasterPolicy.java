@@ -16,15 +16,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the server with the lowest score, a weighted sum of many metrics.
+ * A distribution policy under which the elected master selects the server with the lowest score, a weighted sum of many load metrics.
  *
  * <pre>
  * score = Σ weight × metric / Σ weight + what the session adds
  *         + sibling penalty × sessions of the same client there − locality weight × its share of the blocks
  * </pre>
  *
- * <p>The load that the reached server sends in the request replaces its gossiped load, if it is
- * fresher.
+ * <p>If the request includes the load of the server that the client contacted, and that is newer than its gossiped load, it is used instead.
  */
 final class MasterPolicy implements AllocationPolicy {
 
@@ -43,9 +42,9 @@ final class MasterPolicy implements AllocationPolicy {
   private static final PolicyParameter GC =
       weight("gc-weight", 0.1, "Weight of the share of time in garbage collection pauses.");
   private static final PolicyParameter SIBLING =
-      weight("sibling-penalty", 0.5, "What a server loses that serves a session of this client.");
+      weight("sibling-penalty", 0.5, "Penalty for a server that already has a session of this client.");
   private static final PolicyParameter LOCALITY =
-      weight("locality-weight", 0.1, "What a server gains that owns all blocks of the volume.");
+      weight("locality-weight", 0.1, "Bonus for a server that owns all blocks of the volume.");
 
   static final PolicyKind KIND =
       new PolicyKind(

@@ -3,9 +3,7 @@ package io.sandrift.server.distribution.policy;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * Limits the rate at which moves begin. At most two seconds' worth of unused budget is saved up.
- */
+/** A token bucket that limits the rate at which session moves begin. It holds at most two seconds' worth of tokens. */
 final class MoveBudget {
 
   private static final double SAVED_SECONDS = 2;

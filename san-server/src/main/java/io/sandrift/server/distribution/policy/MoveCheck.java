@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one moved session in its destination's samples, until its gain is known. */
+/** Measures the effect of one session move. It follows the session in the destination's load samples until it can compare its throughput and latency with those before the move. */
 public final class MoveCheck {
 
   /** The first seconds show the login, and TCP finding its speed. */
@@ -46,7 +46,7 @@ public final class MoveCheck {
         .map(before -> new MoveCheck(before, to, now));
   }
 
-  /** Looks at a later view, and returns the gain once it is known. */
+  /** Examines a newer view of the load, and returns the gain once it is known. */
   public Optional<MoveGain> observe(SystemLoad load) {
     Sample sample = sample(load, to);
     if (sample != null && sample.takenAt().isAfter(lastSample)) {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What a session got before a move, and after it. */
+/** A session's throughput, latency and error rate before and after it was moved to another server. */
 public record MoveGain(Service before, Service after) {
 
   private static final double LESS_THROUGHPUT = 0.8;
@@ -16,7 +16,7 @@ public record MoveGain(Service before, Service after) {
   private static final double MORE_FAILURES = 0.01;
 
   /**
-   * What a session gets.
+   * The performance that a session gets.
    *
    * @param operationsPerSecond commands that succeed
    * @param latencyMillis the time of a command in the server and on the link

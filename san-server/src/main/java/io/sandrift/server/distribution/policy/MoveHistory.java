@@ -13,13 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which moves the earlier ones rule out. A moved session stays for a while. After a move that
- * hurt, its session avoids that destination for a day, and no other session takes the same way for
- * a time that doubles with each further harm.
+ * Remembers recent session moves, in order to rule out moves that would repeat a mistake or oscillate. A moved session stays for a while. After a move that hurt, its session avoids that destination for a day. No other session is then moved between the same two servers in that direction, for a time that doubles with each further harmful move.
  *
- * <p>Servers often come one after another, and the first then gets too many sessions. So a session
- * may move on early to a server that couldn't be chosen for its move. It may do so only once, and
- * never back, so servers that come and go can't make it circle.
+ * <p>Servers often start one after another, and the first then gets too many sessions. So a session may move again early, to a server that wasn't available for its first move. It may do so only once, and never back, so servers that come and go can't make it circle.
  */
 final class MoveHistory {
 
@@ -100,7 +96,7 @@ final class MoveHistory {
     stays.put(session, stay);
   }
 
-  /** Judges the moves whose gain the view completes. */
+  /** Evaluates the moves whose gain is known with this view of the load. */
   void observe(SystemLoad load, Instant now) {
     avoided.values().removeIf(until -> !now.isBefore(until));
     closed.values().removeIf(closure -> !now.isBefore(closure.until().plus(AVOIDED)));
@@ -147,7 +143,7 @@ final class MoveHistory {
         && (isEscape || !hasHurt(session, from.load().server(), to.load().server(), now));
   }
 
-  /** Then even a move that once hurt is better than staying. */
+  /** Whether a server fails commands. In that case even a move that once hurt is better than staying. */
   private static boolean failsCommands(ServerTrack server) {
     Impairment impairment = server.load().impairment();
     return impairment != null && impairment.cause() == Bottleneck.ERRORS;

@@ -12,13 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tracks requested moves that the servers' samples don't fully show yet. Their expected effect is
- * added to the measured load, so that the same imbalance doesn't cause a second move.
- */
+/** Tracks requested session moves that the servers' load samples don't fully show yet. Their expected effect is added to the measured load, so that the same imbalance doesn't cause a second move. */
 final class MovesUnderWay {
 
-  /** Moves expire after this long without an update. */
+  /** Moves expire this long after they began. */
   static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static final class UnderWay {

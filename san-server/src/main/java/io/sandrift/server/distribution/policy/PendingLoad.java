@@ -9,11 +9,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Load recently assigned to each server and not yet in its samples. Without it, all clients between
- * two samples would go to the same server. Bounded: one entry per second and server, kept for at
- * most {@link #LIMIT}.
- */
+/** Tracks the load that was recently assigned to each server and is not yet in its samples. Without it, all clients that log in between two samples would go to the same server. It holds one entry per second and server, for at most {@link #LIMIT}. */
 final class PendingLoad {
 
   /** The longest time that a session is assumed to be on its way, or not yet active. */

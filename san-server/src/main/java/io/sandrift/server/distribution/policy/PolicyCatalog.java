@@ -3,7 +3,7 @@ package io.sandrift.server.distribution.policy;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Lists the available policies. */
+/** Lists the available client distribution policies, and finds them by name. */
 public final class PolicyCatalog {
 
   private static final List<PolicyKind> KINDS =

@@ -6,7 +6,7 @@ import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * An available policy, with its description and its factory.
+ * An available client distribution policy, with its description, its parameters and its factory.
  *
  * @param name the name that users type
  * @param sentence describes the policy

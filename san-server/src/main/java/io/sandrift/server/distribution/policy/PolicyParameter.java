@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A policy setting that users may change.
+ * A parameter of a distribution policy that users may set, with its default and its allowed values.
  *
  * @param name the name that users type, such as {@code min-residence}
  * @param defaultText the default value

@@ -10,8 +10,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * A service type's policy and its user settings, for storage and display. Validated on
- * construction.
+ * A distribution policy's name and the parameter values that the user has set, as stored and displayed for a type of service. Validated on construction.
  *
  * @param policy the policy's name
  * @param values the values that were set, by parameter name; other parameters have their defaults
@@ -65,7 +64,7 @@ public record PolicySpec(String policy, Map<String, String> values) {
           String nearest = kind.parameter(name).map(each -> each.nearest(value)).orElse(value);
           if (!nearest.equals(value)) {
             told.accept(
-                "%s was set to %s, which can't be; it counts as %s"
+                "%s was set to %s, which is out of range; it counts as %s"
                     .formatted(name, value, nearest));
           }
           return nearest;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A policy's validated values.
+ * The validated parameter values of a distribution policy.
  *
  * @param texts by parameter name; a missing parameter has its default
  */

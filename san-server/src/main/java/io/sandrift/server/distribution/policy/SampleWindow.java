@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The time in which a server's last sample was measured, by this server's clock.
+ * The time interval in which a server's last load sample was measured, by this server's clock.
  *
  * @param from the window's beginning
  * @param to the window's end

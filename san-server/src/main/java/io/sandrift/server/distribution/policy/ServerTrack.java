@@ -16,8 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The adaptive policy's estimates for one server: its averaged pressure, how much its samples vary,
- * whether it is hot or cold, what its sessions weigh, and whether the last moves from it helped.
+ * The adaptive policy's estimate of one server's load: its smoothed pressure, how much its samples vary, whether it is hot or cold, how much each session contributes, and whether the last moves from it helped.
  *
  * <pre>
  *            above enter, N windows in a row               below leave
@@ -48,7 +47,7 @@ final class ServerTrack {
   /** Samples needed after the moves to evaluate them. */
   private static final int TRIAL_SAMPLES = 3;
 
-  /** Moves count as helpful if they bring at least this share of the expected relief. */
+  /** Moves count as helpful if they bring at least this share of the expected drop in pressure. */
   private static final double HELPED = 0.25;
 
   /** A trial of fewer moves is within the noise. */
@@ -83,7 +82,7 @@ final class ServerTrack {
   private double belief;
   private double spread;
 
-  /** The averages of the samples themselves, without the moves under way. */
+  /** The averages of the samples themselves, without the moves in progress. */
   private double pressure;
 
   private double outstanding;

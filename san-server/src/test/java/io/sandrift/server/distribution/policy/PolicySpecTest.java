@@ -103,7 +103,7 @@ class PolicySpecTest {
     PolicySpec stored =
         PolicySpec.stored("intake", Map.of("silence", "1", "threshold", "0.6"), told::add);
     assertThat(stored.values()).containsEntry("silence", "3").containsEntry("threshold", "0.6");
-    assertThat(told).containsExactly("silence was set to 1, which can't be; it counts as 3");
+    assertThat(told).containsExactly("silence was set to 1, which is out of range; it counts as 3");
     assertThatThrownBy(() -> PolicySpec.stored("intake", Map.of("choice", "any"), told::add))
         .hasMessageContaining("choice is 'any'");
   }
