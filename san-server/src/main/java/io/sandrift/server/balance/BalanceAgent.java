@@ -49,15 +49,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** This server's side of the planner: carries out the master's orders, and reports. */
+/**
+ * The data planner's agent on each server. It carries out the orders of the planner's master, such as replica moves, speed probes and IOPS limits, and answers with a report on this server's disks, links and volumes.
+ *
+ * <p>See docs/decisions/0018-one-planner-for-data.md.
+ */
 public final class BalanceAgent implements SlowCopies, AutoCloseable {
 
   private static final Duration LAPSE = Duration.ofSeconds(30);
 
   /**
-   * The parts of this server that are measured and steered.
+   * The parts of this server that are measured and controlled.
    *
-   * @param hasDamage whether blocks here await their repair from another copy
+   * @param hasDamage whether blocks here are waiting to be repaired from another replica
    */
   public record Local(
       ServerId self,
@@ -80,7 +84,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     }
   }
 
-  /** What the agent asks of the {@link DiskService}, by the names there. */
+  /** The methods of {@link DiskService} that the agent uses, under the same names. */
   public record Service(
       Supplier<List<DiskList.Entry>> entries,
       IntFunction<String> classOf,
@@ -113,7 +117,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
   private Future<?> lapse = CompletableFuture.completedFuture(null);
 
   /**
-   * @param servers those that run
+   * @param servers supplies the running servers
    */
   public BalanceAgent(
       Local local,

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What the planner sees and does, as users get it.
+ * The data planner's status as the admin API shows it: its mode, the disks, the slow disks and servers, the moves in progress, and its recent decisions.
  *
  * @param obstacle why it does less than its mode allows; empty if nothing is in the way
  * @param decisions the newest first

@@ -31,10 +31,9 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The planner's state in ZooKeeper, and what it means for each copy. Safe for all threads.
+ * Stores the data planner's state in ZooKeeper, and derives from it whether each replica is on a slow disk or server. Thread-safe.
  *
- * <p>Only a server knows which of its disks has a copy. So while one of them is slow, the other
- * servers watch that server's locations.
+ * <p>Only a server knows which of its disks holds a replica. So while one of its disks is slow, the other servers watch that server's table of replica locations.
  */
 public final class BalanceTable implements Standings, AutoCloseable {
 
@@ -48,7 +47,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong version = new AtomicLong();
 
-  /** The parts that are avoided or aside. */
+  /** The slow disks and servers that are avoided or set aside. */
   private volatile Map<ServerId, List<SlowPart>> byServer = Map.of();
 
   /**
@@ -68,7 +67,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
                 CatalogException::ofTable));
   }
 
-  /** Earlier versions would take "aside" for all of a part's copies, so only the list says it. */
+  /** Encodes the state. Earlier versions would apply the standing "aside" to all replicas of a slow disk or server, so it is stored as "avoided", and only the list names the replicas that are set aside. */
   static byte[] stored(BalanceState state) {
     ObjectNode fields = Json.MAPPER.valueToTree(state);
     for (JsonNode slow : fields.path("slow")) {
@@ -94,7 +93,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
     listener.run();
   }
 
-  /** From memory. */
+  /** The cached state; doesn't block. */
   public BalanceState state() {
     return table.cached(KEY).orElse(BalanceState.EMPTY);
   }
@@ -138,7 +137,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
   }
 
   /**
-   * Whether a copy is to be out of its set now. One that is needed returns without the master.
+   * Whether a replica is to be out of the in-sync set now. A replica that is needed again returns without the master's help.
    *
    * @param others how many copies are in sync without it
    */
@@ -167,7 +166,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
     return servers(any -> true);
   }
 
-  /** The slow servers that give up their sessions. */
+  /** The slow servers that hand over their sessions. */
   public Set<ServerId> sheddingSessions() {
     return servers(SlowPart::shedsSessions);
   }
@@ -185,7 +184,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
     return version.get();
   }
 
-  /** The alerts for a server's slow parts. */
+  /** The alerts for a server that is slow, or has slow disks. */
   public List<Finding> findings(ServerId server) {
     return state().slow().stream()
         .filter(slow -> slow.part().server().equals(server))

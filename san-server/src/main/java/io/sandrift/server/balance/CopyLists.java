@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Chooses the copies that a report lists for each disk. For one report and one thread. */
+/** Chooses which replicas on each disk this server lists in its report to the data planner, since the report's size is bounded. An instance serves one report, on one thread. */
 final class CopyLists {
 
   private static final int HOTTEST = 48;
@@ -80,7 +80,7 @@ final class CopyLists {
             .orElse(false);
   }
 
-  /** Counts these leftovers as free, so that the planner doesn't move more in their place. */
+  /** Counts the space that these moves have left behind as free, so that the planner doesn't move more in their place. */
   void discount(Collection<Shift> shifts) {
     leftovers = List.copyOf(shifts);
   }
@@ -97,7 +97,7 @@ final class CopyLists {
         .sum();
   }
 
-  /** The hottest; then some that are on the wrong class of disk, some large ones, and any. */
+  /** Lists a disk's replicas: first the hottest, then some that are on the wrong class of disk, some large ones, and random others. */
   List<CopyLoad> of(Disk disk, String diskClass, Map<PartitionId, DiskGauge.Heat> heats) {
     Set<PartitionId> chosen = new LinkedHashSet<>();
     heats.entrySet().stream()

@@ -44,9 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link DataPlanner} while this server is its master: the one that has run longest. Each
- * round sends every server its orders, and plans from their answers. If two servers briefly both
- * act, only one's change of the state succeeds.
+ * Runs the {@link DataPlanner}, which moves replicas between disks and servers, while this server is the planner's master. The master is the server that has run longest. In each run it sends every server its orders, and plans from their answers. If two servers briefly both act as master, only one's change of the state succeeds.
+ *
+ * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
 public final class DataBalancer implements AutoCloseable {
 
@@ -59,7 +59,7 @@ public final class DataBalancer implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
   /**
-   * A server behind a slow link may miss a round, and is judged by its last report for this long.
+   * A server behind a slow link may miss a run, and its last report is used for this long.
    */
   private static final long REPORT_VALID_NANOS = Duration.ofSeconds(12).toNanos();
 
@@ -79,7 +79,7 @@ public final class DataBalancer implements AutoCloseable {
 
   private record Heard(ServerReport report, long atNanos) {}
 
-  /** What a master remembers. */
+  /** The state that a server keeps while it is the master. */
   private final class Term {
     final DataPlanner planner = new DataPlanner();
     final RunningShifts shifts = new RunningShifts(plans, System::nanoTime);
@@ -88,7 +88,7 @@ public final class DataBalancer implements AutoCloseable {
     Orders orders = Orders.NONE;
   }
 
-  /** The last round, for {@link #status}. */
+  /** The last run, for {@link #status}. */
   private record Seen(String obstacle, List<ServerReport.DiskLoad> disks, Orders orders) {}
 
   private final ServerId self;
@@ -238,7 +238,7 @@ public final class DataBalancer implements AutoCloseable {
     if (mode != Mode.FULL
         || !survey.absent().isEmpty()
         || !parts(before).containsAll(parts(outcome.state()))) {
-      now.shifts.stop(); // they were planned for another cluster than this
+      now.shifts.stop(); // they were planned for a cluster state that has changed since
     }
     if (table.replace(before, outcome.state())) {
       now.shifts.begin(outcome.shifts());
@@ -317,7 +317,7 @@ public final class DataBalancer implements AutoCloseable {
                 nanos - last.atNanos > REPORT_VALID_NANOS
                     || !sites.containsKey(last.report.server()));
     Set<ServerId> absent = new HashSet<>(cluster.holders.get());
-    // The copies of a removed server may be waiting for the room that only the planner can make.
+    // The copies of a removed server may be waiting for the free space that only the planner can make.
     absent.removeIf(cluster.view::isRemoved);
     absent.addAll(sites.keySet());
     absent.removeIf(server -> now.heard.containsKey(server) || MissingDisk.isOne(server));

@@ -6,11 +6,7 @@ import io.sandrift.load.task.Stretch;
 import io.sandrift.server.net.peer.TimeoutStretch;
 import java.time.Duration;
 
-/**
- * Tells when a reading would measure a lack of processor time or a long pause, and not a disk or a
- * link. Short stalls don't count: no other rule deals with them, so the planner must avoid such a
- * server. Safe for all threads.
- */
+/** Tells when a latency or speed measurement is unreliable, because it would reflect a lack of processor time or a long process pause instead of a disk or a link. Short stalls don't count: no other rule deals with them, so the planner must avoid such a server. Thread-safe. */
 public interface Disturbances {
   /** The other servers' mean delays need about this long to forget a pause. */
   Duration AFTER_PAUSE = Duration.ofSeconds(15);

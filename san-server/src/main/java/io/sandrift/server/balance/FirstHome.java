@@ -31,10 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this server the home of an empty volume, when a host on this machine logs in to it. The
- * planner would wait, and take small steps, while the host fills the volume in the wrong places.
- * The copies move by an ordinary plan, so no write is at risk, and the planner finishes what stays
- * undone. Runs on the thread {@code balance-home}.
+ * Moves an empty volume's partitions to this server as soon as a host on this machine logs in to it, which makes this server the volume's home server. The planner would wait, and take small steps, while the host fills the volume in the wrong places. The replicas move by an ordinary plan, so no write is at risk, and the planner finishes whatever is left. Runs on the thread {@code balance-home}.
+ *
+ * <p>See docs/decisions/0019-home-servers.md.
  */
 public final class FirstHome implements AutoCloseable {
 
@@ -47,7 +46,7 @@ public final class FirstHome implements AutoCloseable {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  /** A volume counts as empty with so much at each server, since its host is writing already. */
+  /** A volume counts as empty with up to this much data on each server, since its host is writing already. */
   private static final long EMPTY_BYTES = 64L << 20;
 
   /** A volume that has just opened may lack its primaries, so they are asked for some seconds. */

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the peers that answer late, and probes this server's own link. Safe for all threads. */
+/** Measures the network for the data planner: finds the other servers that answer late, and probes the speed of this server's own link. Thread-safe. */
 public final class LinkGauge {
 
   private static final Topic<byte[], byte[]> ECHO = Topic.binary("balance.echo");
@@ -90,7 +90,7 @@ public final class LinkGauge {
         .toList();
   }
 
-  /** Sends data to the promptest of these servers, which sends them back. */
+  /** Sends data to the fastest of these servers, which sends them back. */
   void probe(Collection<ServerId> peers) {
     Delay unknown = new Delay(LATE_MILLIS, 0);
     peers.stream()

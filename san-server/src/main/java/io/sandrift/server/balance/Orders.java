@@ -12,10 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the master asks of one server, in each round. The answer is the server's report. Orders
- * lapse unless they are repeated, so a master that dies leaves nothing behind.
+ * The orders that the data planner's master sends to one server in each run. The answer is the server's report. Orders expire unless they are repeated, so a master that dies leaves nothing behind.
  *
- * @param shifts those under way that concern this server
+ * @param shifts the replica moves in progress that concern this server
  * @param evensSpace whether the planner moves data off filling disks; only servers of 0.3.0 read it
  * @param wantedLineage of which the report is to list all copies
  * @param followingLineages further such lineages; null from release 0.5
@@ -48,7 +47,7 @@ record Orders(
       Topic.json("balance.orders", Orders.class, Answer.class);
 
   /**
-   * @param awaited the shifts whose copy isn't on its disk of this server yet
+   * @param awaited the moves whose replica isn't on its disk of this server yet
    * @param ready whether copies that arrive now would go to their planned disks
    * @param copying whether a copy is moving between the server's disks
    */

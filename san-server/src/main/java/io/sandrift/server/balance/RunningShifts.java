@@ -15,16 +15,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * The planner's shifts that are under way. Those between servers are an ordinary plan, which needs
- * no master; the orders only add the disk that each copy goes to. Used by one thread.
- */
+/** Tracks the data planner's replica moves that are in progress. Moves between servers run as an ordinary repartition plan, which needs no master; the orders only add the disk that each replica goes to. Used by one thread. */
 final class RunningShifts {
 
   /** Moves within servers are planned anew if no server has worked on one for this long. */
   private static final long STALL_NANOS = Duration.ofSeconds(20).toNanos();
 
-  /** The rest after an administrator's plan, and after one that was cancelled or has failed. */
+  /** The pause after an administrator's plan, and after one that was cancelled or has failed. */
   private static final long REST_NANOS = Duration.ofMinutes(5).toNanos();
 
   private final PlannerMoves plans;
@@ -46,12 +43,12 @@ final class RunningShifts {
     return shifts;
   }
 
-  /** Those of a plan that runs now: neither paused, nor still to be accepted. */
+  /** The moves that are running now; none while their plan is paused or not yet accepted. */
   List<Shift> underWay() {
     return isPlanDue || (plan.isPresent() && !isPlanMoving) ? List.of() : shifts;
   }
 
-  /** A primary hands its role over; the destination's server places a copy. */
+  /** The server that carries out a move: the source for a handover of the primary role, and otherwise the destination. */
   static ServerId actor(Shift shift) {
     return (shift.goal() == Shift.Goal.LEAD ? shift.from() : shift.to()).server();
   }
@@ -60,7 +57,7 @@ final class RunningShifts {
     return !shifts.isEmpty() || !plans.unfinished().isEmpty();
   }
 
-  /** Whether shifts wait only for the servers to learn of them. */
+  /** Whether moves wait only for the servers to learn of them. */
   boolean isPlanDue() {
     return isPlanDue;
   }
@@ -69,7 +66,7 @@ final class RunningShifts {
     return restUntil - nanoTime.getAsLong() > 0;
   }
 
-  /** Primary roles may be handed over beside the moves that are under way. */
+  /** Primary roles may be handed over beside the moves that are in progress. */
   void begin(List<Shift> planned) {
     if (planned.stream().allMatch(shift -> shift.goal() == Shift.Goal.LEAD) && isAnythingMoving()) {
       shifts = Stream.concat(shifts.stream(), planned.stream()).toList();
@@ -80,7 +77,7 @@ final class RunningShifts {
     }
   }
 
-  /** Takes the answers to orders that had these shifts. Blocks. */
+  /** Updates the moves from the servers' answers to the orders that contained them. Blocks. */
   void follow(Map<ServerId, Orders.Answer> answers) {
     long now = nanoTime.getAsLong();
     if (isPlanDue) {
@@ -113,7 +110,7 @@ final class RunningShifts {
             .toList();
   }
 
-  /** An earlier server echoes a shift without the figures that it doesn't know. */
+  /** An earlier server echoes a move without the figures that it doesn't know. */
   private static boolean isSame(Shift one, Shift other) {
     return one.copy().lineage().equals(other.copy().lineage())
         && one.copy().partition() == other.copy().partition()

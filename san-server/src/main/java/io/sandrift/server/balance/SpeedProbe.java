@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one part busy for a moment, and reads its counters before and after. Safe for all threads.
+ * Measures the speed of a disk or a network link, by keeping it busy for a moment and reading its counters before and after. Thread-safe.
  *
  * @param <C> the counters
  */
@@ -31,10 +31,10 @@ final class SpeedProbe<C> {
   /** A sleeping thread that wakes this late has seen the whole process stand still. */
   private static final long STALL_NANOS = Duration.ofMillis(100).toNanos();
 
-  /** A probe that takes all its steps is followed by none for this long. */
+  /** After a probe that takes all its steps, no other begins for this long. */
   private static final long REST_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** One of several threads' work. */
+  /** The work that each of the probe's threads does. */
   interface Exercise {
     void run(int lane, BooleanSupplier takesAStep) throws IOException;
   }
@@ -55,7 +55,7 @@ final class SpeedProbe<C> {
   private final long lengthNanos;
   private final int mostSteps;
 
-  /** A part that hangs keeps the threads of one probe, and gets no more. */
+  /** The running threads. A disk or link that hangs keeps the threads of one probe, and gets no more. */
   private final AtomicInteger threads = new AtomicInteger();
 
   private final AtomicInteger steps = new AtomicInteger();
@@ -73,7 +73,7 @@ final class SpeedProbe<C> {
   }
 
   /**
-   * Begins a probe, unless one is under way or the part rests. One thread at a time calls it.
+   * Begins a probe, unless one is in progress or has run too recently. One thread at a time calls it.
    *
    * @param isDisturbed is polled while the probe runs
    * @param then runs at its end, or at once if none begins

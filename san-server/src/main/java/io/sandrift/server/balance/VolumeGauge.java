@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What the hosts of this server get from each volume. Used by one thread. */
+/** Measures, for the data planner, the IOPS that this server's hosts get from each volume and how much they wait. Used by one thread. */
 final class VolumeGauge {
 
   static final int MOST_VOLUMES = 64;
@@ -24,7 +24,7 @@ final class VolumeGauge {
   private long lastAt;
 
   /**
-   * @param isLimited whether the planner holds a volume back
+   * @param isLimited whether the planner has throttled a volume
    */
   VolumeGauge(Function<String, Optional<VolumeId>> lineages, Predicate<String> isLimited) {
     this.lineages = lineages;
@@ -54,7 +54,7 @@ final class VolumeGauge {
       return new VolumeLoad(now.name(), lineage, now.limits().minIops(), 0, 0);
     }
     Traffic rate = now.total().minus(before.total()).per(seconds);
-    // Only a command that has ended is timed, so a stall would look like rest.
+    // Only a command that has ended is timed, so a stall would look like idleness.
     double waiting =
         rate.commands() > 0 ? rate.busySeconds() : Math.min(before.underWay(), now.underWay());
     return new VolumeLoad(
@@ -65,7 +65,7 @@ final class VolumeGauge {
         Math.max(0, waiting));
   }
 
-  /** The planner takes a volume that isn't listed for idle. */
+  /** A volume's priority in the report, lowest first. The planner considers an unlisted volume idle. */
   private int rank(VolumeLoad volume) {
     if ((volume.iops() < volume.minIops() && volume.waiting() > 0.1)
         || isLimited.test(volume.name())) {

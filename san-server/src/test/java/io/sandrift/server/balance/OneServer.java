@@ -41,7 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Server a with a real store as its only disk, and the lineages that a test gives it. */
+/** A test fixture: one server, named a, with a real store as its only disk and the lineages that a test gives it. */
 final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
   static final ServerId A = new ServerId("a");
   static final ServerId B = new ServerId("b");

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What outlasts a master. It is stored as JSON.
+ * The data planner's persistent state: its mode, the slow disks and servers, and its latest decisions. It is stored in ZooKeeper as JSON, so that a new master continues from it.
  *
  * @param mode null until an administrator or a new cluster sets one
  * @param allowsAside whether a slow copy may be set aside although only one other is in sync
@@ -18,16 +18,18 @@ public record BalanceState(
 
   public static final BalanceState EMPTY = new BalanceState(null, false, List.of(), List.of());
 
-  /** A partition's copy on a slow part. */
+  /** A partition's replica on a slow disk or server. */
   public record Copy(VolumeId lineage, int partition) {}
 
   /**
-   * @param standing NORMAL while the planner only advises; ASIDE just while copies are listed so
-   * @param speed that its test found
+   * A disk or server that was found slow.
+   *
+   * @param standing NORMAL while the planner only advises; ASIDE only while {@code aside} lists replicas
+   * @param speed the speed that its probe measured
    * @param holdSeconds for how long it counts as slow at least
-   * @param shedsSessions whether it is a server that gives up its sessions
+   * @param shedsSessions whether it is a server that hands over its sessions
    * @param leaving how many of its copies are being replaced
-   * @param aside those of them that may leave their sets meanwhile
+   * @param aside those of them that may be taken out of their in-sync sets meanwhile
    */
   public record SlowPart(
       Part part,
@@ -75,7 +77,7 @@ public record BalanceState(
         return "it is used as before, since the planner only advises (see 'sandrift balance set')";
       }
       String reads =
-          (shedsSessions ? "it gives up its sessions, and " : "")
+          (shedsSessions ? "it hands over its sessions, and " : "")
               + "faster copies answer its reads where there are any";
       if (leaving == 0) {
         return reads + "; its copies still get every write";
@@ -90,7 +92,7 @@ public record BalanceState(
                   : aside.size() + " set aside meanwhile unless --min-in-sync forbids it");
     }
 
-    /** With all its copies and sessions. */
+    /** Returns this part with another standing, keeping all its replicas and sessions. */
     SlowPart as(Standing other) {
       return new SlowPart(part, other, reason, since, speed, holdSeconds);
     }
@@ -117,7 +119,7 @@ public record BalanceState(
     return new BalanceState(other, allowsAside, kept, decisions);
   }
 
-  /** Forbidding it also calls back the copies that are aside, so that this needs no master. */
+  /** Allows or forbids setting a replica aside when only one other is in sync. Forbidding it also brings back the replicas that are aside, so that this needs no master. */
   public BalanceState allowingAside(boolean allows) {
     List<SlowPart> kept =
         allows || !allowsAside
@@ -129,7 +131,7 @@ public record BalanceState(
   }
 
   /**
-   * Whether a copy that is listed as aside may be out of its set. Its primary asks this all the
+   * Whether a copy that is listed as aside may be out of the in-sync set. Its primary asks this all the
    * time, so a copy that is needed returns without the master.
    *
    * @param others how many copies are in sync without it

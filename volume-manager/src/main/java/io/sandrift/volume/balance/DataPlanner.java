@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how data follow speed, space and heat. It pulls the cheapest lever first, and goes on
- * only if hosts still wait. A new master makes a new one, and continues from the stored state. Used
- * by one thread.
+ * Decides how to rebalance data when disks or servers are slow, hot or full: which to avoid, which replicas and primary roles to move, and which volumes to throttle. It takes the cheapest action first, and escalates only if hosts still wait. A new master creates a new planner, and continues from the stored state. Used by one thread.
+ *
+ * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
 public final class DataPlanner {
 
@@ -28,10 +28,12 @@ public final class DataPlanner {
   private static final int DECISIONS_KEPT = 50;
 
   /**
-   * @param tests the parts whose speed is to be tested
-   * @param shifts to begin now
-   * @param limits all that are to hold now
-   * @param wantsCopies whether the next survey is to list copies
+   * The result of one run of the planner.
+   *
+   * @param tests the disks and servers whose speed is to be probed
+   * @param shifts the replica moves to begin now
+   * @param limits all IOPS limits that are to be in force now
+   * @param wantsCopies whether the next reports are to list replicas
    */
   public record Outcome(
       BalanceState state,
@@ -49,7 +51,7 @@ public final class DataPlanner {
   private final Map<Decision, Double> gainAt = new HashMap<>();
 
   /**
-   * @param at only dates what users read
+   * @param at the wall-clock time, used only for the timestamps that users see
    * @param uptime of this planner, by a monotonic clock
    */
   public Outcome plan(Mode mode, BalanceState state, Survey survey, Instant at, Duration uptime) {
@@ -73,7 +75,7 @@ public final class DataPlanner {
         moves.wantsCopies() || minimums.wantsCopies() || !zones.wanted().isEmpty());
   }
 
-  /** The lineage of which the next survey is to list all copies, as of the last round. */
+  /** The lineage whose replicas the next reports are to list in full, as of the last run. */
   public @Nullable VolumeId wantedLineage() {
     return moves.wantedLineage();
   }
@@ -83,7 +85,7 @@ public final class DataPlanner {
     return zones.wanted();
   }
 
-  /** The volumes whose minimum cannot be met, as of the last round. */
+  /** The volumes whose minimum cannot be met, as of the last run. */
   public List<String> unmetMinimums() {
     return minimums.unmet();
   }

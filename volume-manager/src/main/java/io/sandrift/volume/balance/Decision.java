@@ -7,10 +7,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of the planner, as users see it.
+ * An entry in the data planner's log: an action that it took or advised, the reason, and the hosts' performance before and after.
  *
  * @param advice whether the mode kept the planner from taking the step
- * @param volume whose service is given; empty for that of all hosts
+ * @param volume the volume whose performance is given; empty for all volumes
  * @param after measured ten seconds after the step has ended; null until then
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -40,14 +40,14 @@ public record Decision(
   }
 
   /**
-   * What hosts get.
+   * The IOPS and the latency that hosts get.
    *
    * @param waitMillis with no IOPS: the least that they have waited, or 0 if they ask for nothing
    */
   public record Service(long iops, double waitMillis) {
 
     /**
-     * @param waiting the mean number of commands under way
+     * @param waiting the mean number of commands in flight
      */
     static Service of(double iops, double waiting) {
       if (iops == 0) {

@@ -4,10 +4,7 @@ import io.sandrift.volume.balance.Layout.Disk;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Foresees how hosts fill the disks. A slow disk takes copies back only slowly, so it is too late
- * to turn to it once the others are full. Used by one thread.
- */
+/** Forecasts how fast hosts fill each disk. A slow disk takes replicas back only slowly, so it is too late to start using it once the others are full. Used by one thread. */
 final class Growth {
 
   private static final double WINDOW_SECONDS = 10;
@@ -80,7 +77,7 @@ final class Growth {
     return own(disk) > 0;
   }
 
-  /** How full a fast disk will soon be, with so many more bytes. Growth moves with the copies. */
+  /** How full a fast disk will soon be, with this many additional bytes. Growth moves with the copies. */
   double expectedFill(Disk disk, long more) {
     return disk.fill(more) + HORIZON_SECONDS * Math.max(own(disk), pooled);
   }

@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-/** The disks and their copies, as they will be after the shifts so far. Used by one thread. */
+/** The planner's working model of the disks and their replicas, as they will be after the moves planned so far in this run. Used by one thread. */
 final class Layout {
 
-  /** Accesses a second, where no test has told. */
+  /** The assumed accesses per second of a disk that no probe has measured. */
   private static final double HDD_SPEED = 150;
 
   private static final double OTHER_SPEED = 5000;
@@ -96,12 +96,12 @@ final class Layout {
       return report.activity().busy();
     }
 
-    /** Its heat for its speed, with so much more. */
+    /** The disk's heat (accesses per second) plus this much more, relative to its speed. */
     double load(double more) {
       return (heat + more) / speed;
     }
 
-    /** How full it will be, with so many more bytes. */
+    /** How full it will be, with this many additional bytes. */
     double fill(long more) {
       return fullness(more).share();
     }
@@ -158,7 +158,7 @@ final class Layout {
         disks.add(disk); // the others are being drained by their servers
       }
     }
-    // Growth is measured here, so nothing counts as promised.
+    // Growth is measured here, so nothing counts as provisioned.
     Map<ServerId, Fullness> sums = new HashMap<>();
     disks.forEach(disk -> sums.merge(disk.server(), disk.fullness(0), Fullness::and));
     Map<ServerId, ClusterSpace.Server> servers = new HashMap<>();
@@ -198,14 +198,14 @@ final class Layout {
     return diskClass.equals("hdd") ? HDD_SPEED : OTHER_SPEED;
   }
 
-  /** A copy shifts only while all are in sync. */
+  /** Whether a replica may move. That requires all replicas of its partition to be in sync. */
   boolean mayLeave(Copy copy, Disk from) {
     return copy.load().settled()
         && from.leaving < BATCH_BYTES
         && !shifted.contains(new Place(Partition.of(copy.load()), from.server()));
   }
 
-  /** What has yet to leave a disk makes no room there. */
+  /** Whether a disk can take a replica. Data that have yet to leave the disk don't count as free space. */
   boolean suits(Copy copy, Disk from, Disk to, Admission terms) {
     List<ServerId> replicas = copy.load().replicas();
     return to.takesCopies
@@ -235,10 +235,7 @@ final class Layout {
     return from.server().equals(to.server()) ? withinServers : betweenServers;
   }
 
-  /**
-   * The shifts to begin now. A replica that moves within its server leaves its set for a moment,
-   * whereas one for another server is built first. So the former wait until no others are left.
-   */
+  /** The moves to begin now. A replica that moves within its server falls out of sync for a moment, whereas one for another server is built first. So moves within a server wait until no others are left. */
   List<Shift> batch() {
     return shifts.stream()
         .filter(
@@ -249,7 +246,7 @@ final class Layout {
         .toList();
   }
 
-  /** Whether a primary role may go there, or {@link ZoneStays} would fetch it back. */
+  /** Whether a primary role may move to that disk without {@link ZoneStays} moving it back. */
   boolean mayLead(Copy copy, Disk to) {
     String zone = usedFrom.get(copy.load().lineage());
     return zone == null

@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Chooses one batch of shifts that gather a lineage's primaries at one server, or stripe them
- * again. The layout must list all its copies. Used by one thread.
+ * Plans one batch of moves that gather a lineage's primaries on one server, its home server, or that stripe them over several servers again. The layout must list all the lineage's replicas. Used by one thread.
+ *
+ * <p>See docs/decisions/0019-home-servers.md.
  */
 final class LocalitySearch {
 
@@ -29,7 +30,7 @@ final class LocalitySearch {
   /** A new home server stays this far below the fill at which it would give copies away again. */
   private static final double MARGIN = 0.05;
 
-  /** Striping takes no further servers once the lineage has so many. */
+  /** Striping takes no further servers once the lineage has this many. */
   private static final int WIDTH = 6;
 
   private record Held(Copy copy, Disk disk) {
@@ -47,7 +48,7 @@ final class LocalitySearch {
   /** The copies of each partition, the preferred primary's first. */
   private final Map<Integer, List<Held>> partitions = new TreeMap<>();
 
-  // By server, after the shifts so far.
+  // By server, after the moves so far.
   private final Map<ServerId, Integer> copies = new TreeMap<>();
   private final Map<ServerId, Integer> leads = new TreeMap<>();
 
@@ -110,7 +111,7 @@ final class LocalitySearch {
     }
   }
 
-  /** Whether a server's disks of a class have time, and room for the volume at its full size. */
+  /** Whether a server's disks of a class are idle enough, and have free space for the volume at its full size. */
   private boolean canHold(ServerId home, String diskClass) {
     List<Disk> disks =
         layout.disks.stream()
@@ -181,7 +182,7 @@ final class LocalitySearch {
     return to.isPresent();
   }
 
-  /** Deals the copies out over the disks, since a thin volume's don't show in their fill yet. */
+  /** Spreads the replicas evenly over the disks, since those of a thin volume don't show in the disks' fill yet. */
   private boolean move(Held held, Predicate<ServerId> isWanted) {
     Optional<Disk> to =
         layout.disks.stream()

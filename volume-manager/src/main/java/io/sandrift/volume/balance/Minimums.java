@@ -14,12 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keeps volumes' minimums by limiting their busiest neighbours: down by a fifth while a volume
- * starves, up by a twentieth while it doesn't. That needs no figure for what the disks can do. The
- * limits end when the volume stops asking, or when they prove unable to give it its minimum. Used
- * by one thread.
- */
+/** Enforces volumes' minimum IOPS by throttling their busiest neighbours on the same disks. A limit falls by a fifth while a volume starves, and rises by a twentieth while it doesn't, so the disks' capacity need not be known. The limits end when the volume's demand falls, or when they prove unable to give it its minimum. Used by one thread. */
 final class Minimums {
 
   private static final double CUT = 0.8;
@@ -41,7 +36,7 @@ final class Minimums {
   /** Rates are noisy, so this share of a minimum counts as all of it. */
   private static final double NEARLY = 0.92;
 
-  /** A host that has fewer commands under way, on average, doesn't ask for more than it gets. */
+  /** A host that has fewer commands in flight, on average, doesn't ask for more than it gets. */
   private static final double WANTS_MORE = 0.85;
 
   private static final double BUSY = 0.3;
@@ -76,7 +71,7 @@ final class Minimums {
     double askedAt;
     double givenUpUntil;
 
-    /** Before the cuts that were made for it in a row, since the neighbours' queues went. */
+    /** The rates before the current series of cuts, taken once the neighbours' queues had drained. */
     @Nullable Split first;
 
     Effort(int minIops) {
@@ -95,7 +90,7 @@ final class Minimums {
   private double stepAt;
   private double adviceAt;
 
-  /** Whether the next survey is to list copies. */
+  /** Whether the next reports are to list replicas. */
   boolean wantsCopies() {
     return wantsCopies;
   }
@@ -169,7 +164,7 @@ final class Minimums {
     efforts.forEach(
         (name, effort) -> {
           VolumeLoad victim = volumes.get(name);
-          // One bad round may be chance: it lowers the limits by a twentieth at most.
+          // One bad run may be chance: it lowers the limits by a twentieth at most.
           if (victim == null || effort.starvedRounds < 2 || round.now < effort.givenUpUntil) {
             return;
           }
@@ -192,11 +187,7 @@ final class Minimums {
     }
   }
 
-  /**
-   * Judges once the neighbours have lost half of what they could spare when their queues went:
-   * until then no cut gains much. If a volume rose from 100 to 150 IOPS by that, the other half
-   * won't take it to 1,000.
-   */
+  /** Whether limits can't give the volume its minimum. This is decided once the neighbours have lost half of what they could spare when their queues drained; until then no cut gains much. If that raised a volume from 100 to 150 IOPS, the other half won't take it to 1,000. */
   private boolean isHopeless(
       Effort effort, VolumeLoad victim, List<VolumeLoad> noisy, Survey survey) {
     boolean isQueued =

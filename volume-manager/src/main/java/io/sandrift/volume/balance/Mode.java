@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** How much the planner may do. Each mode includes those before it. */
+/** How much the data planner may do by itself. Each mode includes those before it. */
 public enum Mode {
   OFF,
-  /** Names slow parts, and says what it would do. */
+  /** Reports slow disks and servers, and says what it would do. */
   ADVISE,
   /** Chooses which copy is read and which is primary. */
   ROLES,

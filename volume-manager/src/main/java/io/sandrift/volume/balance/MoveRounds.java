@@ -20,10 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides when data move, and {@link MoveSearch} which. Moves come in batches, each planned from
- * what was measured after the last. Used by one thread.
- */
+/** Decides when the planner moves replicas; {@link MoveSearch} decides which. Moves are made in batches, each planned from what was measured after the previous one. Used by one thread. */
 final class MoveRounds {
 
   private static final double SECONDS_TO_MEASURE = 3;
@@ -42,7 +39,7 @@ final class MoveRounds {
   private final Growth growth = new Growth();
   private final SessionStays stays = new SessionStays();
 
-  /** The slow or hot disks whose relief has begun. It goes on until nothing more is gained. */
+  /** The slow or hot disks from which replicas are being moved away. That continues until nothing more is gained. */
   private final Set<Part> relieved = new HashSet<>();
 
   private List<Shift> last = List.of();
@@ -57,12 +54,12 @@ final class MoveRounds {
   private boolean wantsCopies;
   private @Nullable VolumeId wantedLineage;
 
-  /** Whether the next survey is to list copies. */
+  /** Whether the next reports are to list replicas. */
   boolean wantsCopies() {
     return wantsCopies || wantedLineage != null;
   }
 
-  /** The lineage of which the next survey is to list all copies. */
+  /** The lineage whose replicas the next reports are to list in full. */
   @Nullable VolumeId wantedLineage() {
     return wantedLineage;
   }
@@ -87,7 +84,7 @@ final class MoveRounds {
       if (hasCopies
           && !round.survey.isMoving()
           && round.now >= repairingSince + SECONDS_FOR_REPAIRS) {
-        // Repairs go first, but this one may be waiting for room.
+        // Repairs go first, but this one may be waiting for free space.
         search.evenSpace(disk -> disk.fill(0) > MoveSearch.FULL);
         scheduleSearch(layout, round);
       }
@@ -133,7 +130,7 @@ final class MoveRounds {
     return due != null && isAsked ? followSessions(due, layout, round) : announce(layout, round);
   }
 
-  /** Locality is the last goal. Its moves aren't noted as late, so any other goal may undo them. */
+  /** Locality is the last goal. Its moves aren't recorded as recent moves, so any other goal may undo them. */
   private List<Shift> followSessions(Stay stay, Layout layout, Round round) {
     LocalitySearch search =
         new LocalitySearch(stay.lineage, layout, searchIn(layout), late, growth);
@@ -173,7 +170,7 @@ final class MoveRounds {
         Math.min(MOST_SHIFTS, SHIFTS_FOR_EACH_DISK * layout.disks.size()));
   }
 
-  /** Space goes before speed. */
+  /** Whether slow disks must take replicas, because free space matters more than speed. */
   private boolean needsSlowDisks(Layout layout, boolean isWhole) {
     double emptiest =
         layout.disks.stream()
@@ -234,7 +231,7 @@ final class MoveRounds {
     return overloads.computeIfAbsent(disk.report.part(), first -> new Persistence());
   }
 
-  /** Few accesses fall unevenly by chance, so one round's figures are no reason to move. */
+  /** Few accesses fall unevenly by chance, so one run's figures are no reason to move. */
   private Persistence imbalance(Disk disk) {
     return imbalances.computeIfAbsent(disk.report.part(), first -> new Persistence());
   }
@@ -256,7 +253,7 @@ final class MoveRounds {
 
   private void search(Layout layout, MoveSearch search, boolean knowsHeat, Round round) {
     if (!relieved.isEmpty() && !growth.isKnown(round.now)) {
-      // No room is spent on speed until a pause has shown how hosts fill the disks.
+      // No free space is spent on speed until a pause has shown how hosts fill the disks.
       search.evenSpace(disk -> disk.fill(0) > MoveSearch.FULL);
       return;
     }
@@ -288,7 +285,7 @@ final class MoveRounds {
     return !disk.isSlow && disk.led - disk.readShare > 0.4 * disk.heat;
   }
 
-  /** Logs one decision for each goal, and returns the shifts that the mode allows. */
+  /** Logs one decision for each goal, and returns the moves that the mode allows. */
   private List<Shift> announce(Layout layout, Round round) {
     boolean advises = round.now >= adviceAt;
     List<Shift> allowed = new ArrayList<>();
@@ -318,8 +315,7 @@ final class MoveRounds {
   }
 
   /**
-   * One batch may seem useless because the load has changed. After two, heat moves nothing for
-   * long.
+   * One batch may seem useless because the load has changed. After two, no replica is moved because of heat for a long time.
    */
   void noteGain(boolean hasGained, double now) {
     List<Shift> forHeat = last.stream().filter(shift -> shift.goal() == Goal.HEAT).toList();

@@ -19,13 +19,10 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/**
- * Chooses shifts for one goal after another. Each has a {@link GreedySearch} of its own. No shift
- * harms an earlier goal. Used by one thread.
- */
+/** Chooses which replicas the planner moves, and where to, for one goal after another: leaving slow disks, matching disk classes, spreading heat, and evening out space. Each goal has its own {@link GreedySearch}. No move harms an earlier goal. Used by one thread. */
 final class MoveSearch {
 
-  /** A fuller disk gives to any that is clearly emptier, and gets no copies for other reasons. */
+  /** A disk that is fuller than this gives replicas to any disk that is clearly emptier, and gets none for other reasons. */
   static final double FULL = Fullness.Level.FILLING.share();
 
   static final double OVERLOADED = 0.8;
@@ -35,16 +32,16 @@ final class MoveSearch {
   /** Disks of a class count as equally full within this gap. */
   private static final double EVEN = 0.10;
 
-  /** A slow disk's copies fill others only so far, lest they come straight back. */
+  /** A slow disk's replicas may fill other disks only up to this, or they would be moved straight back. */
   private static final double ROOMY = FULL - EVEN;
 
   /** A home server's disks may be this much fuller than the emptiest of their class. */
   private static final double HOME_SERVER_GAP = 0.3;
 
-  /** A thin volume is given room to grow to so many times its data, if its size allows that. */
+  /** Space is kept for a thin volume to grow to this many times its data, if its size allows that. */
   private static final int MOST_GROWTH = 3;
 
-  /** A slow disk takes about this share of its capacity in one batch, so that room comes soon. */
+  /** A slow disk takes about this share of its capacity in one batch, so that space is freed soon. */
   private static final double SLOW_BATCH = 0.05;
 
   static final double HALF_BUSY = 0.5;
@@ -52,7 +49,7 @@ final class MoveSearch {
   /** A move must repay its copying within an hour. An access copies about 256 KiB. */
   private static final double BYTES_REPAID_BY_HEAT = 3600.0 * (256 << 10);
 
-  /** Heat is noisy, so a shift must still gain if its copy is this much hotter than it seems. */
+  /** Heat is noisy, so a move must still gain if its copy is this much hotter than it seems. */
   private static final double MARGIN = 1.5;
 
   private static final int TINY = 16;
@@ -90,7 +87,7 @@ final class MoveSearch {
   }
 
   /**
-   * Whether a disk can take a copy, and still has room once its volume and the others have grown.
+   * Whether a disk can take a copy, and still has free space once its volume and the others have grown.
    */
   boolean staysRoomy(Copy copy, Disk to) {
     long more = to.leaving + copy.bytes();
@@ -124,10 +121,7 @@ final class MoveSearch {
     return copy.load().writes() + copy.led() + copy.heat() / 1000;
   }
 
-  /**
-   * Relieves the disks that are filling: into fast disks that stay roomy, or else into slow ones.
-   * The layout must take no disk for slow.
-   */
+  /** Frees space on the disks that are filling up, by moving replicas to fast disks that keep enough free space, or else to slow ones. The layout must treat no disk as slow. */
   void makeRoom(Predicate<Disk> isSlow) {
     search(
         Goal.SPACE,
@@ -164,7 +158,7 @@ final class MoveSearch {
             || from.copies.stream().allMatch(other -> other.bytes() < TINY * copy.bytes()));
   }
 
-  /** Brings copies to the class of disk that their volume asks for. They are dealt out in turn. */
+  /** Brings copies to the class of disk that their volume asks for. They are spread evenly over those disks. */
   void followClasses() {
     search(
         Goal.CLASS,
@@ -203,7 +197,7 @@ final class MoveSearch {
         .collect(Collectors.toSet());
   }
 
-  /** Relieves these disks if they are full, or fuller than others of their class. */
+  /** Moves replicas off these disks if they are full, or fuller than others of their class. */
   void evenSpace(Predicate<Disk> mayGive) {
     boolean isCalm = layout.disks.stream().allMatch(disk -> disk.busy() < HALF_BUSY);
     search(
@@ -250,7 +244,7 @@ final class MoveSearch {
     return to.fill(copy.bytes()) > from.fill(mayRunFull ? -copy.bytes() : -copy.bytes() / 4);
   }
 
-  /** Whether a disk has twice the load of one that has time. An even load never has that. */
+  /** Whether a disk has twice the load of one that is less than half busy. An even load never has that. */
   boolean hasColderDisk(Disk hot) {
     return layout.disks.stream()
         .anyMatch(

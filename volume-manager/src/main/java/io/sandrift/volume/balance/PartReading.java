@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk or a server, in the terms by which both are judged.
+ * The measured waits and speed of one disk or server, in a common form, so that the planner can detect slow ones of both kinds by the same rules.
  *
  * @param kind only parts of one kind are compared
  * @param waitMillis how long hosts wait for it; 0 if that is no trouble
@@ -45,7 +45,7 @@ record PartReading(
             .collect(
                 Collectors.groupingBy(
                     LatePeer::server, Collectors.summarizingDouble(LatePeer::millis)));
-    // Servers that start, or have other things to do, answer late at nobody's cost.
+    // Servers that start, or have other work, may answer late. That matters only while hosts do I/O.
     boolean hostsWork =
         survey.volumes().stream().anyMatch(each -> each.iops() + each.waiting() > 0);
     List<DiskLoad> probed = survey.disks().stream().filter(PartReading::isProbedLately).toList();
@@ -128,7 +128,7 @@ record PartReading(
     return Math.max(0, count.applyAsLong(own) / own.seconds() - usual);
   }
 
-  /** The upper one; 0 of none. */
+  /** The upper median; 0 for an empty list. */
   private static double median(List<Speed> speeds, ToDoubleFunction<Work> figure) {
     return speeds.stream()
         .mapToDouble(each -> figure.applyAsDouble(Objects.requireNonNull(each.work())))
@@ -156,7 +156,7 @@ record PartReading(
     return speed == null ? Double.POSITIVE_INFINITY : speed.ageSeconds();
   }
 
-  /** Its probe beside the others', in words. */
+  /** Compares its probe with the others', in words. */
   String comparedWith(double usual) {
     Work did = speed == null ? null : speed.work();
     if (did != null && usual > 0) {

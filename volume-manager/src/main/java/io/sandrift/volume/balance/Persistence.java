@@ -1,6 +1,6 @@
 package io.sandrift.volume.balance;
 
-/** How long a trouble has lasted. A good round counts against it, but doesn't start it over. */
+/** Measures how long a problem, such as an overload, has lasted. A reading without the problem reduces the duration, but doesn't reset it. */
 final class Persistence {
 
   /** After a pause of the planner, one reading must not count for all of it. */

@@ -7,11 +7,7 @@ import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Decides what an avoided part gives up before its copies have moved: a server its sessions, and
- * some copies their writes. A copy is aside only while its move to another server is under way. So
- * it always has a place, and it is back as soon as that move ends, for whatever reason.
- */
+/** Decides what load a slow disk or server sheds until its replicas have moved: a server hands over its sessions, and some replicas are set aside, so that they get no writes. A replica is aside only while its move to another server is in progress. So it always has a destination, and it returns as soon as that move ends, for whatever reason. */
 final class Relief {
 
   private Relief() {}
@@ -42,7 +38,7 @@ final class Relief {
       round.decide(
           Lever.AVOID,
           "move the sessions off " + part.inWords(),
-          "hosts still wait for it, although other copies lead");
+          "hosts still wait for it, although other copies are the primaries");
     }
     List<Shift> leaving =
         round.survey.underWay().stream()
@@ -62,12 +58,12 @@ final class Relief {
           Lever.ASIDE,
           "set %s of %s aside"
               .formatted(Words.counted(aside.size(), "copy", "copies"), part.inWords()),
-          "hosts' writes wait for them, and their replacements have a place");
+          "hosts' writes wait for them, and their replacements are being built");
     } else if (!known.aside().isEmpty() && !mayGo) {
       round.decide(
           Lever.RETURN,
           "write to " + part.inWords() + " again",
-          "another part is away, drained or slow, so its copies are needed");
+          "another disk or server is down, drained or slow, so its copies are needed");
     }
     return known.relieved(sheds, leaving.size(), aside);
   }

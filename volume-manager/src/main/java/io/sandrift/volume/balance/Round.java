@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The inputs of one round of the planner, and the decisions that it gathers. */
+/** The inputs of one run of the data planner, and the decisions that are collected during it. */
 final class Round {
 
-  /** For how long a trouble must last, and how long a step gets to show its effect. */
+  /** How long a problem must last before the planner acts, and how long an action gets to show its effect. */
   static final double PATIENCE_SECONDS = 10;
 
   final Mode mode;

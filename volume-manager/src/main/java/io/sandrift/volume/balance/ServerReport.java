@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one server tells the planner. Its lists are bounded, whatever the number of volumes and
- * servers. Rates are per second; an <i>access</i> is a read or write of up to 64 KiB at a disk.
+ * One server's report to the data planner on its disks, its links and the volumes in use. Its lists are bounded, whatever the number of volumes and servers. Rates are per second; an <i>access</i> is a read or write of up to 64 KiB at a disk.
  *
  * @param latePeers the servers that answer it much later than the others do
  * @param link the last probe of its link to the other servers, in bytes; 0 if the server stalled
@@ -46,7 +45,7 @@ public record ServerReport(
   }
 
   /**
-   * What a part did while a probe kept it busy.
+   * The speed of a disk or a link, measured while a probe kept it busy.
    *
    * @param rate in all, with the hosts' work, which may be of an easier kind
    * @param provenRate as far as the probe's own work bears that out
@@ -68,7 +67,7 @@ public record ServerReport(
       this(rate, rate, ageSeconds);
     }
 
-    /** Of a disk that did so many accesses in the busier direction. */
+    /** The speed of a disk that did this many accesses in the busier direction. */
     public static Speed of(Work work, long accesses, double ageSeconds) {
       return new Speed(accesses / work.seconds, work.provenRate(accesses), ageSeconds, work, false);
     }
@@ -101,7 +100,7 @@ public record ServerReport(
     /** An idle disk with a quota may do the work of this much time at once. */
     private static final double BURST_SECONDS = 0.1;
 
-    /** The rate that the disk surely keeps up, if it did so many accesses during the probe. */
+    /** The rate that the disk surely keeps up, if it did this many accesses during the probe. */
     double provenRate(long accesses) {
       return Math.min(accesses, ACCESSES_OF_A_STEP * steps) / (seconds + BURST_SECONDS);
     }
@@ -165,8 +164,8 @@ public record ServerReport(
 
   /**
    * @param name of a volume or a published snapshot
-   * @param waiting the mean number of its commands under way, without those that a limit holds.
-   *     With no IOPS, those that have waited for the whole round
+   * @param waiting the mean number of its commands in flight, without those that a limit holds.
+   *     With no IOPS, those that have waited for the whole interval
    * @param mount null for a snapshot
    */
   public record VolumeLoad(

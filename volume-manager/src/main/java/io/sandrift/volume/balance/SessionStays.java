@@ -14,9 +14,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches where each volume's sessions stay, and says when its primaries are to be gathered there,
- * or striped again. Sessions move within seconds, and data at most once a day, so neither chases
- * the other. Times are in seconds. Used by one thread.
+ * Tracks on which server each volume's sessions stay, and decides when its primaries are to be gathered on that server, or striped again. Sessions move within seconds, and data at most once a day, so neither chases the other. Times are in seconds. Used by one thread.
+ *
+ * <p>See docs/decisions/0019-home-servers.md.
  */
 final class SessionStays {
 
@@ -96,7 +96,7 @@ final class SessionStays {
       return locality == Locality.LOCAL && isFirstHome ? Round.PATIENCE_SECONDS : LONG_STAY;
     }
 
-    /** A search that finds no shifts is repeated ever more rarely. */
+    /** A search that finds no moves is repeated ever more rarely. */
     void searched(boolean hasFound, double now) {
       hasBegun = hasFound;
       if (hasFound) {

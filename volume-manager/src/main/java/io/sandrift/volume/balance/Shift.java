@@ -2,14 +2,14 @@ package io.sandrift.volume.balance;
 
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
 
-/** A copy goes to another disk; or, for {@link Goal#LEAD}, only the primary role does. */
+/** A move of a replica to another disk, as decided by the data planner. For {@link Goal#LEAD}, only the primary role moves. */
 public record Shift(CopyLoad copy, Part from, Part to, Goal goal) {
 
   public enum Goal {
     SLOW("it is slow"),
     CLASS("the volume asks for another class of disk"),
     SPACE("other disks are emptier"),
-    HEAT("hosts wait for it while other disks have time"),
+    HEAT("hosts wait for it while other disks are less busy"),
     LOCALITY("the volume is gathered at its host's server, or striped again"),
     LEAD("it answers more than its share of reads");
 

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds slow parts, and decides which are avoided. Used by one thread.
+ * Detects slow disks and servers ("parts"), and decides which of them are avoided. Used by one thread.
  *
  * <pre>
  *  normal ──hosts wait 10 s, a test agrees──▶ avoided ──they still wait, a second test──▶ pressing
@@ -25,9 +25,9 @@ import java.util.stream.IntStream;
  *     └──a later test finds it well, or hosts ask no more than it can do
  * </pre>
  *
- * <p>Waits alone can't tell a slow part from a busy one: a disk with a quota of IOPS answers at
- * once until it reaches the quota. So a suspect and some of its kind are each kept busy for a
- * moment. A busy part then does as much as the others, and a slow one less than a third.
+ * <p>Waits alone can't tell a slow part from a busy one: a disk with a quota of IOPS answers at once until it reaches the quota. So a suspect and some others of its kind are each kept busy for a moment by a probe. A busy part then does as much as the others, and a slow one less than a third.
+ *
+ * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
 final class SlowParts {
 
@@ -41,10 +41,10 @@ final class SlowParts {
   private static final int FIRST_HOLD_SECONDS = 60;
   private static final int LONGEST_HOLD_SECONDS = 7200;
 
-  /** A part is tried again after so many holds in which nobody waited, if it can bear its share. */
+  /** A part is tried again after this many hold periods in which no host waited, if it can handle its share of the load. */
   private static final int QUIET_HOLDS = 2;
 
-  /** A server's share is only estimated, so it is tried after so many in any case. */
+  /** A server's share is only estimated, so it is tried again after this many hold periods in any case. */
   private static final int QUIET_HOLDS_OF_A_SERVER = 5;
 
   /** A disk that is this much slower than its kind is failing, however little hosts ask. */
@@ -186,7 +186,7 @@ final class SlowParts {
   private void retest(SlowPart known, PartReading reading, List<PartReading> kind, Round round) {
     History history = history(known.part());
     if (Double.isNaN(history.slowAt)) {
-      history.slowFrom(round.now); // an earlier master has named it
+      history.slowFrom(round.now); // an earlier master has marked it slow
     }
     List<PartReading> others = others(reading, kind);
     if (isFastEnough(known, others, round)) {

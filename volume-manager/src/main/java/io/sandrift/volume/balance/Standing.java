@@ -3,7 +3,7 @@ package io.sandrift.volume.balance;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** How the copies on a part are used. */
+/** How the replicas on a disk or server are used, depending on whether the planner has found it slow. */
 public enum Standing {
   NORMAL,
   /** They get every write, but lead and answer reads only where no other copy can. */

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The cluster in one round of the planner.
+ * The state of the cluster that one run of the data planner works from: the servers' reports, the absent servers, and the moves in progress.
  *
  * @param sites the running servers
  * @param absent the servers that hold copies and don't report, or are in maintenance
- * @param isMoving whether a plan or the planner's last moves are still under way
- * @param underWay the shifts that have their places, and are being carried out
+ * @param isMoving whether a plan or the planner's last moves are still in progress
+ * @param underWay the replica moves that are being carried out
  */
 public record Survey(
     List<ServerReport> reports,
@@ -25,7 +25,7 @@ public record Survey(
     boolean isMoving,
     List<Shift> underWay) {
 
-  /** A survey without shifts of this master. */
+  /** Creates an input in which this master has no moves in progress. */
   public Survey(
       List<ServerReport> reports,
       Map<ServerId, Site> sites,
@@ -74,7 +74,7 @@ public record Survey(
         || disks().stream().anyMatch(disk -> !disk.works() && !disk.part().server().equals(server));
   }
 
-  /** Whether no repair is under way or due, which would go before balance. */
+  /** Whether no repair is in progress or due. Repairs take priority over balancing. */
   boolean isWhole() {
     return absent.isEmpty() && reports.stream().noneMatch(ServerReport::lacksCopies);
   }

@@ -18,17 +18,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Hands a lineage's primary roles to its copies in the zone where all its sessions stay. That
- * copies nothing, so it needn't wait for moves or repairs. Times are in seconds. Used by one
- * thread.
- */
+/** Moves a lineage's primary roles to its replicas in the zone where all its sessions are, so that reads stay within that zone. That copies no data, so it needn't wait for moves or repairs. Times are in seconds. Used by one thread. */
 final class ZoneStays {
 
   private static final double STAY = 60;
   private static final double REST = 600;
 
-  /** A report lists all its copies of so many lineages, and must fit into one message. */
+  /** A report lists all its replicas of up to this many lineages, and must fit into one message. */
   private static final int MOST_AT_ONCE = 6;
 
   private static final class Stay {
@@ -79,7 +75,7 @@ final class ZoneStays {
   private final Map<VolumeId, Stay> stays = new LinkedHashMap<>();
   private List<VolumeId> wanted = List.of();
 
-  /** The lineages of which the next survey is to list all copies. */
+  /** The lineages whose replicas the next reports are to list in full. */
   List<VolumeId> wanted() {
     return wanted;
   }
@@ -111,7 +107,7 @@ final class ZoneStays {
   }
 
   /**
-   * @param others the round's other shifts, whose partitions are left alone
+   * @param others the other moves of this run, whose partitions are left alone
    */
   List<Shift> next(Set<Part> slow, List<Shift> others, Round round) {
     List<Shift> shifts = new ArrayList<>();
@@ -136,7 +132,7 @@ final class ZoneStays {
     return shifts;
   }
 
-  /** Deals the roles out, where a partition has several copies in the zone. */
+  /** Plans the handovers. Where a partition has several replicas in the zone, the roles are spread evenly over them. */
   private static List<Shift> search(
       VolumeId lineage, String zone, Layout layout, Set<Partition> taken) {
     List<Shift> shifts = new ArrayList<>();
@@ -163,7 +159,7 @@ final class ZoneStays {
     return shifts;
   }
 
-  /** Logs the decision, and returns the shifts if the mode allows them. */
+  /** Logs the decision, and returns the moves if the mode allows them. */
   private static List<Shift> announce(Stay stay, List<Shift> shifts, Round round) {
     stay.searched(round.now);
     if (shifts.isEmpty()) {

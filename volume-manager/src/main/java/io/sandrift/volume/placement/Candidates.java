@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The servers that a new volume may be placed at; at least one. Pure.
+ * The servers on which a new volume may be placed, with their weights and free space; there is at least one. It narrows them down, and places the volume's partitions on them. Does no I/O.
  *
  * @param areFreeBytes false if the weights are the servers' settings
  */
@@ -54,7 +54,7 @@ public record Candidates(
 
   /**
    * Leaves out nearly full servers, unless that would cost a copy. Leaves out slow ones, and those
-   * without the volume's class of disk, unless that would cost a zone too, or the others lack room.
+   * without the volume's class of disk, unless that would cost a zone too, or the others lack free space.
    */
   public List<PartitionEntry> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
     Predicate<Set<ServerId>> areEnough =
@@ -127,7 +127,7 @@ public record Candidates(
         && HomeServer.hasRoom(space.freeIn(diskClass).getOrDefault(home, 0L), volume.sizeBytes());
   }
 
-  /** Draws by weight among the servers that have room. */
+  /** Draws by weight among the servers that have enough free space. */
   private Optional<ServerId> homeServer(
       LineageSpec volume, String diskClass, Map<ServerId, Double> chosen) {
     if (volume.locality() != Locality.LOCAL) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The free bytes of some servers, by class of disk. Pure. */
+/** The free bytes of some servers in each class of disk, from which the class for a new volume is chosen. Does no I/O. */
 public record ClassSpace(Map<ServerId, Map<String, Long>> byServer) {
   public static final ClassSpace UNKNOWN = new ClassSpace(Map.of());
 
@@ -24,7 +24,7 @@ public record ClassSpace(Map<ServerId, Map<String, Long>> byServer) {
         .toList();
   }
 
-  /** The servers that have room in a class, with their free bytes there. */
+  /** The servers that have free space in a class, with their free bytes there. */
   public Map<ServerId, Long> freeIn(String diskClass) {
     Map<ServerId, Long> free = new HashMap<>();
     byServer.forEach((server, its) -> free.put(server, its.getOrDefault(diskClass, 0L)));
@@ -34,7 +34,7 @@ public record ClassSpace(Map<ServerId, Map<String, Long>> byServer) {
 
   /**
    * The class for a new volume: its own, or the fastest that could hold all of it, or else the one
-   * with most room. Empty if there is nothing to choose, or too few servers have the class.
+   * with most free space. Empty if there is nothing to choose, or too few servers have the class.
    *
    * @param areEnough whether these servers can hold the volume's copies
    */

@@ -14,15 +14,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Places all copies of a new volume. Pure, and the same for the same volume and servers.
+ * Chooses the servers for all replicas of a new volume. It does no I/O, and gives the same result for the same volume and servers.
  *
- * <p>A volume is <i>narrow</i>: it uses six servers for each TiB or part of one, however large the
- * cluster is. So a lost server is in few maps, and a login reaches few servers. Each volume draws
- * its own servers by weight, which keeps the cluster even. It takes further servers only to keep a
- * partition's copies on different servers and in different zones.
+ * <p>A volume is <i>narrow</i>: it uses six servers for each TiB or part of one, however large the cluster is. So a lost server is in few maps, and a login reaches few servers. Each volume picks its own servers at random by weight, which keeps the cluster even. It takes further servers only to keep a partition's replicas on different servers and in different zones.
  *
- * <p>In a larger cluster its servers form groups, such as three pairs, and a partition stays within
- * one group. A lost server then has one heir in each map, and no two servers compete to change it.
+ * <p>In a larger cluster its servers form groups, such as three pairs, and a partition stays within one group. A lost server then has one successor in each map, and no two servers compete to change that map.
  */
 public final class FirstPlacement {
 
@@ -72,7 +68,7 @@ public final class FirstPlacement {
   /**
    * Like {@link #of}, for servers whose weights are their free bytes. The volume uses all servers
    * if they are few, since the luck of the draw would fill a small one early. It also does if a
-   * drawn server has no room for its share.
+   * drawn server has no space for its share.
    */
   public static List<PartitionEntry> byFreeSpace(
       LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites, ClusterSpace space) {
@@ -103,7 +99,7 @@ public final class FirstPlacement {
     return placement.follow(Collections.nCopies(volume.partitions(), home), placed, Map.of());
   }
 
-  /** Whether each server, whose weight is its free bytes, has room for its full copies. */
+  /** Whether each server, whose weight is its free bytes, has space for its full copies. */
   static boolean fits(
       List<PartitionEntry> entries, LineageSpec volume, Map<ServerId, Topology.Site> sites) {
     double partitionBytes = (double) volume.sizeBytes() / volume.partitions();

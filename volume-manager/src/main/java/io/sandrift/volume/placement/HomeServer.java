@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A volume's home server is the preferred primary of more than three quarters of its partitions.
- * Only the partition map records it, and a failover or a drain doesn't change it. Pure.
+ * The rules for a volume's home server, which is the preferred primary of more than three quarters of its partitions. Only the partition map records it, and a failover or a drain doesn't change it. Does no I/O.
+ *
+ * <p>See docs/decisions/0019-home-servers.md.
  */
 public final class HomeServer {
 
@@ -24,7 +25,7 @@ public final class HomeServer {
 
   private HomeServer() {}
 
-  /** Whether a server has room to be the home server of a volume of this full size. */
+  /** Whether a server has enough free space to be the home server of a volume of this full size. */
   public static boolean hasRoom(long freeBytes, long sizeBytes) {
     return sizeBytes <= freeBytes / VOLUMES_TO_FIT;
   }

@@ -18,10 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * What follows if servers or a disk are lost for good. It lets the real {@link ReplicaPolicy}
- * rebuild every partition on paper. Pure.
- */
+/** Predicts what would happen if servers or a disk were lost permanently: which volumes would stop, wait or stay degraded, and how much data would be copied. It simulates the rebuild of every partition with the real {@link ReplicaPolicy}. Does no I/O. */
 public final class LossForecast {
 
   /**
@@ -39,7 +36,7 @@ public final class LossForecast {
   /** The lineages whose writes would wait for a rebuild. */
   public final Set<VolumeId> waiting = new HashSet<>();
 
-  /** The lineages whose copies can't be rebuilt, for lack of room or of servers. */
+  /** The lineages whose copies can't be rebuilt, for lack of space or of servers. */
   public final Set<VolumeId> unmended = new HashSet<>();
 
   /** The bytes that would be copied to each server. */
@@ -59,7 +56,7 @@ public final class LossForecast {
     this.servers = servers.afterRemovals(space.servers().keySet());
     this.space = space;
     this.ranking = servers.ranking(space);
-    // As in a real rebuild, the volumes that are soonest whole go first.
+    // As in a real rebuild, the volumes that are quickest to rebuild go first.
     volumes.stream()
         .sorted(
             Comparator.comparingLong(
@@ -131,7 +128,7 @@ public final class LossForecast {
     return copies > 0 && copies < volume.spec.replicas();
   }
 
-  /** Returns false if servers could take a copy, but none has room. */
+  /** Returns false if servers could take a copy, but none has enough free space. */
   private boolean rebuild(
       Stored volume, int partition, List<PartitionEntry> entries, List<Arrival> arrivals) {
     int wanted = volume.spec.replicas();

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The next action of a partition's primary. */
+/** The next action that a partition's primary takes to bring the partition's replicas to where they belong, as decided by {@link ReplicaPolicy}. */
 public sealed interface PlacementStep {
 
   /** Do nothing until the entry, the servers or the requested placement change. */
@@ -15,7 +15,7 @@ public sealed interface PlacementStep {
   /** Do nothing yet, but check again later. */
   record Wait() implements PlacementStep {}
 
-  /** Hands the primary role to another member of the set. */
+  /** Hands the primary role to another in-sync replica. */
   record HandOver(ServerId to) implements PlacementStep {}
 
   /** Drops replicas, or changes their order. Copies nothing. */
@@ -24,7 +24,7 @@ public sealed interface PlacementStep {
   /**
    * Makes a new replica.
    *
-   * @param candidates at least one, the best first; the first candidate with room gets the replica
+   * @param candidates at least one, the best first; the first candidate with enough free space gets the replica
    * @param place the new replica's index among the replicas; the replica at that index goes to the
    *     tail
    */

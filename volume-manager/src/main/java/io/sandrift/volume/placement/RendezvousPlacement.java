@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Weighted rendezvous hashing within even shares. The number of a volume's partitions that a server
+ * Assigns a volume's partitions to servers by weighted rendezvous hashing, constrained to even shares. The number of a volume's partitions that a server
  * gets is its share by weight, rounded down or up; over many volumes the mean is exactly the share.
  * Scores decide which partitions it gets. They depend only on the volume, the partition, the server
  * and a weight.

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a partition's replicas to where they belong, one step at a time.
+ * Decides the next step that brings a partition's replicas to where they belong, such as rebuilding a lost replica, following a plan, or handing over the primary role.
  *
  * <p>The first {@code wanted} replicas are the <i>target</i>, the others the <i>tail</i>. A new
  * replica takes the place of the old replica, which goes to the tail. The tail is dropped once all
- * of the target is in the set, so no step costs a copy that is needed.
+ * of the target is in sync, so no step costs a copy that is needed.
  *
  * <pre>
  *  c replaces a:   a b  ──build──▶  (c) b | a  ──join──▶  c b | a  ──hand over, drop──▶  c b
@@ -253,7 +253,7 @@ public final class ReplicaPolicy {
   }
 
   /**
-   * A replica whose server has gone doesn't count, because it is about to be taken out of the set.
+   * A replica whose server has gone doesn't count, because it is about to be taken out of the in-sync set.
    */
   private boolean isInSync(ServerId server) {
     return entry.inSync().contains(server) && servers.isPresent(server);

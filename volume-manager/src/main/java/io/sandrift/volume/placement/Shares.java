@@ -11,11 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Orders servers for one more replica of a volume, so that each comes near its share. A {@linkplain
- * FirstPlacement narrow} volume stays narrow: it is shared among six servers, and the others rank
- * last.
- */
+/** Ranks the servers that could take one more replica of a volume, so that each gets close to its fair share of the volume. A {@linkplain FirstPlacement narrow} volume stays narrow: it is shared among six servers, and the others rank last. */
 public final class Shares {
 
   /** The fraction of its share that a server counts as lacking even when it has its full share. */

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A primary's knowledge of a partition.
+ * What a partition's primary knows about the partition when {@link ReplicaPolicy} decides the next placement step.
  *
  * @param wanted how many replicas its volume asks for
- * @param overdue replicas that have been out of the set for too long, without catching up
+ * @param overdue replicas that have been out of sync for too long, without catching up
  * @param isSteady whether the entry has been the same for some seconds
  * @param moves this partition's moves in a running plan, including finished moves
- * @param slow the servers whose copy is on a slow part, or would be
+ * @param slow the servers whose copy is on a slow disk or server, or would be
  * @param withoutClass the servers that lack the volume's class of disk
  */
 public record Situation(
@@ -28,7 +28,7 @@ public record Situation(
     Set<ServerId> withoutClass,
     CopySize size) {
 
-  /** Creates the situation of an empty partition, without slow parts or classes of disk. */
+  /** Creates the situation of an empty partition, without slow disks or classes of disk. */
   public Situation(
       int partition,
       PartitionEntry entry,

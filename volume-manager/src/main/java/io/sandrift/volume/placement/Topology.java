@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The servers, as placement sees them.
+ * The cluster's servers as replica placement sees them: which are running, absent or draining, and their zones and weights.
  *
  * @param present the servers that are registered now
  * @param away the servers that hold replicas and aren't registered
@@ -78,14 +78,14 @@ public record Topology(
     return away.stream().filter(id -> !hasLeft(id) && !rebuilt.contains(id)).sorted().toList();
   }
 
-  /** The servers that run, or are missed. */
+  /** The servers that are running or absent. */
   public Set<ServerId> all() {
     Set<ServerId> all = new HashSet<>(present.keySet());
     all.addAll(away);
     return all;
   }
 
-  /** As it is once these servers have stopped. */
+  /** The topology after these servers have stopped. */
   public Topology without(Set<ServerId> lost) {
     Map<ServerId, Site> running = new HashMap<>(present);
     running.keySet().removeAll(lost);
@@ -94,7 +94,7 @@ public record Topology(
     return new Topology(running, missed, draining, removed, rebuilt);
   }
 
-  /** As it is once all absent servers have been removed, and only these take copies. */
+  /** The topology after all absent servers have been removed, in which only the given servers take replicas. */
   Topology afterRemovals(Set<ServerId> takers) {
     Set<ServerId> others = all();
     others.removeIf(server -> takers.contains(server) && isAvailable(server));

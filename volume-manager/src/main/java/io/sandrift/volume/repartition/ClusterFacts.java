@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The input of a plan.
+ * The snapshot of the cluster's servers and volumes from which a repartition plan is made.
  *
  * @param servers the live servers, each once
  * @param volumes all volumes, each once

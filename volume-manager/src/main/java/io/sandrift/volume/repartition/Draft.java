@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A plan under construction: the proposed server for each copy. Used by one thread.
+ * A repartition plan under construction: the proposed server for each replica. Used by one thread.
  *
  * <p>Free space is counted conservatively. A server that gives a partition away gets the space back
  * only when the move has ended and its slots are zeroed. So that space never counts as free,
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class Draft {
 
-  /** Identifies a copy by its position in the standing; copy 0 is the preferred primary's. */
+  /** Identifies a copy by its position in the {@link ClusterFacts}; copy 0 is the preferred primary's. */
   record Place(int volume, int partition, int copy) {}
 
   private final ClusterFacts standing;
@@ -43,14 +43,14 @@ final class Draft {
   /** The disks of one class at a server; all of its disks for the empty name. */
   private record Pool(ServerId server, String diskClass) {}
 
-  /** What optional moves may still bring, as far as the servers tell. */
+  /** The bytes that optional moves may still add to each pool, where the servers report that. */
   private final Map<Pool, Long> spare = new HashMap<>();
 
   private final Map<ServerId, ServerFacts> servers = new TreeMap<>();
 
   private final Ranking ranking;
 
-  /** Of the servers that stay; they add up to 1. */
+  /** The share of each server that stays; the shares add up to 1. */
   private final Map<ServerId, Double> shares;
 
   Draft(ClusterFacts standing, PlanRequest request) {

@@ -6,7 +6,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 
 /**
- * One copy of a partition goes from one server to another.
+ * One step of a repartition plan: a partition's replica moves from one server to another.
  *
  * @param volume the name of the lineage when the plan was made
  * @param volumeId of the lineage

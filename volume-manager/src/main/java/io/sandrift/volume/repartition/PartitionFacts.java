@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A partition, as the planner sees it.
+ * A partition's replicas, size and load, as input for a repartition plan.
  *
  * @param owner its primary; may be a server that isn't alive
  * @param usedBytes the extents of one copy

@@ -6,7 +6,7 @@ import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.util.List;
 
-/** A {@link Plan} as JSON, for the admin API and for files. */
+/** Encodes and decodes a repartition {@link Plan} as JSON, for the admin API and for files. */
 public final class PlanJson {
 
   /** The format that this version writes, and the newest that it reads. */

@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plan that runs, or has run.
+ * A repartition plan that is running or has run, with its state, as stored in ZooKeeper.
  *
  * @param id a number, counted up over the cluster's life
  * @param plan the plan; the reversed plan while it is being undone

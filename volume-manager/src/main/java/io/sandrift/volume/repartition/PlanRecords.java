@@ -26,7 +26,7 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plans in ZooKeeper: {@code /sandrift/repartition/<id>}, with an ephemeral report beneath for
+ * Stores the running and finished repartition plans in ZooKeeper, as {@code /sandrift/repartition/<id>}, with an ephemeral report beneath for
  * each server that makes moves. A volume has one plan at a time. A record holds only the goal; the
  * partition maps show the progress.
  *

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The goal of a plan.
+ * What an administrator wants a repartition plan to achieve: servers to add or remove, and what to rebalance.
  *
  * @param add servers that are to get their share
  * @param remove servers that are to be emptied

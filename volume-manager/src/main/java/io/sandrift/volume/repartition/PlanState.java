@@ -1,7 +1,7 @@
 package io.sandrift.volume.repartition;
 
 /**
- * The states of a plan.
+ * The states of a repartition plan.
  *
  * <pre>
  *   RUNNING ◀──▶ PAUSED          a move that can't be made ──▶ FAILED

@@ -1,6 +1,6 @@
 package io.sandrift.volume.repartition;
 
-/** The result of making a plan. */
+/** The result of making a repartition plan: either the plan, or the reason why none is possible. */
 public sealed interface Planning {
 
   /** A plan was made. It has no moves if nothing needs to change. */

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Estimates a draft's effect on the servers' pressures.
+ * Estimates how a draft repartition plan would change each server's pressure, its normalised load.
  *
  * <p>A server's pressure is attributed to its partitions, in proportion to their operations. A
  * moving partition takes its part along, scaled by the two servers' weights: a tenth of one server

@@ -1,6 +1,6 @@
 package io.sandrift.volume.repartition;
 
-/** The quantity that a plan balances among the servers that stay. */
+/** The quantity that a repartition plan balances among the servers that stay. */
 public enum Rebalance {
   /** Nothing beyond the moves that joining and leaving servers need. */
   NONE,

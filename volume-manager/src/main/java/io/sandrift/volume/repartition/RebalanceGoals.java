@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The two goals of {@code --rebalance}, for the planner's search. Each adds moves to a draft. */
+/** Adds to a draft repartition plan the moves for the two goals of {@code --rebalance}: even use of capacity, and even load. */
 final class RebalanceGoals {
 
   /** Pressure below which requests don't wait. */
   private static final double LOW = 0.3;
 
-  /** A server is relieved while its pressure is this many times the mean. */
+  /** Load is moved off a server while its pressure is at least this many times the mean. */
   private static final double IMBALANCE = 1.15;
 
   private static final double LEAST_GAIN = 0.01;

@@ -3,7 +3,7 @@ package io.sandrift.volume.repartition;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * A plan's effect on one server.
+ * A repartition plan's expected effect on one server's partitions, used space and load.
  *
  * @param partitionsBefore of all volumes
  * @param usedBytesBefore in extents of its partitions

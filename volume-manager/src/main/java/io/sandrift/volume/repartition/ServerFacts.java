@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A live server, as the planner sees it.
+ * A live server's weight, space and load, as input for a repartition plan.
  *
  * @param weight its share of partitions relative to other servers, greater than 0
  * @param capacityBytes its store's total capacity

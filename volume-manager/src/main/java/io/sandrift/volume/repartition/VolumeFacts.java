@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A volume, as the planner sees it.
+ * A volume's partitions and disk class, as input for a repartition plan.
  *
  * @param partitions by number
  * @param diskClass that it is pinned to; empty for any

@@ -19,10 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntToDoubleFunction;
 
-/**
- * The planner with servers of one disk each, which report what a test says. Hosts wait for the
- * first disk. Shifts stay under way until the test ends them.
- */
+/** A test harness that runs the data planner on servers of one disk each, which report what the test specifies. Hosts wait for the first disk. Replica moves stay in progress until the test ends them. */
 final class ThreeDisks {
   static final long CAPACITY = 1000;
   static final VolumeId VOLUME = new VolumeId(new UUID(0, 1));

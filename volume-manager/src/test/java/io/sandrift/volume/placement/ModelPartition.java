@@ -20,7 +20,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A partition whose primary does what the policy says. Servers and zones are letters. */
+/** A simulated partition whose primary carries out each step that {@link ReplicaPolicy} decides. Servers and zones are named by letters. */
 final class ModelPartition {
 
   static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));
@@ -108,7 +108,7 @@ final class ModelPartition {
     return false;
   }
 
-  /** Goes on until nothing is left to do; returns each state on the way as "replicas/set". */
+  /** Runs until nothing is left to do; returns each intermediate state as "replicas/set". */
   List<String> settle() {
     List<String> states = new ArrayList<>();
     while (step() || join()) {

@@ -52,11 +52,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Servers whose copies go where the real ranking, policy, plans and planner say. A server's disks
- * are equally large, and it spreads its copies over them. Copying takes no time, but the primaries
- * choose by the figures of a round's beginning.
- */
+/** A simulated cluster whose replicas are placed by the real ranking, replica policy, plans and planner. A server's disks are equally large, and it spreads its replicas over them. Copying takes no time, but the primaries choose by the figures from the beginning of each step. */
 final class Site {
   static final int PARTITIONS = 16;
   private static final int ROUND_SECONDS = 40;
