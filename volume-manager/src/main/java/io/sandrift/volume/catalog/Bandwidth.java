@@ -4,7 +4,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Rates as people type them: {@code 100MiB/s}, {@code 100MiB}, {@code 1Gbit/s}, {@code 800Mbps}.
+ * Parses a bandwidth as users type it, such as {@code 100MiB/s}, {@code 100MiB}, {@code 1Gbit/s} or {@code 800Mbps}.
  */
 public final class Bandwidth {
 
@@ -15,7 +15,7 @@ public final class Bandwidth {
   private Bandwidth() {}
 
   /**
-   * Returns the bytes for each second.
+   * Returns the rate in bytes per second.
    *
    * @throws IllegalArgumentException if the text is no rate, or may mean bits as well as bytes
    */

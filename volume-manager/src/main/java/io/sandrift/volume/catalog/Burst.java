@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How far and how long a volume that has rested may exceed its limits: {@code 2x:60s}.
+ * A burst allowance: by what factor, and for how long, a volume may exceed its IOPS and bandwidth limits after it has stayed below them. Users write it as {@code 2x:60s}.
  *
  * @param factor 1 for no burst
  */
@@ -47,7 +47,7 @@ public record Burst(double factor, int seconds) {
             .formatted(text));
   }
 
-  /** What a whole burst uses beyond the limit, in seconds of that limit. */
+  /** The credit that a full burst consumes beyond the limit, in seconds of I/O at the limit. */
   public double creditSeconds() {
     return (factor - 1) * seconds;
   }

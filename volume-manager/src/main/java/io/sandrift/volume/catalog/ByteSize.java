@@ -94,7 +94,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
         + NAMES[unit];
   }
 
-  /** As a rate that a user has set. Whole megabytes stay decimal: {@code 200MB/s}. */
+  /** Formats this size as a rate that a user has set. Whole megabytes stay decimal: {@code 200MB/s}. */
   public String perSecond() {
     boolean isDecimal = bytes % 1_000_000 == 0 && bytes % (1 << 20) != 0;
     return (isDecimal ? bytes / 1_000_000 + "MB" : toString()) + "/s";
@@ -107,7 +107,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
   }
 
   /**
-   * The next size from this one on that is a whole number of blocks.
+   * Rounds this size up to a whole number of blocks.
    *
    * @throws IllegalArgumentException if there is none below 8 EiB
    */

@@ -23,13 +23,13 @@ public enum CacheMode {
     return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 
-  /** As users, the API and the catalog write it. */
+  /** The mode's name as users, the API and the catalog spell it. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**
-   * @param isFlushing false for a host that takes every acknowledged write for durable
+   * @param isFlushing false for a host that never flushes, because it assumes that every acknowledged write is durable
    */
   public boolean writesThrough(boolean isFlushing) {
     return this == WRITE_THROUGH || (this == AUTO && !isFlushing);

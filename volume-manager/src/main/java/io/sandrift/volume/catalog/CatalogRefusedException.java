@@ -1,6 +1,8 @@
 package io.sandrift.volume.catalog;
 
-/** The catalog answers, but its state forbids the request. */
+/**
+ * Thrown when the volume catalog is reachable, but its current state forbids the request.
+ */
 public final class CatalogRefusedException extends CatalogException {
 
   public CatalogRefusedException(String message) {

@@ -26,30 +26,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The marks that deleted volumes leave in ZooKeeper, and the end of these marks.
+ * Reads and garbage-collects the tombstones (deletion marks) that deleted volumes leave in ZooKeeper.
  *
- * <p>Only a mark allows a server to free a volume's data. Absence from the catalog is not enough,
- * since the catalog may be outdated or the wrong one. So a mark stays while some server may not
- * have read it:
+ * <p>A server may free a volume's data only if it finds the volume's mark. Absence from the catalog is not enough, since the catalog may be outdated or belong to another cluster. So a mark stays for as long as some server may not have read it:
  *
  * <pre>
- *   the volume is deleted ─▶ /sandrift/deleted/&lt;volume id&gt;, which names the servers of its partitions
- *   each server frees, and then says up to which of ZooKeeper's changes ─▶ /sandrift/data/&lt;server&gt;/freed
- *   one server removes the marks that all are past, with all else that is kept under the volume's id
- *   the latest ids of removed marks stay, for disks that come back from an image ─▶ /sandrift/freed
+ *   1. a volume is deleted ─▶ /sandrift/deleted/&lt;volume id&gt;, which lists the servers that held its partitions
+ *   2. each server frees the data, and records the last zxid that it has processed ─▶ /sandrift/data/&lt;server&gt;/freed
+ *   3. one server removes the marks that all servers have processed, and all other znodes under those volumes' ids
+ *   4. the ids of the latest removed marks are kept, for disks that are restored from an image ─▶ /sandrift/freed
  * </pre>
  *
- * <p>A server that is away is waited for without a limit if it had partitions of the volume when
- * that was deleted. It may have others' as well, of a move that its end interrupted; for those it
- * is waited for {@link #LEFTOVERS_LIMIT}. So there are never more marks than volumes that servers
- * which are away have data of, and what was deleted in that time.
+ * <p>A mark waits indefinitely for an offline server that held partitions of the volume when it was deleted. Any other offline server may still have orphaned data of the volume, from a move that was interrupted when the server stopped; the mark waits {@link #LEFTOVERS_LIMIT} for such a server. So the number of marks is bounded by the volumes that have data on offline servers, plus the volumes deleted within that time.
  *
- * <p>{@link #sweep} and {@link #rest} are called by one thread, the others by any; all block on
- * ZooKeeper.
+ * <p>{@link #sweep} and {@link #rest} must be called by one thread, the other methods by any. All block on ZooKeeper.
  */
 public final class DeletionMarks {
 
-  /** Where a znode stays for each server that has, or had, a data directory. */
+  /** The parent path that keeps a znode for each server that has, or had, a data directory. */
   public static final String SERVERS = ZnodeTree.DATA.path();
 
   static final String MARKS = ZnodeTree.DELETED.path();
@@ -59,7 +53,7 @@ public final class DeletionMarks {
   /** How many ids of removed marks are kept. Each takes a line of 37 bytes. */
   private static final int FREED_KEPT = 4096;
 
-  /** How long leftovers are reckoned with at a server that is away. */
+  /** How long a mark is kept for an offline server that may have orphaned data of the volume. */
   static final Duration LEFTOVERS_LIMIT = Duration.ofDays(30);
 
   /** Deleting a mark takes 80 bytes of a transaction; ZooKeeper accepts a million. */
@@ -70,7 +64,7 @@ public final class DeletionMarks {
   /**
    * One mark, which never changes.
    *
-   * @param at the change of ZooKeeper that made it
+   * @param at the zxid of the transaction that created it
    * @param holders the servers that had partitions of the volume; empty if that isn't known
    */
   private record Mark(long at, long madeMillis, Set<String> holders) {}
@@ -92,7 +86,7 @@ public final class DeletionMarks {
     return MARKS + "/" + id;
   }
 
-  /** What a new mark holds. */
+  /** Encodes the data of a new mark's znode. */
   static byte[] content(Set<String> holders) {
     return holders.stream()
         .sorted()
@@ -101,8 +95,7 @@ public final class DeletionMarks {
   }
 
   /**
-   * Marks those lineages again that are known to be deleted, because a server has their data once
-   * more. An old ZooKeeper knows fewer deletions, never more.
+   * Recreates the marks of those lineages that are known to be deleted, because their data have reappeared on a server. This is safe with an outdated ZooKeeper, which can only know fewer deletions, never more.
    */
   public void renew(Set<VolumeId> lineages, ServerId holder) {
     Set<String> freed = freedIds();
@@ -122,7 +115,7 @@ public final class DeletionMarks {
     }
   }
 
-  /** The oldest comes first. */
+  /** Returns the ids of the latest removed marks, the oldest first. */
   private Set<String> freedIds() {
     Set<String> ids = new LinkedHashSet<>();
     Znodes.find(zookeeper, FREED)
@@ -139,7 +132,7 @@ public final class DeletionMarks {
     zookeeper.create().orSetData().forPath(FREED, latest.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The number of the last change to the marks; 0 if there never was one. */
+  /** The zxid of the last creation or removal of a mark; 0 if there never was one. */
   public long latest() {
     return asking(
         () -> {
@@ -148,7 +141,7 @@ public final class DeletionMarks {
         });
   }
 
-  /** Selects the deleted volumes. */
+  /** Returns those of the given volumes that have a deletion mark. */
   public Set<VolumeId> among(Set<VolumeId> volumes) {
     return asking(
         () -> {
@@ -172,9 +165,9 @@ public final class DeletionMarks {
   }
 
   /**
-   * Records that the server has freed all volumes deleted up to that change.
+   * Records that the server has freed all volumes deleted up to that zxid.
    *
-   * @param latest what {@link #latest} said before the server looked
+   * @param latest what {@link #latest} returned before the server checked for marks
    */
   public void confirm(ServerId server, long latest) {
     byte[] number = Long.toString(latest).getBytes(StandardCharsets.US_ASCII);
@@ -191,8 +184,8 @@ public final class DeletionMarks {
    * Removes the marks that no server needs any more.
    *
    * @param present the servers that run now
-   * @param hasLeft whether a server that is away was emptied for good
-   * @return how many are left
+   * @param hasLeft whether an offline server was drained and has left permanently
+   * @return the number of marks that remain
    */
   public int sweep(Set<ServerId> present, Predicate<ServerId> hasLeft) {
     return asking(
@@ -205,7 +198,7 @@ public final class DeletionMarks {
           List<Server> servers = servers(present, hasLeft);
           List<String> over =
               marks.entrySet().stream()
-                  // Not at first sight: a server that is late with the volume's creation meets it.
+                  // Keep a new mark for one more sweep, so that a server which processes the volume's creation late still finds it.
                   .filter(mark -> seenBefore.contains(mark.getKey()))
                   .filter(
                       mark -> servers.stream().noneMatch(server -> needs(server, mark.getValue())))
@@ -226,14 +219,14 @@ public final class DeletionMarks {
     return asking(() -> children(SERVERS).stream().map(ServerId::new).toList());
   }
 
-  /** Another server sweeps. */
+  /** Drops the cached marks. Called when another server is responsible for sweeping. */
   public void rest() {
     marks.clear();
     listedAt = 0;
   }
 
   /**
-   * @param freed up to which change it has freed what was deleted
+   * @param freed the zxid up to which the server has freed the deleted volumes
    */
   private record Server(String id, long freed, boolean isPresent, boolean hasLeft) {}
 
@@ -264,7 +257,7 @@ public final class DeletionMarks {
     try {
       byte[] data = zookeeper.getData().storingStatIn(stat).forPath(freed(server));
       long freed = Long.parseLong(new String(data, StandardCharsets.US_ASCII));
-      // One that is ahead of its own writing was copied here from another ensemble.
+      // A zxid above that of the znode's own last write was copied from another ensemble.
       return freed <= stat.getMzxid() ? freed : 0;
     } catch (KeeperException.NoNodeException | NumberFormatException e) {
       return 0;

@@ -24,7 +24,7 @@ import java.lang.annotation.Target;
   /** The default value in human-readable form; empty if the property is required. */
   String byDefault() default "";
 
-  /** The servers' setting that decides for new volumes in place of {@link #byDefault}, if any. */
+  /** The server setting, if any, that overrides {@link #byDefault} for new volumes. */
   String setting() default "";
 
   long min() default Long.MIN_VALUE;

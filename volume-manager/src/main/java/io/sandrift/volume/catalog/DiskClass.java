@@ -4,13 +4,15 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Set;
 
-/** The names of classes of disks: {@code nvme}, {@code ssd}, {@code hdd}, or an administrator's. */
+/**
+ * Defines and validates the names of disk classes: {@code nvme}, {@code ssd}, {@code hdd}, or a name that an administrator chooses. A volume can be pinned to the disks of one class.
+ */
 public final class DiskClass {
   public static final String NVME = "nvme";
   public static final String SSD = "ssd";
   public static final String HDD = "hdd";
 
-  /** What a volume has that isn't pinned to a class. */
+  /** The disk class of a volume that isn't pinned to any class. */
   public static final String ANY = "any";
 
   static final String FORM = "[A-Za-z][A-Za-z0-9-]{0,31}";
@@ -33,8 +35,7 @@ public final class DiskClass {
   }
 
   /**
-   * The class that an NVMe disk gets, once. Earlier versions called it {@code ssd}. Volumes and
-   * scripts may rely on that, so a disk with data keeps the name, and so do those that join it.
+   * Chooses the class of an NVMe disk; this is done once per disk. Earlier versions classed such disks as {@code ssd}, and volumes and scripts may rely on that. So a disk with data stays {@code ssd}, and so does a new disk in a cluster that uses {@code ssd} but not {@code nvme}.
    *
    * @param inUse the classes that volumes are pinned to, or that disks were given
    */

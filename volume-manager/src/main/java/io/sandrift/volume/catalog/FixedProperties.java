@@ -1,8 +1,7 @@
 package io.sandrift.volume.catalog;
 
 /**
- * A volume's layout, which never changes, and its service class. {@link VolumeProperties} says how
- * one is added.
+ * The properties of a volume that are chosen at its creation: its layout, which never changes, and its service class. {@link VolumeProperties} explains how to add a property.
  */
 public record FixedProperties(
     @Described(
@@ -13,7 +12,7 @@ public record FixedProperties(
         int blockBytes,
     @Described(
             title = "Stripe unit",
-            words = "How much lies together in one partition, a power of two from 64KiB to 16MiB",
+            words = "Contiguous bytes that are stored in one partition, a power of two from 64KiB to 16MiB",
             byDefault = "1MiB",
             min = 1 << 16,
             max = 1 << 24)
@@ -21,7 +20,7 @@ public record FixedProperties(
     @Described(
             title = "Partitions",
             words =
-                "Into how many parts it can be spread over disks, 1 to 1024; the default doubles until each has at most 128GiB",
+                "Number of parts in which it is spread over disks, 1 to 1024; the default doubles until each has at most 128GiB",
             byDefault = "64",
             min = 1,
             max = MAX_PARTITIONS)
@@ -40,7 +39,7 @@ public record FixedProperties(
   /** By default, a full partition is no larger than this. */
   public static final long USUAL_PARTITION_BYTES = 128L << 30;
 
-  /** How many partitions keep a volume's parts within a size, as far as possible; 64 at least. */
+  /** Returns the partition count that keeps each partition within the given size, as far as possible; at least 64. */
   public static int partitionsFor(long sizeBytes, long partitionBytes) {
     int partitions = 64;
     while (partitions < MAX_PARTITIONS && sizeBytes / partitions > partitionBytes) {

@@ -6,14 +6,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects by labels. Conditions are separated by commas, and all must hold:
+ * A filter that selects volumes or snapshots by their labels. Its conditions are separated by commas, and all must hold:
  *
  * <pre>
  *   tier=gold     has that value          tier     has the label
  *   tier!=gold    has another, or none    !tier    lacks the label
  * </pre>
  *
- * @param conditions none selects everything
+ * @param conditions an empty list selects everything
  */
 public record LabelSelector(List<Condition> conditions) {
   public static final LabelSelector ALL = new LabelSelector(List.of());

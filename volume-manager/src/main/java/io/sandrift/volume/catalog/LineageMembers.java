@@ -13,14 +13,11 @@ import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Which volumes belong to a lineage: the part of its znode that the catalog knows, and the
- * operations by which volumes enter and leave.
+ * Reads which volumes belong to a lineage (a volume with its snapshots and clones), and builds the ZooKeeper operations that add and remove volumes. This list is the only part of a lineage's znode that the catalog understands:
  *
  * <pre>{"format":1,"volumes":[{"id":"…","name":"db"},{"id":"…"}], …}</pre>
  *
- * <p>The name is the volume's {@linkplain Volume#key key}. A purged volume's entry loses it.
- * Readers of the lineage treat that as the end of the volume's branch and snapshots. Blocks on
- * ZooKeeper.
+ * <p>The field {@code name} holds the volume's {@linkplain Volume#key key}, and is removed when the volume is purged. Readers of the lineage then treat the volume's branch and snapshots as deleted. Blocks on ZooKeeper.
  */
 public final class LineageMembers {
 

@@ -8,14 +8,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What the volumes of a lineage need of the partitions that they share. Code that places, copies or
- * moves partitions works with this, not with the volumes.
+ * The combined placement requirements of a lineage (a volume with its snapshots and clones), whose volumes share one set of partitions. Code that places, copies or moves partitions works with this record, not with the individual volumes.
  *
- * @param name the oldest volume's, for messages
- * @param key the oldest volume's, beneath whose znode a new map is placed
- * @param isInTrash whether all volumes are, and nothing of them is in use
- * @param sizeBytes the largest among the volumes, like {@code replicas} and {@code minInSync}
- * @param diskClass that its copies are to be on; empty for any
+ * @param name the oldest volume's name, for messages
+ * @param key the oldest volume's key; a new partition map is stored beneath that volume's znode
+ * @param isInTrash whether all volumes are in the trash, and none of their snapshots is usable
+ * @param sizeBytes the maximum over the volumes, as are {@code replicas} and {@code minInSync}
+ * @param diskClass the class of disk that its replicas must be on; empty for any
  */
 public record LineageSpec(
     VolumeId id,
@@ -76,7 +75,7 @@ public record LineageSpec(
         .toList();
   }
 
-  /** The size of a partition that holds so much now. */
+  /** Returns the used and the provisioned size of a replica that now holds this many bytes. */
   public CopySize copyOf(long bytes) {
     return new CopySize(bytes, sizeBytes / partitions);
   }

@@ -3,9 +3,9 @@ package io.sandrift.volume.catalog;
 import java.util.Locale;
 
 /**
- * What may change while a volume is in use. {@link VolumeProperties} says how one is added.
+ * The properties of a volume that may change while it is in use. {@link VolumeProperties} explains how to add a property.
  *
- * @param sizeBytes a multiple of the volume's {@code blockBytes}; never less than before
+ * @param sizeBytes a multiple of the volume's {@code blockBytes}; it never shrinks
  */
 public record LiveProperties(
     @Described(
@@ -39,14 +39,14 @@ public record LiveProperties(
         int minInSync,
     @Described(
             title = "Max IOPS",
-            words = "Most reads and writes a second, over all servers: 10 or more, or none",
+            words = "Maximum reads and writes per second, over all servers: 10 or more, or none",
             byDefault = Limits.UNSET,
             min = 0,
             max = Limits.MOST_IOPS)
         int maxIops,
     @Described(
             title = "Max bandwidth",
-            words = "Most bytes read and written a second, such as 200MiB/s, or none",
+            words = "Maximum bytes read and written per second, such as 200MiB/s, or none",
             byDefault = Limits.UNSET,
             min = 0,
             max = 1L << 40)
@@ -54,13 +54,13 @@ public record LiveProperties(
     @Described(
             title = "Burst",
             words =
-                "How far and how long it may exceed its limits after a rest, such as 2x:60s, or none",
+                "How far and how long it may exceed its limits after a quiet period, such as 2x:60s, or none",
             byDefault = Limits.UNSET)
         String burst,
     @Described(
             title = "Min IOPS",
             words =
-                "Reads and writes a second that are kept for it by limiting busy neighbours, or none",
+                "Reads and writes per second that are reserved for it by limiting busy neighbours, or none",
             byDefault = Limits.UNSET,
             min = 0,
             max = Limits.MOST_IOPS)
@@ -98,7 +98,7 @@ public record LiveProperties(
     diskClass = diskClass.toLowerCase(Locale.ROOT);
   }
 
-  /** The volume's own; its service class may add to them. */
+  /** The volume's own limits. Its service class may supply those that aren't set. */
   public Limits limits() {
     return new Limits(maxIops, maxBytesPerSecond, Burst.parse(burst), minIops);
   }

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** Whether a volume's primaries are kept at one server, its <i>home server</i>. */
 public enum Locality {
-  /** Striped at first, and local once a single session has used it for long. */
+  /** Striped at first, and local once a single session has used the volume for a long time. */
   AUTO,
   /** Local from the start. */
   LOCAL,
@@ -13,7 +13,7 @@ public enum Locality {
   STRIPED,
   /**
    * Not a user's choice: a home server was asked for, but linked clones or several paths share the
-   * partitions. They are striped again.
+   * partitions. The partitions are striped again.
    */
   SHARED;
 

@@ -16,10 +16,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds volumes by name, and keeps names and targets unique. Blocks on ZooKeeper.
+ * A secondary index in ZooKeeper that finds a volume by its name or its iSCSI target, and keeps both unique. Blocks on ZooKeeper.
  *
- * <p>A volume's record never moves, since reservations and open maps depend on its path. So a name
- * or a target that differs from the record's key has an entry that points to it:
+ * <p>A volume's record never moves, since reservations and open partition maps depend on its path. So a name or a target that differs from the record's key has an entry that points to the record:
  *
  * <pre>
  *   /sandrift/volumes/db            the record of a volume that was renamed to db-old
@@ -30,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Entries change in the same transaction as their record, and can be rebuilt from the records.
+ *
+ * <p>See docs/decisions/0016-a-volumes-record-never-moves.md.
  */
 public final class NameIndex {
   /** The parent znode of the entries. */
   public static final String NAMES = ZnodeTree.NAMES.path();
 
-  /** What a volume holds alone. */
+  /** An identifier that only one volume may have at a time. */
   enum Claim {
     NAME,
     TARGET;

@@ -1,6 +1,8 @@
 package io.sandrift.volume.catalog;
 
-/** The size that a volume is to grow to, {@code 20GiB}, or to grow by, {@code +5GiB}. */
+/**
+ * The argument of a resize: either the size to grow to, {@code 20GiB}, or the amount to grow by, {@code +5GiB}.
+ */
 public record NewSize(ByteSize size, boolean isAdded) {
 
   /**

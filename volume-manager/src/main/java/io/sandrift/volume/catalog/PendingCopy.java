@@ -1,14 +1,13 @@
 package io.sandrift.volume.catalog;
 
 /**
- * The copy by which the servers fill an independent clone. The clone has no target until it is
- * complete.
+ * The progress of the background copy that fills an independent (full) clone from a snapshot. The clone has no iSCSI target until the copy is complete.
  *
- * @param lineage of the snapshot that is copied
- * @param point the snapshot's number
+ * @param lineage the lineage of the source snapshot
+ * @param point the source snapshot's number
  * @param ownsSnapshot whether the snapshot was taken for this copy, and is deleted after it
  * @param copiedBytes everything below this offset is copied and durable
- * @param attempt the random number of the attempt that may write; 0 before the first
+ * @param attempt the random id of the only attempt that may write; 0 before the first
  * @param trouble why the last attempt failed; empty if it didn't
  */
 public record PendingCopy(

@@ -3,7 +3,9 @@ package io.sandrift.volume.catalog;
 import java.util.List;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 
-/** Znodes that are made in the same transaction as their volume, such as its access list. */
+/**
+ * Supplies additional znodes, such as an access list, that are created in the same transaction as their volume.
+ */
 @FunctionalInterface
 public interface SideRecords {
 

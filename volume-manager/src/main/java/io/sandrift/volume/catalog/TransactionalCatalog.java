@@ -1,6 +1,8 @@
 package io.sandrift.volume.catalog;
 
-/** A catalog that can make other znodes in one transaction with a volume. */
+/**
+ * A volume catalog that can create additional znodes in the same transaction as a new volume.
+ */
 public interface TransactionalCatalog extends VolumeCatalog {
 
   /** Creates a volume with its records, or returns the existing volume and makes none. */

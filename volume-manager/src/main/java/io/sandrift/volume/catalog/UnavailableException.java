@@ -1,6 +1,8 @@
 package io.sandrift.volume.catalog;
 
-/** An outage: ZooKeeper, a server or a volume doesn't answer now. The request may be repeated. */
+/**
+ * Thrown when ZooKeeper, a server or a volume is temporarily unreachable. The request may be retried.
+ */
 public non-sealed class UnavailableException extends CatalogException {
 
   public UnavailableException(String message) {

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * A volume as the catalog holds it.
+ * A volume's record in the catalog: its id, its properties and its status. Immutable.
  *
  * @param spec its current properties
  * @param created the time of creation, to the millisecond
@@ -93,7 +93,7 @@ public record Volume(
   }
 
   /**
-   * @param what as in "deleted"
+   * @param what the refused action for the message, such as "deleted"
    * @throws VolumeRefusal if it is protected
    */
   public void requireUnprotected(String what) {

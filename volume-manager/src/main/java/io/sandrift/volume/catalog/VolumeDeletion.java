@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transaction that deletes a volume. Znodes that a lineage's volumes share are deleted with its
+ * Builds and commits the ZooKeeper transaction that permanently deletes a volume. Znodes that a lineage's volumes share are deleted with its
  * last volume. Used once; blocks on ZooKeeper.
  */
 final class VolumeDeletion {
@@ -58,7 +58,7 @@ final class VolumeDeletion {
     if (isLast) {
       if (map.isPresent()) {
         // Delete the map whatever its version, since replicas may change it all the time. A
-        // server that is being added right now counts as a server with leftovers.
+        // server that is being added right now is treated like any server that may have orphaned data.
         operations.add(zookeeper.transactionOp().delete().forPath(map.get().getPath()));
       }
       mark(volume.lineage());

@@ -9,7 +9,9 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 
-/** A {@link Volume} as the JSON that its znode holds; the version is the znode's own. */
+/**
+ * Encodes a {@link Volume} as the JSON in its znode, and decodes it. The record's version is not in the JSON; it is the znode's version.
+ */
 final class VolumeJson {
 
   /**

@@ -3,8 +3,7 @@ package io.sandrift.volume.catalog;
 import java.util.Set;
 
 /**
- * Is notified of the catalog's changes, one at a time, on the catalog's watch thread. Must not
- * block for long.
+ * Receives notifications of created, changed and deleted volumes. It is called for one change at a time, on the catalog's watch thread, and must not block for long.
  */
 public interface VolumeListener {
 

@@ -25,7 +25,7 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
 
   private static final Pattern RESERVED = Pattern.compile(FORM.pattern() + "~[0-9a-f]{8}");
 
-  /** The characters of a name that leave room for a suffix. */
+  /** The length to which a name is shortened so that a suffix fits. */
   private static final int KEPT_BEFORE_SUFFIX = 54;
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)

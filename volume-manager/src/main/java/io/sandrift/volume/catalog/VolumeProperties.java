@@ -10,13 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The properties that volumes have, and their one JSON form: in ZooKeeper, in what the admin API
- * takes and answers, and in what the commands send and print.
+ * Lists all properties of a volume, and converts them to and from JSON. ZooKeeper, the admin API and the command line all use this one JSON form.
  *
- * <p>A new property is a component of {@link FixedProperties} or {@link LiveProperties}, with what
- * is told of it ({@link Described}). The rest follows from that: its field everywhere, the options
- * of {@code sandrift volume create} and {@code set}, the rows of {@code show}, and the OpenAPI
- * document.
+ * <p>To add a property, add a component to {@link FixedProperties} or {@link LiveProperties}, and annotate it with {@link Described}. Everything else is derived from that: its JSON field, the options of {@code sandrift volume create} and {@code set}, the rows of {@code show}, and the OpenAPI document.
  */
 public final class VolumeProperties {
 
@@ -39,7 +35,7 @@ public final class VolumeProperties {
           .filter(each -> LIVE.contains(each) || each.field().equals("serviceClass"))
           .toList();
 
-  /** The fields that a clone can't choose: it lies in its parent's partitions. */
+  /** The fields that a clone can't choose: it is stored in its parent's partitions. */
   public static final List<String> OF_LINEAGE =
       List.of("blockBytes", "stripeUnitBytes", "partitions", "replicas", "minInSync", "diskClass");
 
@@ -60,7 +56,7 @@ public final class VolumeProperties {
         .serviceClass();
   }
 
-  /** All that a volume is asked to be, its name aside. */
+  /** Writes a volume's properties and labels as JSON, without its name. */
   public static ObjectNode write(VolumeSpec spec) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     LIVE.forEach(property -> property.write(spec.live(), object));
@@ -71,7 +67,7 @@ public final class VolumeProperties {
   /**
    * Reads a volume specification from JSON; missing fields get their defaults.
    *
-   * @throws IllegalArgumentException if no volume can be so
+   * @throws IllegalArgumentException if a property is invalid
    */
   public static VolumeSpec read(VolumeName name, JsonNode object) {
     return new VolumeSpec(
@@ -84,7 +80,7 @@ public final class VolumeProperties {
   /**
    * A volume's properties, overridden by the fields of a JSON object. Labels are merged.
    *
-   * @throws IllegalArgumentException if no volume can be so
+   * @throws IllegalArgumentException if a property is invalid
    */
   public static VolumeSpec change(VolumeSpec spec, JsonNode changes) {
     ObjectNode object = write(spec);

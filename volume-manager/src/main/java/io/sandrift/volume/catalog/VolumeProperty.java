@@ -15,7 +15,9 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One property of volumes: its field in JSON, and what is told of it. */
+/**
+ * One property of a volume, such as its size or replica count. It knows the property's JSON field and description, and parses, validates and formats its values.
+ */
 public final class VolumeProperty {
 
   private static final int SHOWN = 80;
@@ -44,7 +46,7 @@ public final class VolumeProperty {
     return described.title();
   }
 
-  /** What it is, and what it may be: a sentence without its full stop. */
+  /** Describes the property and its allowed values: a sentence without its full stop. */
   public String words() {
     return described.words();
   }
@@ -54,7 +56,7 @@ public final class VolumeProperty {
     return described.byDefault();
   }
 
-  /** What a new volume gets unless somebody says so, in words. */
+  /** Describes the default for a new volume: a value, or the setting that supplies it. */
   public String defaultInWords() {
     return described.setting().isEmpty() ? byDefault() : "by the setting " + described.setting();
   }
@@ -90,7 +92,7 @@ public final class VolumeProperty {
     return component.getType() == long.class || component.getType() == int.class;
   }
 
-  /** A value as people read it. */
+  /** Formats a value for display. */
   public String shown(JsonNode value) {
     if (isSwitch()) {
       return value.asBoolean() ? "yes" : "no";
@@ -104,7 +106,7 @@ public final class VolumeProperty {
     return isSize() ? new ByteSize(value.asLong()).toString() : value.asText();
   }
 
-  /** {@code its size is 1GiB}. */
+  /** Describes the value in a JSON object for a message, as in {@code its size is 1GiB}. */
   String told(JsonNode object) {
     boolean isPlural = title().matches(".*[^s]s");
     return "its "
@@ -114,9 +116,9 @@ public final class VolumeProperty {
   }
 
   /**
-   * A value as people write it.
+   * Parses a value as users type it.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the text is not a valid value
    */
   public JsonNode parse(String text) {
     if (isSwitch()) {
@@ -173,7 +175,7 @@ public final class VolumeProperty {
   /**
    * The value in a JSON object, or the default.
    *
-   * @throws IllegalArgumentException if it can't be that, or is missing and has no default
+   * @throws IllegalArgumentException if the value is invalid, or is missing and has no default
    */
   Object read(JsonNode object) {
     JsonNode value = object.path(field());

@@ -1,6 +1,8 @@
 package io.sandrift.volume.catalog;
 
-/** A volume's state forbids a change; the message says what to do. */
+/**
+ * Thrown when a volume's state forbids a change, for example because it is protected or deleted. The message says what to do.
+ */
 public final class VolumeRefusal extends RuntimeException {
   public enum Reason {
     /** The volume doesn't exist any more, or isn't in the trash. */

@@ -5,14 +5,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a volume has apart from its requested properties. A volume that was never renamed or
+ * The part of a volume's record that is not a requested property: its key, target, origin, protection, and the state of a deletion or copy. A volume that was never renamed or
  * deleted, and whose name was free, has its name as its key and as its target.
  *
  * @param key names its znode, for as long as it exists
  * @param target the last part of its target's iSCSI name; a rename doesn't change it
  * @param origin the snapshot or volume that it was made from, as the request named it; else empty
  * @param isProtected whether deletion and rollback are refused
- * @param restores how often it came back from the trash
+ * @param restores how often it was restored from the trash
  * @param deletion null unless a user has deleted it
  * @param copy null unless it is an independent clone that is still being filled
  */
@@ -32,7 +32,7 @@ public record VolumeStatus(
    * @param target the target that it had
    * @param trashedUntil null once only its snapshots are left
    * @param keepsSnapshots whether its snapshots stay usable, and outlive the trash
-   * @param order higher than that of all earlier deletions, whatever the clocks said. It is at
+   * @param order higher than that of all earlier deletions, regardless of clock skew. It is at
    *     least the time in milliseconds, which stands in for it in the records of older versions
    */
   public record Deletion(

@@ -16,21 +16,19 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renames, protects, trashes, restores and purges volumes. Each is one transaction, by
- * compare-and-set, on the volume that the caller has seen and never on a namesake. None moves the
- * record, so whatever is kept under the volume's id or key follows by itself.
+ * Renames, protects, trashes, restores and purges volumes. Each operation is one compare-and-set transaction on the volume that the caller has read, and never affects another volume that has since taken its name. No operation moves the record, so everything that is stored under the volume's id or key stays valid.
  *
  * <pre>
  *   live ── trash ─▶ in the trash ── purge ─▶ gone
  *     ◀── restore ──    └─ release ─▶ only its snapshots are left ── purge ─▶ gone
  * </pre>
  *
- * <p>Older servers can't read the records that this writes; the caller checks that there are none.
- * Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusal} or {@link
- * CatalogException}.
+ * <p>Older servers can't read the records that this class writes; the caller checks that there are no such servers. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusal} or {@link CatalogException}.
+ *
+ * <p>See docs/decisions/0016-a-volumes-record-never-moves.md.
  */
 public final class VolumeTransitions {
-  /** The child of a deleted volume's record in which its schedules wait. */
+  /** The child of a deleted volume's record that stores its suspended schedules. */
   private static final String SCHEDULES = "/schedules";
 
   private interface Change {
@@ -70,9 +68,9 @@ public final class VolumeTransitions {
 
   /**
    * Moves a volume into the trash, which frees its name and its target. It loses its reservations,
-   * and its schedules rest.
+   * and its snapshot schedules are suspended.
    *
-   * @param order the least {@link Deletion#order}
+   * @param order the minimum {@link Deletion#order}
    */
   public Volume trash(Volume seen, Duration retention, boolean keepsSnapshots, long order) {
     return change(
@@ -111,8 +109,7 @@ public final class VolumeTransitions {
   }
 
   /**
-   * Takes a volume out of the trash. Under its former name it gets its former target, and else the
-   * new name's, as far as these are free.
+   * Takes a volume out of the trash. Under its former name it gets its former target; under a new name it gets that name's target. If that target is taken, it keeps its substitute target.
    */
   public Volume restore(Volume seen, VolumeName name) {
     name.requireUnreserved();
@@ -160,7 +157,7 @@ public final class VolumeTransitions {
   }
 
   /**
-   * Deletes a volume for good, as {@link VolumeCatalog#delete} does.
+   * Deletes a volume permanently, as {@link VolumeCatalog#delete} does.
    *
    * @param guard throws if a snapshot must stay; runs again if the lineage changes meanwhile
    * @throws VolumeRefusal if it was trashed or restored since the caller saw it
@@ -245,7 +242,7 @@ public final class VolumeTransitions {
     }
   }
 
-  /** Also at a restore, since a server that was late may have written some after the deletion. */
+  /** Also called for a restore, since a lagging server may have written reservations after the deletion. */
   private void dropReservations(Volume volume, List<CuratorOp> operations) throws Exception {
     String record = ZooKeeperVolumeCatalog.path(volume.key());
     for (String child : Znodes.children(zookeeper, record)) {

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The catalog in ZooKeeper: a znode {@code /sandrift/volumes/<key>} for each volume, changed only
+ * Stores the volume catalog in ZooKeeper: a znode {@code /sandrift/volumes/<key>} for each volume, changed only
  * by compare-and-set on its version. A volume is deleted together with its partition map and its
  * persistent reservations, in one transaction. That transaction leaves a deletion mark for the
  * servers that have the volume's data; see {@link DeletionMarks}.
@@ -345,7 +345,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
   }
 
   /**
-   * The cache also holds the root and what lies beneath the volumes; a bad record stops nothing.
+   * Runs the notification only for a volume's own znode, since the cache also holds the root and the volumes' children. A failure is logged, so that one bad record doesn't stop the watch.
    */
   private static void ifVolume(ChildData node, Runnable notification) {
     String path = node.getPath();

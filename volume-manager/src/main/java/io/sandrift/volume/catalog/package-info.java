@@ -1,10 +1,8 @@
 /**
  * The catalog of volumes in ZooKeeper: each volume's name and requested properties.
  *
- * <p>Called by the admin API to create, resize and delete, and by the servers' hosting, which
- * watches the catalog to know which volumes to serve. Reads and changes block on ZooKeeper, so they
- * must never run on an event loop; watchers are called on Curator's cache thread. Of servers, this
- * package knows only the names of those that had a deleted volume's data.
+ * <p>The admin API calls it to create, resize and delete volumes, and each server watches it to learn which volumes to serve. Reads and changes block on ZooKeeper, so they
+ * must never run on an event loop; watchers are called on Curator's cache thread. This package knows nothing about servers, except the names of those that held a deleted volume's data.
  */
 @NullMarked
 package io.sandrift.volume.catalog;

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls one server's admin API, and turns its refusals into failures with an exit code.
+ * The command line's HTTP client for one server's admin API. It turns error responses into failures with an exit code.
  *
  * <p>Uses java.net's old HTTP client. The newer client takes 100 ms to load, and its selector
  * thread delays the end of the process by another 300 ms, which together would be most of a
@@ -122,7 +122,7 @@ public final class AdminClient {
     return new AdminClient(at(address, token, null).server, token, tls, ANSWER_LIMIT);
   }
 
-  /** Returns a client that gives up on an answer after this time. */
+  /** Returns a client with this response timeout. */
   public AdminClient waiting(Duration limit) {
     return new AdminClient(server, token, tls, limit);
   }
@@ -137,7 +137,7 @@ public final class AdminClient {
   }
 
   /**
-   * A whole list, however many parts the server gives it in.
+   * Fetches a whole list, page by page.
    *
    * @param path of the list, perhaps with a query
    * @param field the list's name in the answer
@@ -182,8 +182,7 @@ public final class AdminClient {
   }
 
   /**
-   * Unlike {@link #put}, which Java silently repeats after a broken connection. Java drops the
-   * server's words if the answer is 401.
+   * Sends a PUT at most once, unlike {@link #put}, which Java silently repeats after a broken connection. In this mode, Java drops the response's body if the status is 401.
    */
   public JsonNode putOnce(String path, JsonNode body) {
     return exchange("PUT", path, body, true).body();

@@ -68,7 +68,7 @@ public class AdminMixin {
     }
   }
 
-  /** Tells a line that is no part of the result. */
+  /** Prints a line that is not part of the result to standard error. */
   public void note(String line) {
     err().println(Visible.line(line));
     err().flush();

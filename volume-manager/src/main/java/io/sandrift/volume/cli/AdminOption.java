@@ -29,7 +29,7 @@ public final class AdminOption {
       paramLabel = "FILE",
       defaultValue = "${env:SANDRIFT_ADMIN_CA}",
       description =
-          "Certificate in PEM of the authority that the server's comes from (environment:"
+          "PEM file of the certificate authority that signed the server's certificate (environment:"
               + " SANDRIFT_ADMIN_CA; default: those that Java trusts).")
   private @Nullable String authority;
 
@@ -38,7 +38,7 @@ public final class AdminOption {
       paramLabel = "FILE",
       defaultValue = "${env:SANDRIFT_TOKEN_FILE}",
       description =
-          "File with your token, for you alone to read (environment: SANDRIFT_TOKEN_FILE, or the"
+          "File with your token, readable only by you (environment: SANDRIFT_TOKEN_FILE, or the"
               + " token itself in SANDRIFT_TOKEN; default ~/.config/sandrift/token if it is"
               + " there).")
   private @Nullable String tokenFile;
@@ -78,7 +78,7 @@ public final class AdminOption {
         trusted == null ? local.authorityFile() : trusted);
   }
 
-  /** The servers that the user named, separated by commas. Nobody is asked yet. */
+  /** The servers that the user named, separated by commas. No request is sent yet. */
   public List<AdminClient> connectAll() {
     return address == null
         ? List.of(client(null))

@@ -11,7 +11,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
-/** TLS to a server whose certificate comes from a private certificate authority. */
+/**
+ * Sets up the command line's TLS connections to a server whose certificate comes from a private certificate authority, and explains TLS failures.
+ */
 public final class AdminTls {
 
   private static final int PROBE_MILLIS = 2000;

@@ -5,7 +5,9 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 
-/** The fields of an answer as people read them. */
+/**
+ * Formats fields of an admin API response, such as sizes and lists, as table cells.
+ */
 public final class Cells {
 
   private Cells() {}

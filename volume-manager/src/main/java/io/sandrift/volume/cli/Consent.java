@@ -9,17 +9,17 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /**
- * {@code --yes}. A command mixes in one of three policies, which differ in what happens without it.
+ * The {@code --yes} option and the confirmation prompt of destructive commands. A command mixes in one of three policies, which differ in what happens without the option.
  */
 public final class Consent {
 
   private Consent() {}
 
-  /** Asks at a terminal, and lets scripts go on. */
+  /** Asks at a terminal, and lets scripts continue without asking. */
   public static final class AtTerminal {
     @Option(
         names = {"-y", "--yes"},
-        description = "Don't ask. Without a terminal, the command goes on anyway.")
+        description = "Don't ask. Without a terminal, the command continues anyway.")
     private boolean isGiven;
 
     /** Ends the command if the user declines. */
@@ -29,7 +29,7 @@ public final class Consent {
       }
     }
 
-    /** Warns of what the command costs in safety or data, and asks if there is anything. */
+    /** Prints the command's risks to redundancy or data, and asks for confirmation if there are any. */
     public void require(List<String> costs, PrintWriter err) {
       require(costs, err, Terminal.user());
     }
@@ -38,7 +38,7 @@ public final class Consent {
       costs.forEach(cost -> err.println("Warning: " + Visible.line(cost)));
       err.flush();
       if (!costs.isEmpty() && !isGiven) {
-        terminal.ifPresent(user -> ask(user, "Go on?"));
+        terminal.ifPresent(user -> ask(user, "Continue?"));
       }
     }
   }

@@ -1,6 +1,8 @@
 package io.sandrift.volume.cli;
 
-/** What the commands' exit codes mean; every {@code --help} shows them. */
+/**
+ * The commands' exit codes, and their descriptions that every {@code --help} shows.
+ */
 public final class ExitCode {
 
   public static final int OK = 0;

@@ -7,7 +7,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Search and pages, for the commands that print long lists. */
+/**
+ * The search and pagination options of the commands that print long lists.
+ */
 public final class ListOptions {
   private static final int USUAL_PAGE = 100;
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How commands reach the server on this machine without any option. {@code cluster init} and {@code
+ * The address and credentials with which commands reach the server on this machine without any option. {@code cluster init} and {@code
  * cluster join} store this in {@code cluster.dir}, where only root and the server can read it.
  *
  * @param authorityFile the path of the authority's certificate
@@ -52,7 +52,7 @@ public record LocalServer(String address, String authorityFile, String tokenFile
     }
   }
 
-  /** False with a site's own certificate, whose issuer also vouches for foreign hosts. */
+  /** False with a site's own certificate, whose issuer also signs certificates for hosts outside the cluster. */
   boolean trustsOnlyItsCluster() {
     try {
       return Files.isSameFile(Path.of(authorityFile), directory().resolve("authority.pem"));

@@ -5,7 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** The one volume that a command of {@code sandrift volume} is about. */
+/**
+ * The positional argument {@code NAME}, which names the volume in the subcommands of {@code sandrift volume}.
+ */
 public final class NameArgument {
 
   @Parameters(

@@ -3,7 +3,9 @@ package io.sandrift.volume.cli;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Suggests the known word that a user may have meant. */
+/**
+ * Finds the known word that is closest to a mistyped one, by edit distance, for a "did you mean" hint.
+ */
 public final class Nearest {
 
   private Nearest() {}

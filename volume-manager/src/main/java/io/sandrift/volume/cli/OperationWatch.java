@@ -6,7 +6,9 @@ import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Prints an operation's progress until it is over. Used by one thread. */
+/**
+ * Polls a long-running operation of the admin API, and prints its progress until it ends. Used by one thread.
+ */
 public final class OperationWatch {
 
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

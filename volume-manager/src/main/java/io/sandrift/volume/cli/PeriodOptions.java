@@ -12,7 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code --since} and {@code --until}, in this machine's time zone. */
+/**
+ * The options {@code --since} and {@code --until}, which limit a listing to a period. They use this machine's time zone.
+ */
 public final class PeriodOptions {
   private static final DateTimeFormatter SHOWN =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX", Locale.ROOT);

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.text.Visible;
 import java.io.PrintWriter;
 
-/** The servers whose part is missing in an answer for the whole cluster. */
+/**
+ * Warns that a cluster-wide response is incomplete because some servers didn't answer.
+ */
 public final class Silent {
 
   private Silent() {}
@@ -12,7 +14,7 @@ public final class Silent {
   /** Warns on standard error about the servers that the answer lacks. */
   public static void tell(JsonNode answer, PrintWriter err) {
     for (JsonNode server : answer.path("missing")) {
-      err.println("sandrift: not all is here: " + Visible.line(server.path("reason").asText()));
+      err.println("sandrift: the result is incomplete: " + Visible.line(server.path("reason").asText()));
     }
     err.flush();
   }

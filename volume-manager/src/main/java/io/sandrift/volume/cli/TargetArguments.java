@@ -4,8 +4,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Commands accept a target's name for a volume's. After a rename, the name in it may be another
- * volume's, which the command must not touch.
+ * Checks an iSCSI target name that a user gave in place of a volume name. After a rename, the last part of the target name may be another volume's name, and the command must not touch that volume.
  */
 final class TargetArguments {
   private TargetArguments() {}

@@ -5,7 +5,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Detects whether the program runs interactively. */
+/**
+ * Detects whether the program runs at an interactive terminal, and asks the user yes-or-no questions there.
+ */
 public final class Terminal {
 
   private Terminal() {}
@@ -29,7 +31,7 @@ public final class Terminal {
     }
   }
 
-  /** The user at the terminal, as whether they agree to a question. Anything but yes is no. */
+  /** Returns a predicate that asks the user a question; empty without a terminal. Anything but yes is no. */
   public static Optional<Predicate<String>> user() {
     return console().map(console -> question -> agrees(console, question));
   }

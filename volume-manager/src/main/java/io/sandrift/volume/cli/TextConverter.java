@@ -4,7 +4,9 @@ import java.util.function.Function;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads an argument by a parser, whose refusal is the message. */
+/**
+ * A picocli converter that delegates to a parsing function, and reports the function's {@code IllegalArgumentException} as a usage error.
+ */
 public class TextConverter<T> implements ITypeConverter<T> {
   private final Function<String, T> parser;
 

@@ -5,7 +5,9 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Warns of a service class that no volume has: a mistyped one takes settings like any other. */
+/**
+ * Warns when a command names a service class that no volume has. Any name is accepted as a class, so a typo would otherwise go unnoticed.
+ */
 public final class UnusedClass {
   private UnusedClass() {}
 

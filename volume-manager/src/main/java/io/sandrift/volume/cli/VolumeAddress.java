@@ -9,14 +9,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which volume a command works with, and where it can be mounted. */
+/**
+ * The arguments with which commands such as export and import name a volume and its iSCSI URL, together with the admin API requests that they need for that volume.
+ */
 public final class VolumeAddress {
 
   /**
-   * A volume, found.
+   * The result of looking up a volume.
    *
    * @param url where it is mounted
-   * @param usedBytes what it takes of the servers' stores; 0 when nobody was asked
+   * @param usedBytes what it takes of the servers' stores; 0 if the user gave the URL
    */
   public record Found(String url, long usedBytes) {}
 
@@ -35,11 +37,11 @@ public final class VolumeAddress {
   private @Nullable AdminClient server;
 
   /**
-   * What lets one command log in to copy a volume, whatever the volume's access list says.
+   * The credentials that let one command log in to copy a volume, whatever the volume's access list says.
    *
    * @param initiator the name to log in under
    * @param user the CHAP name
-   * @param secret what proves it; never shown
+   * @param secret the CHAP secret; never shown
    */
   public record Pass(String initiator, String user, String secret) {
     @Override
@@ -111,17 +113,17 @@ public final class VolumeAddress {
         : server().get(name.path()).path("target").asText();
   }
 
-  /** False if the user has said where it is: nobody is asked then. */
+  /** False if the user gave the volume's URL; no server is asked then. */
   public boolean hasData() {
     return url == null && askState().hasData();
   }
 
-  /** 0 if the user has said where it is: nobody is asked then. */
+  /** 0 if the user gave the volume's URL; no server is asked then. */
   public long branch() {
     return url == null ? askState().branch() : 0;
   }
 
-  /** Where the user has said it is. */
+  /** The URL that the user gave, if any. */
   public Optional<String> givenUrl() {
     return Optional.ofNullable(url);
   }
@@ -153,7 +155,7 @@ public final class VolumeAddress {
     return new VolumeImports(this::server, name());
   }
 
-  /** The same one throughout: a token may be readable only once. */
+  /** Returns the same client each time, since a token may be readable only once. */
   private synchronized AdminClient server() {
     AdminClient known = server;
     if (known == null) {

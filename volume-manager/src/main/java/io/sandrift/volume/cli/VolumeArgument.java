@@ -4,7 +4,9 @@ import io.sandrift.volume.catalog.VolumeName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** The one volume that a command is about. */
+/**
+ * The positional argument {@code VOLUME}, which names the volume that a command works on.
+ */
 public final class VolumeArgument {
 
   @Parameters(

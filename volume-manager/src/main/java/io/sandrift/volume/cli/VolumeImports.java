@@ -6,7 +6,9 @@ import io.sandrift.volume.catalog.VolumeName;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The admin API's mark of a volume that an import has begun to write, and not finished. */
+/**
+ * Sets, reads and removes a volume's import mark through the admin API. The mark shows that an import has begun to write the volume, and hasn't finished.
+ */
 public final class VolumeImports {
 
   /** The longest name of a source that a server keeps. */
@@ -63,7 +65,7 @@ public final class VolumeImports {
         .map(mark -> mark.path("id").asText());
   }
 
-  /** Lets another initiator in by the mark that is there. */
+  /** Lets another initiator log in under the existing mark. */
   public void admit(String initiator) {
     server
         .get()

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.text.Visible;
 import java.io.PrintWriter;
 
-/** The warnings in an answer. They change no exit code. */
+/**
+ * Prints the warnings in an admin API response. They don't change the exit code.
+ */
 public final class Warnings {
   private Warnings() {}
 

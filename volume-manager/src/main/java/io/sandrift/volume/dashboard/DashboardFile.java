@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One file of the page.
+ * One static file of the web dashboard, loaded from the class path.
  *
  * @param name as the page asks for it, such as {@code pages/volumes.js}
  * @param contentType for HTTP

@@ -6,12 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The manual, which the build copies beside the dashboard. All pages are in one folder there, so an
- * address names only the page. For all threads.
+ * Loads the manual's pages for the dashboard, and finds the procedure for an alert. The build copies all pages into one folder beside the dashboard, so a URL needs only the page's name. Safe for all threads.
  */
 public final class Manual {
 
-  /** Its table of alerts links each to its procedure. */
+  /** The page whose table links each alert to its procedure. */
   private static final String OPERATING =
       new String(file("operating.md").orElseThrow().bytes(), StandardCharsets.UTF_8);
 

@@ -20,7 +20,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** Reads certificates, in PEM among any other text or in DER, and trusts them. */
+/**
+ * Reads the certificates of certificate authorities, and builds TLS contexts that trust only those. The certificates may be in DER, or in PEM with any other text around them.
+ */
 public final class Authorities {
 
   private static final Pattern BLOCK =

@@ -8,17 +8,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which volumes and snapshots of a lineage may lack data. Pure.
+ * Records which volumes and snapshots of a lineage may have lost data. Immutable; no I/O.
  *
- * <p>Each has the state of what it was made from, unless a {@link Change} lies between them. So
- * snapshots, clones and rollbacks pass the mark on, whichever release makes them.
+ * <p>Each volume or snapshot inherits the state of what it was made from, unless a {@link Change} lies between them. So snapshots, clones and rollbacks inherit the damage mark, even if an older release makes them.
  *
  * @param changes the oldest first
  */
 public record Damage(List<Change> changes) {
   public static final Damage NONE = new Damage(List.of());
 
-  /** A loss of stored data touches the whole lineage, which descends from its first branch. */
+  /** A loss of stored data affects the whole lineage, which descends from its first branch. */
   public static final Damage ALL = new Damage(List.of(new Change(0, 0, true)));
 
   /** The state of a branch, and of its points with numbers above {@code after}. */
@@ -87,7 +86,7 @@ public record Damage(List<Change> changes) {
   }
 
   /**
-   * The same states, told so that they hold both before and after a fold. Forgets the branches that
+   * Returns the same states, expressed so that they are valid both before and after a fold. Forgets the branches that
    * left the lineage earlier.
    */
   Damage despiteFold(Lineage before, Lineage after) {

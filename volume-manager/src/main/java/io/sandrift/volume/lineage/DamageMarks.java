@@ -13,8 +13,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Each lineage's {@link Damage}, in {@code /sandrift/damage/<lineage id>}. It has a znode of its
- * own, because older servers rewrite a lineage's znode without what they don't know. Safe for all
+ * Stores which volumes and snapshots may have lost data: each lineage's {@link Damage}, in {@code /sandrift/damage/<lineage id>}. This is a separate znode, because older servers drop unknown fields when they rewrite a lineage's znode. Safe for all
  * threads; all but {@link #cached} block on ZooKeeper, and throw {@link CatalogException}.
  */
 public final class DamageMarks implements AutoCloseable {
@@ -46,12 +45,12 @@ public final class DamageMarks implements AutoCloseable {
     return table.read(lineage.toString()).orElse(Damage.NONE);
   }
 
-  /** Marks all volumes and snapshots of a lineage. Call it before the data are given up. */
+  /** Marks all volumes and snapshots of a lineage. Call it before the data are declared lost. */
   public void markAll(VolumeId lineage) {
     table.put(lineage.toString(), Damage.ALL);
   }
 
-  /** Marks a volume, or declares it whole. The snapshots that the lineage has stay as they are. */
+  /** Sets or clears a volume's damage mark. Existing snapshots keep their state. */
   public void set(Lineage lineage, VolumeId volume, boolean isDamaged) {
     change(lineage.id(), damage -> damage.with(lineage, volume, isDamaged));
   }
@@ -72,7 +71,7 @@ public final class DamageMarks implements AutoCloseable {
     return Json.stored(FORMAT, damage);
   }
 
-  /** A record that can't be read must not make anything look whole. */
+  /** An unreadable record counts as damage everywhere, so that nothing wrongly appears intact. */
   private static Damage decode(ChildData znode) {
     try {
       return Json.readStored(znode.getData(), FORMAT, Damage.class);

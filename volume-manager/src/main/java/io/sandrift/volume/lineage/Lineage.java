@@ -8,8 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A volume, its snapshots and their clones. They share one partition map and one share of each
- * store.
+ * The snapshot tree of a volume: the volume, its snapshots and their linked clones. All of them share one partition map, and their data are kept together in each store. Immutable.
  *
  * @param id the id of its first volume, which may have been deleted
  * @param version of its znode; -1 while it has none
@@ -57,7 +56,7 @@ public record Lineage(
     return snapshotsOf(volume).stream().filter(point -> point.name().equals(name)).findAny();
   }
 
-  /** The points of the cut in progress, if there is one. */
+  /** The points of the snapshots that are being taken now, if any. */
   public List<Point> beingTaken() {
     return points.stream().filter(point -> point.state() == Point.State.TAKING).toList();
   }

@@ -22,7 +22,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 
 /**
- * Copies lineages out of ZooKeeper, and back in. Safe for all threads; blocks, and throws {@code
+ * Exports a lineage's metadata from ZooKeeper, and restores it when ZooKeeper's version is older than a saved copy. Safe for all threads; blocks, and throws {@code
  * CatalogException} when ZooKeeper doesn't answer or refuses.
  */
 public final class LineageCopies {

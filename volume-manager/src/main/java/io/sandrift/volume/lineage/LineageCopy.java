@@ -17,7 +17,7 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lineage and its volumes at one moment, with everything that is needed to restore them in
+ * A saved copy of a lineage's metadata and its volumes' records, with everything that is needed to restore them in
  * ZooKeeper. Immutable.
  */
 public final class LineageCopy {

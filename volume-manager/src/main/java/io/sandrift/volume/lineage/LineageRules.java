@@ -24,23 +24,23 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * How a lineage may change. Each rule gives the changed lineage, or throws {@link
- * LineageException}.
+ * The state transitions of a lineage: taking, deleting and publishing snapshots, cloning, and rolling back. Each method returns the changed lineage, or throws {@link LineageException}. A snapshot passes through these states:
  *
  * <pre>
  *   begin ─▶ TAKING ─ finish ─▶ READY ─ delete ─▶ NAMELESS ─ no branch needs it ─▶ gone
  *              └─ abandon ─▶ gone
  * </pre>
  *
- * <p>A number is never given out twice: stores may still have layers of a point or a branch that is
- * gone.
+ * <p>A number is never reused, since stores may still have layers of a point or a branch that is gone.
+ *
+ * <p>See docs/decisions/0012-snapshots.md.
  */
 public final class LineageRules {
 
   /** The limit for one volume. */
   public static final int MAX_SNAPSHOTS = 512;
 
-  /** Points and branches of one lineage. With the longest names they still fit into a znode. */
+  /** The maximum number of points and branches in one lineage. With the longest names they still fit into a znode. */
   static final int MAX_ENTRIES = 4096;
 
   private LineageRules() {}
@@ -107,13 +107,13 @@ public final class LineageRules {
     if (cut.stream().anyMatch(point -> lineage.point(point.number()).isEmpty())) {
       throw new LineageException(
           Reason.BUSY,
-          "the snapshot was given up: its volume was deleted, or this server was out of touch"
+          "the snapshot was abandoned: its volume was deleted, or this server was out of touch"
               + " with ZooKeeper for too long; repeat");
     }
     return replace(lineage, cut::contains, point -> point.with(Point.State.READY, false));
   }
 
-  /** Concerns only points that are still being taken. */
+  /** Abandons the matching points, but only those that are still being taken. */
   static Lineage abandon(Lineage lineage, Predicate<Point> which) {
     return replace(
         lineage, which.and(point -> point.state() == Point.State.TAKING), Point::nameless);
@@ -217,7 +217,7 @@ public final class LineageRules {
             .setAll(VolumeProperties.write(parent.spec()).retain(VolumeProperties.OF_LINEAGE)));
   }
 
-  /** Deleted volumes take their snapshots along. */
+  /** Removes deleted volumes from the lineage, together with their snapshots. */
   static Lineage without(Lineage lineage, Set<VolumeId> deleted) {
     return replace(
         endBranches(lineage, deleted), point -> deleted.contains(point.volume()), Point::nameless);
@@ -235,8 +235,7 @@ public final class LineageRules {
   }
 
   /**
-   * At least the clock's second: when ZooKeeper is restored from an older copy, stores and backups
-   * have numbers that it has forgotten.
+   * Returns the next number, which is at least the current time in seconds. This avoids reusing a number after ZooKeeper was restored from an older copy, while stores and backups have newer numbers.
    */
   private static long nextNumber(Lineage lineage, Instant now) {
     return Math.max(lineage.number() + 1, now.getEpochSecond());
@@ -260,7 +259,7 @@ public final class LineageRules {
     return pruned(with(lineage, lineage.branches(), points));
   }
 
-  /** Keeps volumes and snapshots, and the branches and points that they rest on. */
+  /** Keeps volumes and snapshots, and the branches and points that they depend on. */
   private static Lineage pruned(Lineage lineage) {
     Map<Long, Long> restsOn = new HashMap<>();
     Deque<Long> toVisit = new ArrayDeque<>();

@@ -32,12 +32,11 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's lineages, a znode {@code /sandrift/lineages/<id>} each. Every change is one
- * transaction; none touches data.
+ * Takes, deletes and publishes snapshots, and makes clones and rollbacks, by changing the lineages in ZooKeeper. Each lineage (a volume with its snapshots and clones) has a znode {@code /sandrift/lineages/<id>}. Every change is one transaction, and none touches volume data. A <em>cut</em> is the step in which one or more snapshots are taken at the same instant.
  *
- * <p>Safe for all threads. Calls block on ZooKeeper unless they say otherwise. They throw {@link
- * LineageException} for what can't be had, and {@code CatalogException} when ZooKeeper doesn't
- * answer.
+ * <p>Safe for all threads. Calls block on ZooKeeper unless they say otherwise. They throw {@link LineageException} for a request that isn't possible, and {@code CatalogException} when ZooKeeper doesn't answer.
+ *
+ * <p>See docs/decisions/0012-snapshots.md.
  */
 public final class Lineages {
 
@@ -101,9 +100,9 @@ public final class Lineages {
   }
 
   /**
-   * Enters the points of a cut, all or none. A lineage has one cut at a time.
+   * Begins a cut by adding its snapshots as being taken, all or none. A lineage has one cut at a time.
    *
-   * @param schedule the one that asks; empty if a user does
+   * @param schedule the schedule that requests the snapshots; empty if a user does
    * @param guard throws to refuse a volume; runs again if its lineage changes before the commit
    */
   public PendingCut begin(List<SnapshotName> names, String schedule, Consumer<Volume> guard) {
@@ -136,7 +135,7 @@ public final class Lineages {
   }
 
   /**
-   * Makes snapshots of a cut's points; of none, if one of them is gone.
+   * Completes a cut, which makes its snapshots ready. Fails for all of them if one is gone.
    *
    * @param given labels for the cut's snapshots of these names
    * @return their lineages
@@ -168,7 +167,7 @@ public final class Lineages {
     return damage.read(lineage).touches(now, snapshot);
   }
 
-  /** Marks a volume as it is now, or declares it whole. */
+  /** Sets or clears the damage mark of a volume's current state. */
   public void setDamaged(Volume volume, boolean isDamaged) {
     damage.set(read(volume.lineage()), volume.id(), isDamaged);
   }
@@ -267,7 +266,7 @@ public final class Lineages {
         });
   }
 
-  /** Takes a volume out of the trash for good, and frees its data, but keeps its snapshots. */
+  /** Takes a volume out of the trash permanently, and frees its data, but keeps its snapshots. */
   public void release(Volume trashed) {
     znodes.change(
         transaction -> {
@@ -278,7 +277,7 @@ public final class Lineages {
         });
   }
 
-  /** The branches to fold now, unless a limit calls for all that can be. */
+  /** The branches to fold now. When a limit is reached, the caller folds all foldable branches instead. */
   public Set<Long> dueForFolding(Lineage lineage) {
     return FoldRules.foldableNow(lineage, now());
   }

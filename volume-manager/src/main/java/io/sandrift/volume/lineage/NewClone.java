@@ -4,5 +4,7 @@ import io.sandrift.volume.catalog.SideRecords;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
 
-/** A clone that is to be made. By its id, a repeated transaction knows its own work. */
+/**
+ * A request to create a clone. Its id is chosen in advance, so that a retried transaction recognizes the clone that it has already created.
+ */
 public record NewClone(VolumeSpec spec, VolumeId id, SideRecords records) {}

@@ -3,9 +3,9 @@ package io.sandrift.volume.lineage;
 import java.util.List;
 
 /**
- * A cut that has begun.
+ * One or more snapshots that are being taken at the same instant (a cut), and must still be finished or abandoned.
  *
- * @param lineages as they were written; their points that are being taken belong to this cut
+ * @param lineages as they were written when the cut began; their points that are being taken belong to this cut
  */
 public record PendingCut(List<Lineage> lineages) {
 

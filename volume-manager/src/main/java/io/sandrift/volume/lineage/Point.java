@@ -4,7 +4,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.time.Instant;
 
 /**
- * A moment of a branch: a snapshot, or the origin of another branch.
+ * A point in time in a volume's history: a snapshot, or a deleted snapshot that is still the origin of another branch.
  *
  * @param volume the volume that the snapshot belongs to, even after rollbacks
  * @param schedule the schedule that took the snapshot, and will delete it; empty if a user took it
@@ -33,7 +33,7 @@ public record Point(
   }
 
   public enum State {
-    /** The cut is under way, or its coordinator has died. */
+    /** The snapshot is being taken, or the server that was taking it has died. */
     TAKING,
     READY,
     /** Deleted as a snapshot, and kept for a branch that began from it. */

@@ -17,8 +17,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * The labels of snapshots. Each labelled snapshot has a znode {@code labels-<number>} beneath its
- * volume's, since the lineage's znode has no room for them. Safe for all threads; blocks on
+ * Stores the labels of snapshots in ZooKeeper. Each labelled snapshot has a znode {@code labels-<number>} beneath its
+ * volume's, since the lineage's znode is too small for them. Safe for all threads; blocks on
  * ZooKeeper.
  */
 public final class SnapshotLabels {

@@ -25,8 +25,7 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * A lineage as its znode holds it, in JSON. Volumes are listed once, as {@link LineageMembers}
- * says, and the rest gives their places in that list:
+ * The JSON encoding of a lineage in its znode. Volumes are listed once, as {@link LineageMembers} describes, and branches and points refer to them by their index in that list:
  *
  * <pre>
  *   a branch  [number, origin, volume or -1]

@@ -3,10 +3,9 @@ package io.sandrift.volume.lineage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the data that a volume or a snapshot shows, so completely that a store needs nothing
- * else.
+ * Defines which copy-on-write layers make up the contents of a volume or a snapshot. A store needs nothing else to read or write it.
  *
- * <p>A store keeps a unit's changes in <em>layers</em>; each layer has a branch and a number. A
+ * <p>A store keeps a stripe unit's changes in <em>layers</em>; each layer has a branch and a number. A
  * block is read from the newest layer of {@code branch} that has the block and a number below
  * {@code to}. If there is no such layer, the block is read from the parent view, or else it is
  * zeros. A block is written to the layer that it is read from, if that layer belongs to the branch
@@ -22,7 +21,7 @@ public record View(long branch, long from, long to, @Nullable View parent) {
 
   public static final long NOW = Long.MAX_VALUE;
 
-  /** The most views in a chain of parents. */
+  /** The maximum number of views in a chain of parents. */
   public static final int MAX_DEPTH = 64;
 
   /** The view of a volume that has no snapshot, and is not a clone. */

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * An order of a list: by one value, then by a unique key.
+ * Sorts a list by one value and then by a unique key, and returns pages of it by cursor.
  *
  * <p>A cursor is the value and key of a page's last element, such as {@code 1048576,db}, or the key
  * alone in the order of keys. So pages neither skip nor repeat when other elements come and go.

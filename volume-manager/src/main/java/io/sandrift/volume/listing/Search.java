@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** The text of a search box: words that must all occur, ignoring case. */
+/**
+ * A text filter for lists: it matches an element if each of the search's words occurs in one of its fields, ignoring case.
+ */
 public final class Search {
   private final List<String> words;
 

@@ -1,4 +1,6 @@
-/** Search, order and pages of long lists. Pure; called on any thread. */
+/**
+ * Searching, sorting and pagination of long lists. No I/O; called on any thread.
+ */
 @NullMarked
 package io.sandrift.volume.listing;
 

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The results of one round of reads, which enter the copy atomically. */
+/**
+ * The results of one batch of ZooKeeper reads, which are applied atomically to the server's in-memory copy of the catalog.
+ */
 final class Batch {
   final List<Volume> volumes = new ArrayList<>();
 

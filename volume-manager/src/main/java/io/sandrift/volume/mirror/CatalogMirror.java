@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * A server's copy of all volumes, partition maps and lineages. It lags a little behind ZooKeeper,
+ * A server's in-memory cache of all volumes, partition maps and lineages. It lags a little behind ZooKeeper,
  * unless {@link #catchUp} was just called, and keeps answering while ZooKeeper is unavailable.
  *
  * <p>Safe for all threads. Only {@link #start} and {@link #catchUp} block. Listeners are called on

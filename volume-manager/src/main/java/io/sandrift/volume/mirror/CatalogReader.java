@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads znodes into the copy. A volume's map and lineage are read after its record, so they are
+ * Reads changed volumes, partition maps and lineages from ZooKeeper into the {@link CatalogMirror}. A volume's map and lineage are read after its record, so they are
  * never older than the record.
  */
 final class CatalogReader implements ZnodeWatch.Reader {

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy itself, with its indexes. A map or record that becomes unreadable stays as it was last
+ * The in-memory data of the {@link CatalogMirror}: volumes, partition maps and lineages, with their indexes. A map or record that becomes unreadable stays as it was last
  * read. Safe for all threads; no I/O.
  */
 final class Contents {

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies listeners of the copy's changes. A listener that throws doesn't affect other listeners.
- * Used on {@code catalog}.
+ * Notifies the listeners of the {@link CatalogMirror} of its changes. A listener that throws doesn't affect other listeners. Used on the thread {@code catalog}.
  */
 final class Listeners {
   private static final Logger log = LoggerFactory.getLogger(Listeners.class);

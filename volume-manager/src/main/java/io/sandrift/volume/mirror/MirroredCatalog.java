@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A catalog that lists and watches through the mirror. All else goes to ZooKeeper. */
+/**
+ * A volume catalog that serves listings and watches from the in-memory {@link CatalogMirror}, and sends all other calls to ZooKeeper.
+ */
 public final class MirroredCatalog implements TransactionalCatalog {
   private final TransactionalCatalog stored;
   private final CatalogMirror mirror;

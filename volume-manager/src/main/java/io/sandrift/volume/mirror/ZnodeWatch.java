@@ -27,31 +27,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches trees of znodes, and has what changes in them read in batches, on the thread {@code
- * catalog}. Safe for all threads.
+ * Watches subtrees of ZooKeeper, and passes the changed paths in batches to a {@link Reader}, by default on the thread {@code catalog}. Safe for all threads.
  *
- * <p>ZooKeeper sends a client the events of all earlier changes before it answers a {@link
- * QuorumSync}. So after a sync only the paths heard of need reading, however large the trees are.
- * Events are lost while the connection is down; then everything is read again.
+ * <p>ZooKeeper sends a client the events of all earlier changes before it answers a {@link QuorumSync}. So after a sync, only the paths named in events need to be read, however large the subtrees are. Events are lost while the connection is down; then everything is read again.
  */
 public final class ZnodeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ZnodeWatch.class);
 
-  /** A start outlasts an election in the ensemble, which drops all connections. */
+  /** The first load is retried, so that a start survives a ZooKeeper leader election, which drops all connections. */
   private static final int LOAD_ATTEMPTS = 5;
 
   private static final Duration LOAD_LIMIT = Duration.ofSeconds(20);
   private static final Duration RETRY_AFTER = Duration.ofMillis(250);
   private static final Duration SYNC_LIMIT = Duration.ofSeconds(10);
 
-  /** Reads on the thread, and throws {@link CatalogException} if ZooKeeper doesn't answer. */
+  /** Reads znodes on the watch's thread, and throws {@link CatalogException} if ZooKeeper doesn't answer. */
   public interface Reader {
     void readAll();
 
     /** Reads znodes that were created, changed or deleted. */
     void read(Collection<String> paths);
 
-    /** Whether changes of this znode's data come in storms, and may wait. On any thread. */
+    /** Whether changes of this znode's data come in bursts, so that their reads are rate-limited (paced). On any thread. */
     boolean isPaced(String path);
 
     /** The time between two requests for paced znodes. On any thread. */
@@ -120,8 +117,7 @@ public final class ZnodeWatch implements AutoCloseable {
   }
 
   /**
-   * The same for all znodes that aren't paced, and for one that is. Doesn't block, and has no
-   * limit.
+   * Catches up with all znodes that aren't paced, and with one that is. Doesn't block, and has no timeout.
    */
   public CompletableFuture<Void> catchUpWith(String pacedPath) {
     try {
@@ -167,7 +163,7 @@ public final class ZnodeWatch implements AutoCloseable {
     return !isStale.get();
   }
 
-  /** Has everything read again, in the background. */
+  /** Reads everything again, in the background. */
   public void reload() {
     isStale.set(true);
     thread.execute(() -> readInBackground(0));
@@ -266,7 +262,7 @@ public final class ZnodeWatch implements AutoCloseable {
     }
   }
 
-  /** Sent once; Curator would keep it for minutes while ZooKeeper is away. */
+  /** Sent once; Curator would keep retrying for minutes while ZooKeeper is unavailable. */
   private CompletableFuture<Void> sync() {
     return QuorumSync.sendOnce(zookeeper)
         .exceptionally(

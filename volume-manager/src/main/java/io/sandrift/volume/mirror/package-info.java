@@ -1,6 +1,5 @@
 /**
- * Each server's one copy of all volumes, partition maps and lineages: loaded in bulk, kept up to
- * date by three watches, about a kilobyte a volume.
+ * Each server's in-memory cache of all volumes, partition maps and lineages. It is loaded in bulk, is kept up to date by three ZooKeeper watches, and takes about a kilobyte per volume.
  *
  * <p>Called on any thread by code that needs many volumes at once. Reads ZooKeeper on its own
  * thread, {@code catalog}, and never writes.

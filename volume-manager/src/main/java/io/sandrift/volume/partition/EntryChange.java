@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A wish for one partition's next entry.
+ * A queued request to replace one partition's entry in the partition map.
  *
- * @param outcome done once nobody waits for it any more
+ * @param outcome done once the change has succeeded, failed or timed out
  */
 record EntryChange(int partition, PartitionEntry to, CompletableFuture<PartitionMap> outcome) {
 
-  /** Whether it follows on the partition's entry among these. */
+  /** Whether the new entry is a valid successor of the partition's entry in this list. */
   boolean fits(List<PartitionEntry> entries) {
     return to.follows(entries.get(partition));
   }

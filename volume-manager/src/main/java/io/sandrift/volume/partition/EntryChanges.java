@@ -20,17 +20,15 @@ import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes single entries of partition maps by compare-and-set. Each server has one instance. Safe
- * for all threads; doesn't block.
+ * Writes changes of single partitions' entries to the partition maps in ZooKeeper, in batches and by compare-and-set. Each server has one instance. Safe for all threads; doesn't block.
  *
- * <p>A volume has at most one write in flight, which carries all changes that waited for it.
- * Volumes take turns. Volumes with a takeover go first, because their partitions have no primary.
+ * <p>A volume has at most one write in flight, which carries all changes that waited for it. Volumes are served in the order in which they were queued, except that volumes with a failover go first, because their partitions have no primary.
  */
 public final class EntryChanges {
 
   static final int MAX_WRITES = 32;
 
-  /** The time limit of a change, including the wait for its turn and all its attempts. */
+  /** The timeout of a change, including its time in the queue and all its attempts. */
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final CuratorFramework zookeeper;
@@ -46,7 +44,7 @@ public final class EntryChanges {
   /**
    * @param zookeeper the client that the followers use
    * @param callers the thread that asks for changes. A write begins after the work that is queued
-   *     there, so that a volume's partitions share it: every server hears of each write
+   *     there, so that a volume's partitions share it: each write causes a notification to every server
    */
   public EntryChanges(CuratorFramework zookeeper, Executor callers) {
     this.zookeeper = zookeeper;
@@ -85,7 +83,7 @@ public final class EntryChanges {
   }
 
   /**
-   * Starts as many turns as the limit allows. A single loop does this, so turns that fail at once
+   * Starts as many batches as the limit allows. A single loop does this, so batches that fail at once
    * don't recurse.
    */
   private void dispatch() {

@@ -13,8 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one {@link PartitionMapJson} while it is read. A starting server reads all maps,
- * so equal entries are built once, and take no memory before that.
+ * Parses the entries of one partition map for {@link PartitionMapJson}. A starting server reads all maps, so equal entries are deduplicated while they are parsed, and each distinct entry is built only once.
  */
 final class EntryRows {
 
@@ -51,7 +50,7 @@ final class EntryRows {
     }
   }
 
-  /** Room for the numbers of an entry with three replicas. */
+  /** The initial capacity, enough for the numbers of an entry with three replicas. */
   private static final int USUAL_ROW = 11;
 
   private final Row current = new Row(new long[USUAL_ROW], 0);

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the maps that lie beneath their volumes' names into znodes of their own. Each map takes one
+ * Migrates partition maps from their old location, beneath the volume's znode, to znodes of their own that are named by id. Each map takes one
  * transaction, so the migration may be interrupted anywhere, and several servers may run it at
  * once. For one thread; blocks on ZooKeeper.
  */

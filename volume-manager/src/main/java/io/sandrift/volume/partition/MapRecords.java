@@ -4,7 +4,9 @@ import io.sandrift.volume.catalog.CatalogException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Reads and changes the contents of a map's znode outside ZooKeeper. Pure. */
+/**
+ * Decodes and edits the raw bytes of a partition map's znode, without accessing ZooKeeper.
+ */
 public final class MapRecords {
   private MapRecords() {}
 

@@ -24,7 +24,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests to ZooKeeper for one volume's map, in either of its places. Safe for all threads;
+ * Reads and writes one volume's partition map in ZooKeeper, in either of its two locations (see the package's documentation). Safe for all threads;
  * never blocks.
  *
  * <p>Each request is sent once, by ZooKeeper's own client, and ends with the connection at the

@@ -7,9 +7,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * A placeholder in partition maps for a data directory that an older one has replaced. A set can't
- * be empty, so the placeholder stands in it where that directory had the only copy in sync. It
- * never answers, and so the partition waits for {@code sandrift volume recover}.
+ * Creates and recognizes the placeholder server id that represents a lost disk in partition maps, after a server's data directory was replaced by an older one.
+ *
+ * <p>An in-sync set can't be empty, so the placeholder takes the server's place where the lost directory had the only replica in sync. It never answers, and so the partition waits for {@code sandrift volume recover}.
  */
 public final class MissingDisk {
   private static final String PREFIX = "newer-disk-of-";
@@ -30,7 +30,7 @@ public final class MissingDisk {
     return server.value().startsWith(PREFIX);
   }
 
-  /** Rewords the placeholders in a text for people, who would take them for servers. */
+  /** Rewords the placeholders in a message for users, who would mistake them for servers. */
   public static String inWords(String text) {
     return text.replaceAll(PREFIX + "([a-z0-9-]+)", "$1's lost disk");
   }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A partition map in little memory, since every server keeps all of them: about 400 bytes for 64
+ * A compact in-memory form of a partition map. Every server keeps the maps of all volumes, and in this form one takes about 400 bytes for 64
  * partitions on three servers. Equal entries are stored once. Immutable.
  */
 public final class PackedMap {
@@ -33,7 +33,7 @@ public final class PackedMap {
   private final long[] epochs;
 
   /**
-   * For each distinct entry its replicas and its set, each as a length and indexes of servers; then
+   * For each distinct entry its replicas and its in-sync set, each as a length and indexes of servers; then
    * 1 if it is blank.
    */
   private final char[] lists;

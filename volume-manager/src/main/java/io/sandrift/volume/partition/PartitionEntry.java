@@ -6,23 +6,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Where one partition is.
+ * The replication state of one partition: its epoch, its replicas and its in-sync set, whose first server is the primary. It is one entry of a {@link PartitionMap}.
  *
- * @param epoch 1 or more; each change of this entry adds at least one, and a request that carries
- *     an older one is refused by the replicas. Its billions count {@linkplain #losses() losses}
- * @param replicas the servers that are to hold the partition's bytes, at least one, in order of
- *     preference, none twice
- * @param inSync those of them that hold every acknowledged write, at least one: the <i>set</i>. It
- *     has an order of its own; the first is the primary
- * @param isBlank whether the partition has never had a primary. Nothing was written or read yet, so
- *     an empty disk is in sync. Only a replicated partition can be blank
+ * <p>See docs/decisions/0011-replicated-partitions.md.
+ *
+ * @param epoch 1 or more; each change of this entry adds at least one, and the replicas refuse a request that carries an older epoch. Each billion in it counts one of the {@linkplain #losses() losses}
+ * @param replicas the servers that are assigned to hold the partition's data, at least one, in order of preference, without duplicates
+ * @param inSync the in-sync set: the replicas that hold every acknowledged write, at least one. It has an order of its own; the first is the primary
+ * @param isBlank whether the partition has never had a primary. Nothing was written or read yet, so an empty disk is in sync. Only a replicated partition can be blank
  */
 public record PartitionEntry(
     long epoch, List<ServerId> replicas, List<ServerId> inSync, boolean isBlank) {
 
   /**
-   * A loss of writes adds this to the epoch. So every version and format that keeps epochs keeps
-   * the count.
+   * A loss of writes adds this to the epoch. This way, every version and format that stores epochs also preserves the number of losses.
    */
   private static final long LOSS = 1_000_000_000;
 
@@ -55,7 +52,7 @@ public record PartitionEntry(
     this(epoch, replicas, inSync, false);
   }
 
-  /** Without a set: the lists are short, and every map that is read has hundreds. */
+  /** Checks for duplicates without a hash set: the lists are short, and every map that is read has hundreds. */
   private static boolean hasOneTwice(List<ServerId> servers) {
     for (int i = 1; i < servers.size(); i++) {
       if (servers.indexOf(servers.get(i)) < i) {
@@ -90,22 +87,22 @@ public record PartitionEntry(
     return replicas.size() > 1;
   }
 
-  /** Whether a server is to have a copy, and has none in sync. */
+  /** Whether the server is assigned a replica, but is not in the in-sync set. */
   public boolean isBehind(ServerId server) {
     return replicas.contains(server) && !inSync.contains(server);
   }
 
-  /** The next entry, with this set. */
+  /** The next entry, with this in-sync set. */
   public PartitionEntry next(List<ServerId> set) {
     return new PartitionEntry(epoch + 1, replicas, set);
   }
 
-  /** The next entry, with a set that may lack acknowledged writes. */
+  /** The next entry, with an in-sync set that may lack acknowledged writes. */
   public PartitionEntry afterLoss(List<ServerId> set) {
     return new PartitionEntry(epoch + 1 + LOSS, replicas, set);
   }
 
-  /** The next entry, with a set that may lack the writes of commands that are still under way. */
+  /** The next entry, with an in-sync set that may lack the writes of commands that are still in flight. */
   public PartitionEntry afterGap(List<ServerId> set) {
     return new PartitionEntry(epoch + 1 + GAP, replicas, set);
   }
@@ -128,7 +125,7 @@ public record PartitionEntry(
     return losses(epoch);
   }
 
-  /** The same as of an epoch. */
+  /** The number of losses that an epoch encodes. */
   public static long losses(long epoch) {
     return epoch / LOSS;
   }
@@ -139,18 +136,18 @@ public record PartitionEntry(
     return skipped == 0 || skipped == GAP || skipped == LOSS;
   }
 
-  /** The next entry, in which the server is last in the set. */
+  /** The next entry, in which the server is appended to the in-sync set. */
   public PartitionEntry with(ServerId server) {
     return next(Stream.concat(inSync.stream(), Stream.of(server)).toList());
   }
 
-  /** The next entry, in which none of these servers is in the set. */
+  /** The next entry, in which none of these servers is in the in-sync set. */
   public PartitionEntry without(Set<ServerId> servers) {
     return next(inSync.stream().filter(server -> !servers.contains(server)).toList());
   }
 
   /**
-   * The next entry, without a replica whose copy is lost for good. It is this entry if that replica
+   * The next entry, without a replica whose data are permanently lost. It is this entry if that replica
    * is in sync, or if the partition is blank and so takes no space.
    */
   public PartitionEntry resignedBy(ServerId server) {
@@ -159,7 +156,7 @@ public record PartitionEntry(
         : this;
   }
 
-  /** The next entry, with these replicas; whoever isn't among them leaves the set. */
+  /** The next entry, with these replicas; any other server is removed from the in-sync set. */
   public PartitionEntry placedAt(List<ServerId> servers) {
     return new PartitionEntry(
         epoch + 1, servers, inSync.stream().filter(servers::contains).toList());

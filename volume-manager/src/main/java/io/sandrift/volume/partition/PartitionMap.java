@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Where every partition of one volume is.
+ * The partition map of one volume: for each partition, the servers that hold it, and which of them are in sync. Immutable.
  *
  * @param volume whose map it is
  * @param version 0 when it is placed; each write of changed entries adds one
@@ -43,7 +43,7 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> en
   }
 
   /**
-   * This map with another place for one partition; its epoch is one more than before.
+   * Returns this map with other replicas for one partition, whose epoch is one more than before.
    *
    * @param inSync a part of {@code replicas}
    */
@@ -56,7 +56,7 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> en
 
   /** Whether some partition has more than one replica. */
   public boolean isReplicated() {
-    // Asked at each flush.
+    // A plain loop, since this is called for each flush.
     for (PartitionEntry entry : entries) {
       if (entry.isReplicated()) {
         return true;

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the newest map of one volume. It watches for changes, and reads the map when a caller knows
+ * Keeps an up-to-date copy of one volume's partition map from ZooKeeper. It watches for changes, and reads the map when a caller knows
  * that there must be a change. It never goes back to an older map. While many maps change it may be
  * ten seconds behind ({@link WatchPace}); a caller that can't wait calls {@link #refresh} or {@link
  * #expectChange}. Safe for all threads; never blocks.

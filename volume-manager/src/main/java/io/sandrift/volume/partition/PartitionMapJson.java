@@ -21,8 +21,7 @@ import java.util.Optional;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * A {@link PartitionMap} as JSON. Servers are named once, in a list, and entries give their numbers
- * there: {@code [epoch, [replicas], [in sync]]}, followed by {@code true} if blank. So the largest
+ * Encodes a {@link PartitionMap} as JSON, and decodes it. Servers are named once, in a list, and entries refer to them by index: {@code [epoch, [replicas], [in sync]]}, followed by {@code true} if blank. So the largest
  * map, 1024 partitions, stays two orders of magnitude below ZooKeeper's limit for a znode.
  */
 final class PartitionMapJson {

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides when a server reads the maps whose watches have fired. Pure; safe for all threads.
+ * Rate-limits a server's reads of partition maps after their ZooKeeper watches have fired. No I/O; safe for all threads.
  *
  * <p>The loss of a server changes hundreds of maps. If all servers read them at once, the takeovers
  * would wait behind those reads. So a few maps are read at once, and further maps at a steady rate.
@@ -22,7 +22,7 @@ final class WatchPace {
   /** The interval between two reads, over the whole cluster. */
   private static final long INTERVAL_NANOS = Duration.ofMillis(4).toNanos();
 
-  /** How long unused turns are saved up. */
+  /** For how long unused capacity accumulates as credit for a burst of reads. */
   private static final long CREDIT_NANOS = Duration.ofSeconds(1).toNanos();
 
   static final long TAKEOVERS_NANOS = Duration.ofSeconds(4).toNanos();
@@ -32,7 +32,7 @@ final class WatchPace {
   private final RandomGenerator random;
   private final Set<ServerId> seen = new HashSet<>();
 
-  /** The time given to the last read; unused turns lie between that time and now. */
+  /** The time slot of the last read. If it lies in the past, the difference is the unused credit. */
   private long lastTurn;
 
   private int servers = 1;

@@ -1,5 +1,5 @@
 /**
- * Which servers hold each partition of a volume: the partition map, and its place in ZooKeeper.
+ * Partition maps, which say which servers hold each partition of a volume, and their storage in ZooKeeper. A map is in one of two locations:
  *
  * <pre>
  *                                        as placed           migrated
@@ -12,7 +12,7 @@
  * version numbers continue. The pointer makes an older server refuse the volume. Without the
  * pointer, that server would find no map and place the volume again.
  *
- * <p>Read by the node when it publishes a volume, changed by repartitioning and by replicas. Maps
+ * <p>A server reads a map when it publishes the volume. Repartitioning and the replicas change it. Maps
  * are immutable values; {@code PartitionMaps} blocks on ZooKeeper, so it must never run on an event
  * loop.
  */

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The proxies that the variables HTTPS_PROXY, HTTP_PROXY and NO_PROXY name, which Java ignores. */
+/**
+ * Chooses the HTTP proxy for a URL from the environment variables HTTPS_PROXY, HTTP_PROXY and NO_PROXY, which Java itself ignores.
+ */
 public final class Proxies {
 
   /**

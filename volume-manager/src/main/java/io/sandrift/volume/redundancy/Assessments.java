@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Computes volumes' redundancy, and caches each result for as long as its inputs are unchanged. So
- * a survey of all volumes visits the partitions of only the volumes that have changed. Safe for all
+ * Computes volumes' redundancy, and caches each result for as long as its inputs are unchanged. So a check of all volumes visits the partitions of only the volumes that have changed. Safe for all
  * threads.
  */
 public final class Assessments {
@@ -30,7 +29,7 @@ public final class Assessments {
   private Servers servers = new Servers(Map.of(), Map.of());
 
   /**
-   * @param answers of the servers that answer: their reports by lineage
+   * @param answers for each server that answered, its reports by lineage
    * @param zones of the servers whose zone is known
    */
   public synchronized Round round(
@@ -46,7 +45,7 @@ public final class Assessments {
     return new Round(servers, answers);
   }
 
-  /** Caches the results of a survey of all volumes, in place of the previous results. */
+  /** Caches the results of a check of all volumes, in place of the previous results. */
   public void keep(List<Redundancy> results) {
     keepByVolume(results);
   }
@@ -61,12 +60,12 @@ public final class Assessments {
     return Collections.unmodifiableMap(byVolume);
   }
 
-  /** The volumes of which the last survey of all could not reach some data. */
+  /** The volumes that had unreachable data at the last check of all volumes. */
   public List<Redundancy> unreachable() {
     return unreachable;
   }
 
-  /** The assessments by one round of answers. */
+  /** Computes volumes' redundancy from the reports of one poll of all servers. */
   public final class Round {
     private final Servers common;
     private final Map<VolumeId, Map<ServerId, Report>> reported = new HashMap<>();

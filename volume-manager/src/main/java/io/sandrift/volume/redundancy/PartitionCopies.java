@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One partition's copies, by its entry and by what their servers say.
+ * Derives the state of each replica of one partition from the partition's map entry and the servers' reports.
  *
- * @param reports of all servers that answer
+ * @param reports the reports of all servers that answered
  */
 public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Report> reports) {
 
-  /** Whether some server serves it now. That one may know a newer entry. */
+  /** Whether some server is acting as the partition's primary. That server may know a newer entry. */
   public boolean isLed() {
     if (entry.isBlank() && isUsable(entry.primary())) {
-      return true; // it leads as soon as the volume is used
+      return true; // it becomes the primary as soon as the volume is used
     }
-    // A primary with a failed disk hands over at its first error, if it has a member to hand to.
+    // A primary with a failed disk hands over at its first error, if another replica is in sync.
     if (hasFailed(entry.primary()) && entry.inSync().stream().noneMatch(this::isUsable)) {
       return false;
     }
@@ -29,8 +29,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
   }
 
   /**
-   * Whether it is served, or will be without anybody's help. An unsure member leads only once it
-   * has heard from all others.
+   * Whether the partition has a primary, or will get one without an administrator. A replica that may have lost unflushed writes becomes the primary only once it has reached all others of the in-sync set.
    */
   public boolean canBeLed() {
     return isLed()
@@ -39,14 +38,14 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
   }
 
   /**
-   * Whether the partition does without one server's copy. Even a stale copy may be the last one,
+   * Whether the partition can safely lose one server's copy. Even a stale copy may be the last one,
    * unless the primary reports that its own works.
    */
   public boolean survivesLossOf(ServerId server) {
     return !entry.inSync().contains(server) && isLed() && at(entry.primary()) == CopyState.IN_SYNC;
   }
 
-  /** Whether a copy is moving, and no member has failed: the lead passes on within moments. */
+  /** Whether a replica is being moved, and none of the in-sync set has failed, so that the primary role is handed over within moments. */
   boolean isChangingHands(int wanted) {
     return entry.replicas().size() > wanted && copies() == entry.inSync().size();
   }
@@ -60,7 +59,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
     }
     boolean isMember = entry.inSync().contains(server);
     if (isMember && (isLed() || entry.isBlank())) {
-      // A primary keeps no others in its set, and reports lag a little.
+      // Trust the map: an active primary removes every other replica from the in-sync set if it is out of sync, and reports lag a little.
       return CopyState.IN_SYNC;
     }
     Optional<Report.Replica> said = said(server);
@@ -92,7 +91,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
     return count;
   }
 
-  /** The members of the set that don't answer, or have failed. */
+  /** The members of the in-sync set that don't answer, or have failed. */
   List<ServerId> absentMembers() {
     return entry.inSync().stream().filter(server -> !isUsable(server)).toList();
   }
@@ -126,7 +125,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
         .toList();
   }
 
-  /** The replicas that lack data which a running server has. The map speaks for silent servers. */
+  /** The replicas that lack data which a running server has. For servers that don't answer, the map decides. */
   List<ServerId> behind(Set<ServerId> running) {
     if (!canBeLed()
         && entry.inSync().stream().noneMatch(each -> running.contains(each) && !answers(each))) {
@@ -138,7 +137,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
         .toList();
   }
 
-  /** The bytes still to be copied for so many replicas; a replica that isn't begun is estimated. */
+  /** The bytes still to be copied to reach this many replicas; the size of a replica whose resync hasn't begun is estimated. */
   long bytesToCopy(int wanted) {
     int notBegun = Math.max(0, Math.min(wanted, reports.size()) - copies() - joining().size());
     return said(entry.primary()).map(Report.Replica::bytesToCopy).orElse(0L)

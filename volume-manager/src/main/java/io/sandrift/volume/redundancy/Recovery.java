@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers partitions that no server can lead: one server's copy of each becomes the only copy. A
+ * Plans a forced recovery ({@code sandrift volume recover}) of the partitions that can't get a primary, and checks whether it is allowed. The chosen server's copy of each such partition becomes the only copy, which may lose data. A
  * partition is skipped if another running server has a better copy.
  *
- * @param steps one for each partition that nobody can lead
+ * @param steps one for each partition that can't get a primary
  */
 public record Recovery(ServerId from, List<Step> steps) {
 
@@ -30,7 +30,7 @@ public record Recovery(ServerId from, List<Step> steps) {
    */
   public record Step(PartitionCopies partition, CopyState copy, Optional<ServerId> better) {
 
-    /** What comes of it, in words. */
+    /** Describes the step's effect on the data. */
     public String outcome() {
       if (better.isPresent()) {
         return "left as it is: " + better.get() + " has a better copy; recover from there";
@@ -76,12 +76,12 @@ public record Recovery(ServerId from, List<Step> steps) {
     return taken().stream().anyMatch(partition -> partition.at(from) != CopyState.UNSURE);
   }
 
-  /** The members that might still serve, unseen: a set of one has no lease that could end. */
+  /** The unreachable in-sync servers, which must be switched off. They might still be serving, since an in-sync set of one server has no lease that could expire. */
   public Set<ServerId> mustBeOff() {
     return MissingDisk.without(Redundancy.servers(taken(), PartitionCopies::absentMembers));
   }
 
-  /** The absent and failed servers whose copies are given up, whether in sync or stale. */
+  /** The absent and failed servers whose copies are abandoned, whether in sync or stale. */
   public Set<ServerId> givenUp() {
     return MissingDisk.without(
         Redundancy.servers(
@@ -108,7 +108,7 @@ public record Recovery(ServerId from, List<Step> steps) {
   }
 
   /**
-   * Why it can't be made, and what to do; empty if it can.
+   * Why the recovery isn't allowed, and what to do; empty if it can.
    *
    * @param saidOff the servers of which the operator says that they are off
    * @param registered the servers that ZooKeeper takes to be alive
@@ -116,7 +116,7 @@ public record Recovery(ServerId from, List<Step> steps) {
   public Optional<String> obstacle(Set<ServerId> saidOff, Set<ServerId> registered) {
     if (steps.isEmpty()) {
       return Optional.of(
-          "there is nothing to recover: every partition has a copy that answers and may lead");
+          "there is nothing to recover: every partition has a reachable copy that can be its primary");
     }
     Set<ServerId> lackingADisk =
         Redundancy.servers(
@@ -163,7 +163,7 @@ public record Recovery(ServerId from, List<Step> steps) {
     return UUID.nameUUIDFromBytes(facts.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** The map after it; empty if one of its partitions has changed since it was worked out. */
+  /** The map after the recovery; empty if one of its partitions has changed since it was planned. */
   public Optional<PartitionMap> appliedTo(PartitionMap map) {
     List<PartitionEntry> entries = new ArrayList<>(map.entries());
     for (PartitionCopies partition : taken()) {

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How safe one volume's data are at one moment. A volume is as safe as its weakest partition.
+ * The replication health of one volume at one moment: how many replicas are in sync, what is being rebuilt, and what one more failure would mean. A volume is as healthy as its weakest partition.
  * Immutable, and small enough to be kept for every volume.
  */
 public final class Redundancy {
@@ -35,7 +35,7 @@ public final class Redundancy {
     UNREACHABLE,
     /** Some partition has no primary, and a copy that may become it. */
     FAILING_OVER,
-    /** Fewer copies are in sync than min-in-sync; reads go on. */
+    /** Fewer copies are in sync than min-in-sync; reads continue. */
     WRITES_WAITING,
     /** Copies are missing, and none is being made. */
     DEGRADED,
@@ -67,13 +67,13 @@ public final class Redundancy {
   }
 
   /**
-   * The making of missing copies.
+   * The progress of rebuilding missing replicas.
    *
-   * @param servers at which they are made
+   * @param servers the servers at which they are rebuilt
    */
   public record Rebuild(Set<ServerId> servers, long bytesLeft, long bytesPerSecond) {
 
-    /** Empty while nothing flows. */
+    /** Empty while no data are being copied. */
     public Optional<Duration> timeLeft() {
       return bytesPerSecond == 0
           ? Optional.empty()
@@ -87,7 +87,7 @@ public final class Redundancy {
   private final PackedMap map;
   private final boolean isClosed;
 
-  /** Whether some server reports on single partitions. If none does, equal entries fare alike. */
+  /** Whether some server reports on single partitions. If none does, partitions with equal entries have the same state. */
   private final boolean hasDetails;
 
   private final List<ServerId> away;
@@ -146,12 +146,12 @@ public final class Redundancy {
         && this.zones.equals(zones);
   }
 
-  /** One for each group of partitions that fare alike. Their numbers aren't the partitions'. */
+  /** One representative for each group of partitions that have the same state. Their numbers need not be partition numbers. */
   private List<PartitionCopies> cases() {
     return hasDetails ? partitions() : numbered(map.distinctEntries());
   }
 
-  /** Over all partitions. */
+  /** Sums a value over all partitions. */
   private long sum(List<PartitionCopies> cases, ToLongFunction<PartitionCopies> value) {
     int[] uses = map.uses();
     long sum = 0;
@@ -212,7 +212,7 @@ public final class Redundancy {
     return state == State.WHOLE || state == State.SINGLE_COPY;
   }
 
-  /** Whether it has all its copies, and only waits for one of them to take the lead. */
+  /** Whether it has all its copies, and only waits for one of them to become the primary. */
   public boolean lacksOnlyAPrimary() {
     return state == State.FAILING_OVER && copies >= wanted();
   }
@@ -241,7 +241,7 @@ public final class Redundancy {
     return lackingAmong(this::partitions);
   }
 
-  /** The partitions that nobody can lead. */
+  /** The partitions that can't get a primary. */
   public List<PartitionCopies> unreachable() {
     return lacking().stream().filter(each -> !each.canBeLed()).toList();
   }
@@ -298,7 +298,7 @@ public final class Redundancy {
     return servers(cases(), each -> each.having(CopyState.FAILED));
   }
 
-  /** Null of a server that is well, or doesn't answer. */
+  /** Null for a server that is healthy, or doesn't answer. */
   Report.@Nullable Fault faultOf(ServerId server) {
     Report report = reports.getOrDefault(server, Report.NOTHING);
     return report.fault() == null && !report.lost().isEmpty()
@@ -325,7 +325,7 @@ public final class Redundancy {
     return servers(unreachable(), PartitionCopies::absentMembers);
   }
 
-  /** The servers at which missing copies aren't made, for lack of room. */
+  /** The servers at which missing copies aren't made, for lack of free space. */
   public Set<ServerId> withoutRoom() {
     return reports.values().stream()
         .flatMap(report -> report.withoutRoom().stream())

@@ -16,7 +16,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A volume's redundancy in the sentences that commands and the dashboard show. */
+/**
+ * Builds the status messages and advice about a volume's replicas that the commands and the dashboard show.
+ */
 public final class RedundancyWords {
 
   /** The advice for a dead disk, whose name a volume doesn't know. */
@@ -61,7 +63,7 @@ public final class RedundancyWords {
   }
 
   /**
-   * What decides about a rebuild, besides the volume.
+   * The cluster-wide facts that decide whether and when a replica is rebuilt.
    *
    * @param after how long a replica may be away before it is replaced
    * @param isRunning whether a server is registered, even if it doesn't answer
@@ -97,7 +99,7 @@ public final class RedundancyWords {
           && volume.partitions().stream()
               .allMatch(each -> each.canBeLed() || each.count(CopyState.UNSURE) > 0)) {
         return Optional.of(
-            "start %s; otherwise the volume goes on without its unflushed writes after replication.unsure-wait, and %s"
+            "start %s; otherwise the volume continues without its unflushed writes after replication.unsure-wait, and %s"
                 .formatted(Words.listed(awaited), recover));
       }
       return Optional.of(
@@ -111,7 +113,7 @@ public final class RedundancyWords {
     String advice = forMoreCopies(volume, rebuilds);
     if (volume.state() == Redundancy.State.WRITES_WAITING) {
       advice +=
-          "; 'sandrift volume set %s --min-in-sync %d' lets writes go on"
+          "; 'sandrift volume set %s --min-in-sync %d' lets writes continue"
               .formatted(name, volume.copies());
     }
     return Optional.of(advice);
@@ -180,7 +182,7 @@ public final class RedundancyWords {
     }
     if (away.isEmpty()) {
       return volume.hasEnoughServers()
-          ? "copies are made in turn, at servers that have room and aren't drained"
+          ? "copies are made in turn, at servers that have free space and aren't drained"
           : "add a server";
     }
     String start = "start " + Words.listed(away);
@@ -193,9 +195,9 @@ public final class RedundancyWords {
         "'sandrift server remove %s'".formatted(first)
             + (lost.isEmpty() ? "" : ", once you have recovered or deleted " + Words.listed(lost));
     return rebuilds.outage.isEmpty()
-        ? "%s; copies that are away for %s are made anew where there is room, or at once by %s"
+        ? "%s; copies that are away for %s are made anew where there is free space, or at once by %s"
             .formatted(start, Words.rounded(rebuilds.after), remove)
-        : "%s; nothing is rebuilt while %s are all down, as a switch or a power line may have failed. Give up a server that is gone for good by %s"
+        : "%s; nothing is rebuilt while %s are all down, as a switch or a power line may have failed. Remove a server that is permanently lost with %s"
             .formatted(start, Words.listed(rebuilds.outage), remove);
   }
 
@@ -219,7 +221,7 @@ public final class RedundancyWords {
   private static String noRoom(Set<ServerId> full) {
     return full.isEmpty()
         ? ""
-        : "; " + Words.listed(full) + (full.size() == 1 ? " has" : " have") + " no room for them";
+        : "; " + Words.listed(full) + (full.size() == 1 ? " has" : " have") + " no free space for them";
   }
 
   /** Why these servers' copies don't count. */

@@ -11,8 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Explains what prevents one server's replicas from being rebuilt elsewhere, and what to do about
- * it.
+ * Builds the messages that explain why a server's replicas can't be rebuilt elsewhere when it is removed, and what to do about that.
  */
 public final class RemovalWords {
 
@@ -49,7 +48,7 @@ public final class RemovalWords {
     }
     String otherwise =
         (awaited.isEmpty() ? "" : "bring " + Words.listed(awaited) + " back, or ")
-            + "give them up by 'sandrift volume recover' or 'sandrift volume delete'";
+            + "accept the loss with 'sandrift volume recover' or 'sandrift volume delete'";
     return Optional.of(
         "no working server has all the data of %s; %s"
             .formatted(

@@ -11,16 +11,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one server says of one volume. It names only the replicas that need a word; the others are
- * as the map says.
+ * One server's report on its replicas of one volume, from which the volume's {@link Redundancy} is computed. It lists only the replicas whose state can't be inferred from the partition map.
  *
- * @param replicas by partition
- * @param partitionBytes the mean size of its copies
- * @param bytesPerSecond that it sends to this volume's joining replicas
- * @param fault why none of its copies can be used; null if they can
- * @param withoutRoom of a primary: the servers that lack the room for missing copies
- * @param lost the partitions whose copy is, or may be, on a disk that can't be used now
- * @param absent the server's disks that are away
+ * @param replicas by partition number
+ * @param partitionBytes the mean size of the server's replicas
+ * @param bytesPerSecond the rate at which the server sends data to this volume's resyncing replicas
+ * @param fault why none of the server's replicas can be used; null if they can
+ * @param withoutRoom reported by a primary: the servers that lack the free space for missing replicas
+ * @param lost the partitions whose replica is, or may be, on a disk that can't be used now
+ * @param absent the server's disks that are missing
  */
 public record Report(
     Map<Integer, Replica> replicas,
@@ -48,7 +47,7 @@ public record Report(
     public static final AbsentDisks NONE = new AbsentDisks(List.of(), Set.of());
   }
 
-  /** Servers of version 0.2 say nothing of room. */
+  /** Servers of version 0.2 don't report on free space. */
   public Report {
     withoutRoom = Objects.requireNonNullElse(withoutRoom, Set.of());
     lost = Objects.requireNonNullElse(lost, Set.of());
@@ -121,7 +120,7 @@ public record Report(
   public record Replica(
       boolean leading, long lastInSync, boolean unsure, long bytesToCopy, Set<String> aside) {
 
-    /** Earlier versions name no copies that are aside. */
+    /** Earlier versions don't report slow replicas. */
     public Replica {
       aside = Objects.requireNonNullElse(aside, Set.of());
     }

@@ -1,8 +1,7 @@
 /**
- * How safe a volume's data are: the copies that it has and should have, the effect of one more
- * loss, and the data that a recovery would give up.
+ * Computes a volume's replication health: the replicas that it has and should have, the effect of one more failure, and the data that a forced recovery would lose.
  *
- * <p>Pure, and safe for all threads. The admin API gathers the facts and shows the results.
+ * <p>No I/O, and safe for all threads. The admin API gathers the servers' reports and shows the results.
  */
 @NullMarked
 package io.sandrift.volume.redundancy;

@@ -4,7 +4,7 @@ import io.sandrift.volume.text.Durations;
 import java.time.Duration;
 
 /**
- * How often a schedule takes a snapshot, and the schedule's name: {@code 1h}. {@link TimeOfDay}
+ * The interval at which a schedule takes snapshots, such as {@code 1h}. It is also the schedule's name. {@link TimeOfDay}
  * says when its periods begin.
  */
 public record Interval(long minutes) {
@@ -22,7 +22,7 @@ public record Interval(long minutes) {
   }
 
   /**
-   * @throws IllegalArgumentException if the text is none
+   * @throws IllegalArgumentException if the text is not a valid interval
    */
   public static Interval parse(String text) {
     Duration length;

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the snapshots that are due, and deletes those that have expired. Safe for all threads.
+ * Runs the snapshot schedules: takes the snapshots that are due, and deletes those that have expired. Safe for all threads.
  *
  * <p>The runner keeps no state. Any server may continue where another has died, and two may run at
  * once: both give a snapshot the same name, and the lineage accepts each name only once.
@@ -45,7 +45,7 @@ public final class ScheduleRunner {
   private final Actions actions;
   private final CheckedClock clock;
 
-  /** A lineage has one cut at a time, so it has one task at a time. */
+  /** A lineage allows only one snapshot operation at a time, so it has one task at a time. */
   private final Set<VolumeId> busyLineages = ConcurrentHashMap.newKeySet();
 
   public ScheduleRunner(
@@ -106,8 +106,7 @@ public final class ScheduleRunner {
   private Schedule run(Volume volume, Schedule schedule) {
     Instant begun = clock.instant();
     try {
-      // Prune before taking, too: a lowered keep may be needed to make room for the next
-      // snapshot.
+      // Prune before taking, too: a lowered keep may be needed to stay within the limit of snapshots.
       prune(volume, schedule.every());
       if (lineages.read(volume.lineage()).snapshotsOf(volume.id()).stream()
           .noneMatch(snapshot -> schedule.hasTakenEarlier(snapshot, begun))) {

@@ -17,8 +17,7 @@ import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The schedules of all volumes: {@code /sandrift/schedules/<volume id>}, changed by
- * compare-and-set, and a copy in memory. Safe for all threads; calls block on ZooKeeper unless they
+ * Stores the snapshot schedules of all volumes in {@code /sandrift/schedules/<volume id>}, changes them by compare-and-set, and caches them in memory. Safe for all threads; calls block on ZooKeeper unless they
  * say otherwise, and throw {@link CatalogException} when it doesn't answer.
  */
 public final class Schedules implements AutoCloseable {
@@ -58,7 +57,7 @@ public final class Schedules implements AutoCloseable {
   /** A schedule that is in trouble. */
   public record Failure(VolumeName volume, String reason) {}
 
-  /** Checks the {@link #known} schedules, except those that rest in the trash. Doesn't block. */
+  /** Checks the {@link #known} schedules, except those of deleted volumes. Doesn't block. */
   public List<Failure> failing(Instant now, Function<VolumeId, Optional<Volume>> volumes) {
     List<Failure> failures = new ArrayList<>();
     for (Timetable timetable : known()) {

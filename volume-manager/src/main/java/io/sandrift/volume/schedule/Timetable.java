@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The schedules of one volume.
+ * All snapshot schedules of one volume.
  *
  * @param name the volume's {@linkplain Volume#key key}
  * @param schedules the most frequent first
@@ -21,7 +21,7 @@ public record Timetable(
   static final int MAX_SCHEDULES = 8;
 
   /**
-   * Leaves room for the snapshot that is taken before the oldest is deleted, and for some manual
+   * Stays below the limit of snapshots, to allow for the snapshot that is taken before the oldest is deleted, and for some manual
    * snapshots.
    */
   static final int MAX_KEPT = LineageRules.MAX_SNAPSHOTS - 12;

@@ -12,7 +12,9 @@ import java.util.List;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Timetable} as the JSON that its znode holds. */
+/**
+ * Encodes a volume's snapshot schedules ({@link Timetable}) as the JSON in their znode, and decodes them.
+ */
 final class TimetableJson {
 
   /** The newest format. Only a timetable with a time of day needs it; the others have 1. */

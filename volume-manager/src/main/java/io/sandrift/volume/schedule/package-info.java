@@ -1,7 +1,7 @@
 /**
  * Takes and deletes snapshots on a schedule.
  *
- * <p>A {@code Schedule} decides, {@code Schedules} keeps the schedules in ZooKeeper for the admin
+ * <p>A {@code Schedule} decides what is due, {@code Schedules} keeps the schedules in ZooKeeper for the admin
  * API, and the node drives the {@code ScheduleRunner}. The last two block, so they must never run
  * on an event loop.
  */

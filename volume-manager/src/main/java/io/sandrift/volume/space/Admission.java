@@ -4,17 +4,16 @@ import io.sandrift.volume.space.Fullness.Level;
 import java.util.List;
 
 /**
- * Says whether a copy may go to a disk, by room and class. Every mover asks here, and {@link
- * Ranking} for the server. The more urgent its reason, the more a move may cost. Pure.
+ * Decides whether a disk may receive a replica, by its free space and its disk class. Each constant is a reason for moving a replica; the more urgent the reason, the fuller the disk may become. All code that moves replicas checks the disk here, and the server with {@link Ranking}. No I/O.
  */
 public enum Admission {
-  /** A move for speed or for a class. It never makes a disk one that is filling. */
+  /** A move for performance or to the right disk class. It never takes a disk above the level {@code FILLING}. */
   BALANCE(Level.FILLING),
 
   /** A move to an emptier disk. */
   RELIEF(Level.NEARLY_FULL),
 
-  /** A missing copy. From here on, a copy may leave its class, or take the space of the trash. */
+  /** The rebuild of a missing replica. For this reason and the next, a replica may leave its disk class, or use the space of the trash. */
   REBUILD(Level.NEARLY_FULL),
 
   /**
@@ -29,7 +28,7 @@ public enum Admission {
     this.fullest = fullest;
   }
 
-  /** The terms on which a disk that is so full gives copies away for space. */
+  /** Returns the rule for moves that free space on a disk, which depends on how full that disk is. */
   public static Admission toRelieve(Fullness source) {
     return source.isAbove(Level.FULL) ? NEED : RELIEF;
   }
@@ -50,7 +49,7 @@ public enum Admission {
     return this == REBUILD || this == NEED;
   }
 
-  /** A disk without room doesn't even take an empty copy, which would grow there. */
+  /** A disk without free space doesn't even take an empty copy, which would grow there. */
   public boolean hasRoom(Fullness disk, long bytes) {
     return room(disk) >= Math.max(1, bytes);
   }

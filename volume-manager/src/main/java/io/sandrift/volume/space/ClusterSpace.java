@@ -6,10 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The space of the servers that may get copies. A server that isn't among them counts as having
- * room, and refuses a copy itself if it has none. Pure.
+ * The capacity, used space and provisioned space of the servers that may receive replicas. A server that isn't listed is assumed to have free space, and refuses a replica itself if it has none. Immutable.
  *
- * @param promisedBytes what all volumes and their copies take once they are full
+ * @param promisedBytes the provisioned space: what all replicas of all volumes take once they are full
  */
 public record ClusterSpace(Map<ServerId, Server> servers, long promisedBytes) {
   public static final ClusterSpace UNKNOWN = new ClusterSpace(Map.of(), 0);
@@ -18,7 +17,7 @@ public record ClusterSpace(Map<ServerId, Server> servers, long promisedBytes) {
   private static final double EVEN = 1.1;
 
   /**
-   * @param promisedBytes what its copies take once they are full, those on their way included
+   * @param promisedBytes the provisioned space: what its replicas take once they are full, including those that are being moved to it
    */
   public record Server(Fullness fullness, long promisedBytes) {
     public Server plus(CopySize copy) {
@@ -38,13 +37,13 @@ public record ClusterSpace(Map<ServerId, Server> servers, long promisedBytes) {
     return new ClusterSpace(all, promisedBytes);
   }
 
-  /** With a new volume's copies, unless they are counted already. */
+  /** Adds a new volume's replicas to the provisioned space, unless they are counted already. */
   public ClusterSpace expecting(long bytes) {
     long placed = servers.values().stream().mapToLong(Server::promisedBytes).sum();
     return new ClusterSpace(servers, Math.max(promisedBytes, placed + bytes));
   }
 
-  /** A copy that is as full as all are on average. */
+  /** Estimates a replica's size by assuming that it is as full as the cluster's average. */
   public CopySize usual(long fullBytes) {
     double used = servers.values().stream().mapToLong(its -> its.fullness.usedBytes()).sum();
     return new CopySize((long) (fullBytes * (used / Math.max(1, promisedBytes))), fullBytes);

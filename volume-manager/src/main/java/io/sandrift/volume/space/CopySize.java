@@ -1,7 +1,7 @@
 package io.sandrift.volume.space;
 
 /**
- * The size of one copy of a partition.
+ * The used and the provisioned size of one replica of a partition.
  *
  * @param bytes what it holds now, with snapshots
  * @param fullBytes what it holds once its volume is full, without snapshots

@@ -1,8 +1,7 @@
 package io.sandrift.volume.space;
 
 /**
- * How full a disk is, or several together, on the one scale that all movers and warnings use. The
- * trash counts as free. Without capacity, nothing is full and nothing has room. Pure.
+ * The space usage of one disk or of several together, and the fill thresholds that all replica moves and warnings share. Volumes in the trash count as free space. A capacity of 0 is never full, and has no free space either. Immutable.
  *
  * @param storedBytes all that volumes take, those in the trash too
  * @param trashBytes what the trash takes of that; above 0 if a purge could take anything from here
@@ -10,11 +9,11 @@ package io.sandrift.volume.space;
 public record Fullness(long capacityBytes, long storedBytes, long trashBytes) {
   public static final Fullness NONE = new Fullness(0, 0);
 
-  /** What begins above each share of the capacity. docs/tasks/disks.md has the same table. */
+  /** The fill thresholds, and what happens above each. docs/tasks/disks.md has the same table. */
   public enum Level {
-    /** A warning opens. The disk gives copies to emptier ones, and gets none for speed. */
+    /** A warning opens. Replicas move from the disk to emptier ones, and none moves to it for performance. */
     FILLING(85),
-    /** The disk gets no copies unasked. The trash is purged, and the status names the server. */
+    /** The disk gets no replicas by routine moves or rebuilds. The trash is purged, and the status names the server. */
     NEARLY_FULL(90),
     /** Snapshots are refused. */
     SCARCE(95),

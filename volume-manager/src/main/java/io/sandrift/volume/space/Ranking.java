@@ -11,31 +11,27 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The one rule for which server gets a copy. New volumes, rebuilds and removals have it {@link
- * #rank} the servers. Moves for evenness or speed choose by their gain among those that it
- * {@linkplain #allowsMove allows}, so that none undoes the work of another. Its order is:
+ * Ranks the servers that could receive a replica, by free space, zone and the caller's preference. New volumes, rebuilds and removals use {@link #rank}. Moves for balance or performance choose by their gain among the moves that this class {@linkplain #allowsMove allows}, so that none undoes the work of another. The criteria, in order:
  *
  * <ol>
- *   <li>The server stays under 90 %. The copy's {@link Admission} says whether it may go further.
- *   <li>The copy lies in another zone than the partition's other copies, if a server there is
- *       {@linkplain #isRoomy roomy}.
+ *   <li>The server stays under 90 % full. The replica's {@link Admission} says whether it may exceed that.
+ *   <li>The replica is in another zone than the partition's other replicas, if a server there has {@linkplain #isRoomy ample space}.
  *   <li>The caller's preference: the class of disk, and the speed.
- *   <li>The server is roomy.
- *   <li>Evenness.
+ *   <li>The server has ample space.
+ *   <li>An even distribution.
  * </ol>
  *
- * <p>A zone is taken up to 85 %, and given up only above 90 %, so no copy goes back and forth. Pure
- * but for the copies that it is {@linkplain #add told of}; used by one thread.
+ * <p>A replica moves into a separate zone only while the server there stays under 85 %, and leaves it only above 90 %, so no replica moves back and forth. The only mutable state is the replicas that are {@linkplain #add added}; used by one thread.
  */
 public final class Ranking {
 
-  /** A roomy server that can't hold its volumes in full fills at most this much faster than all. */
+  /** An overprovisioned server has ample space only while its ratio of provisioned space is at most this multiple of the cluster's. */
   private static final int MOST_AHEAD = 2;
 
   private final Map<ServerId, ClusterSpace.Server> servers;
   private final Function<ServerId, String> zones;
 
-  /** The share of its capacity that may be promised at a roomy server. */
+  /** The share of its capacity that may be provisioned at a server with ample space. */
   private final double mostPromised;
 
   /**
@@ -53,7 +49,7 @@ public final class Ranking {
   /**
    * Orders servers for one more copy of a partition, the best first.
    *
-   * @param candidates those that lack most of their share first
+   * @param candidates ordered so that those furthest below their share come first
    * @param staying the servers of the partition's other copies
    */
   public List<ServerId> rank(
@@ -92,9 +88,7 @@ public final class Ranking {
   }
 
   /**
-   * Whether a server stays under 85 % with a copy, and has room for the growth of thin volumes. For
-   * example, if a cluster has promised 100 % of its space, a small server takes copies until it has
-   * promised 200 % of its own.
+   * Whether a server stays under 85 % with a copy, and has space for the growth of thin volumes. For example, if a cluster has provisioned 100 % of its space, a small server takes copies until it has provisioned 200 % of its own.
    */
   public boolean isRoomy(ServerId id, CopySize copy) {
     ClusterSpace.Server server = servers.get(id);
@@ -110,11 +104,9 @@ public final class Ranking {
   }
 
   /**
-   * Whether a copy may move for space, speed or evenness. That costs the partition no zone, unless
-   * the copy leaves a server above 90 % for a roomy one.
+   * Whether a copy may move for space, speed or evenness. The move must not reduce the partition's number of zones, unless the copy leaves a server above 90 % for one with ample space.
    *
-   * @param lacksCopies whether missing copies wait for room: then any server that isn't roomy makes
-   *     way
+   * @param lacksCopies whether missing copies wait for free space: then that exception covers any server without ample space
    */
   public boolean allowsMove(
       ServerId from,

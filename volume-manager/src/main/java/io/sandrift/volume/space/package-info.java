@@ -1,7 +1,7 @@
 /**
- * How full a disk is, and whether a copy may go there. Pure: no I/O, no clock, no state.
+ * Space accounting: how full disks and servers are, and which of them may receive a replica. No I/O, no clock, no shared state.
  *
- * <p>Called by every mover and every warning about space, on any thread.
+ * <p>Called by all code that moves replicas or warns about space, on any thread.
  */
 @NullMarked
 package io.sandrift.volume.space;

@@ -1,7 +1,7 @@
 package io.sandrift.volume.stripe;
 
 /**
- * How a volume is cut: unit {@code u} holds the bytes from {@code u * unitBytes} on, and belongs to
+ * Maps a volume's byte offsets to stripe units and partitions. Stripe unit {@code u} holds the bytes from {@code u * unitBytes} on, and belongs to
  * partition {@code u mod partitions}.
  *
  * @param unitBytes a stripe unit's length: a power of two from {@value #MIN_UNIT_BYTES} to {@value

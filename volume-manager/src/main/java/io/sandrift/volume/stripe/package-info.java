@@ -1,6 +1,5 @@
 /**
- * Where a byte of a volume lies: byte → stripe unit → partition. Arithmetic alone: no state, no
- * I/O, any thread; imports nothing.
+ * The striping arithmetic that maps a volume's byte offset to its stripe unit and partition. It has no state, does no I/O, may be called on any thread, and imports nothing.
  */
 @NullMarked
 package io.sandrift.volume.stripe;

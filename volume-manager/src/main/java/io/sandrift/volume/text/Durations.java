@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lengths of time as people type them: {@code 500ms}, {@code 1h30m}, {@code 1 day}, {@code daily}.
+ * Parses durations as users type them: {@code 500ms}, {@code 1h30m}, {@code 1 day}, {@code daily}.
  */
 public final class Durations {
   /** The time that stands for the word "forever". */

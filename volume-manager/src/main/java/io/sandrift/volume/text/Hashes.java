@@ -8,7 +8,9 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** SHA-256, plain and with a key. */
+/**
+ * Computes SHA-256 hashes and HMAC-SHA-256 codes.
+ */
 public final class Hashes {
   private static final String HMAC = "HmacSHA256";
 

@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds a token in what people paste. Terminals and mail programs wrap long lines, editors add a
+ * Extracts an access token from text that a user has pasted. Terminals and mail programs wrap long lines, editors add a
  * byte-order mark, and JSON adds quotes.
  */
 public final class PastedToken {

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Past times as people type them. A day without a time of day is its beginning, as in journalctl.
+ * Parses points in time as users type them, such as {@code yesterday} or {@code 3 days ago}. A day without a time of day means its beginning, as in journalctl.
  */
 public final class Times {
   /** For help and error messages. */

@@ -7,7 +7,7 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Formats counts and lists for sentences. */
+/** Formats counts, lists and durations for messages, and trims or shortens text. */
 public final class Words {
 
   private static final int MOST_LISTED = 8;

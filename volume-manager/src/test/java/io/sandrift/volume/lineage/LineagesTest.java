@@ -60,7 +60,7 @@ class LineagesTest extends WithLineages {
     Volume log = migrated("log");
     PendingCut taking = begin("db:x", "log:x");
     catalog.delete(log.name());
-    assertRefused(Reason.BUSY, "given up", () -> lineages.finish(taking, List.of(), Labels.NONE));
+    assertRefused(Reason.BUSY, "abandoned", () -> lineages.finish(taking, List.of(), Labels.NONE));
     lineages.abandon(taking);
     assertThat(lineages.all()).singleElement().matches(left -> left.points().isEmpty());
   }

@@ -14,7 +14,9 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
-/** A client of ZooKeeper whose next transaction is overtaken, or loses its answer. */
+/**
+ * A ZooKeeper client for tests that injects a fault into its next transaction: a concurrent change comes first, or the response is lost.
+ */
 public final class MeddledClient implements AutoCloseable {
 
   private final CuratorFramework client;

@@ -21,7 +21,7 @@ class NoRoomWordsTest {
             .judged();
 
     assertThat(volume.state()).isEqualTo(Redundancy.State.DEGRADED);
-    assertThat(RedundancyWords.summary(volume)).endsWith("b has no room for them");
+    assertThat(RedundancyWords.summary(volume)).endsWith("b has no free space for them");
     assertThat(RedundancyWords.advice(volume, Scene.NO_OTHER_TROUBLE).orElseThrow())
         .startsWith("free space at b");
   }

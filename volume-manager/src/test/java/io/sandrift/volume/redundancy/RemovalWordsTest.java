@@ -31,7 +31,7 @@ class RemovalWordsTest {
     Scene scene = new Scene(2, 1).partition("ac", "c").waiting("ac", 0, false);
 
     assertThat(removal(scene).unreachableData(server -> false).orElseThrow())
-        .contains("db; give them up");
+        .contains("db; accept the loss");
   }
 
   @Test
@@ -71,7 +71,7 @@ class RemovalWordsTest {
                     server -> false,
                     List.of(),
                     List.of())))
-        .contains("copies are made in turn, at servers that have room and aren't drained");
+        .contains("copies are made in turn, at servers that have free space and aren't drained");
   }
 
   @Test

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A volume at servers named by one letter each; a, b and c answer unless told otherwise. */
+/**
+ * A test fixture that builds a volume's partition map and its servers' reports. Servers are named by one letter each; a, b and c answer unless the test says otherwise.
+ */
 final class Scene {
   static final RedundancyWords.Rebuilds NO_OTHER_TROUBLE =
       new RedundancyWords.Rebuilds(

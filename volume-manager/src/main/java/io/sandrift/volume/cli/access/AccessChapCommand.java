@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "chap",
     description =
-        "Set or remove a volume's CHAP user; once it has one, every initiator must be one of them.",
+        "Set or remove a volume's CHAP user. Once it has any, every initiator must log in as one of them.",
     footer = {
       "  sandrift access chap db --user host1 --secret-file host1.secret",
       "  sandrift access chap db --user host1 --initiator iqn.2026-11.com.example:host1",
@@ -42,7 +42,7 @@ final class AccessChapCommand implements Runnable {
       names = "--secret-file",
       paramLabel = "FILE",
       description =
-          "File, for you alone to read, whose first line is the secret: 12 to 255 bytes, best"
+          "File, readable only by you, whose first line is the secret: 12 to 255 bytes, best"
               + " random; - is standard input.")
   private @Nullable Path secretFile;
 
@@ -57,7 +57,7 @@ final class AccessChapCommand implements Runnable {
 
   @Option(
       names = "--mutual",
-      description = "It is what the target proves itself with to an initiator that asks.")
+      description = "Set the target's own credentials, for initiators that ask for mutual CHAP.")
   private boolean mutual;
 
   @Option(names = "--remove", description = "Remove it instead.")

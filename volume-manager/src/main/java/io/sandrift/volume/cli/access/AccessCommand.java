@@ -8,14 +8,14 @@ import io.sandrift.volume.cli.VolumeArgument;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 
-/** {@code sandrift access}: who may log in to which volume. */
+/** {@code sandrift access}: the commands that control which initiators may log in to a volume. */
 @Command(
     name = "access",
     description = {
       "Say who may log in to a volume, by initiator name, by network, and by CHAP.",
       "",
-      "A volume lets in whom a rule allows; an open one, everybody. What a rule denies stays out"
-          + " in any case. Changes are for logins from then on; sessions that are there stay,"
+      "A volume admits the initiators that a rule allows, and an open volume admits all. A deny rule wins"
+          + " in any case. Changes apply to new logins; existing sessions stay,"
           + " unless --disconnect ends them."
     },
     subcommands = {

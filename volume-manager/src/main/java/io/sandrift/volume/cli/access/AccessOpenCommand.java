@@ -14,7 +14,7 @@ abstract class AccessOpenCommand implements Runnable {
   /** {@code sandrift access open}. */
   @Command(
       name = "open",
-      description = "Let everybody log in to a volume, except whom a rule denies.",
+      description = "Let all initiators log in to a volume, except those that a rule denies.",
       footer = "  sandrift access open scratch")
   static final class Open extends AccessOpenCommand {
     @Override
@@ -26,7 +26,7 @@ abstract class AccessOpenCommand implements Runnable {
   /** {@code sandrift access close}. */
   @Command(
       name = "close",
-      description = "Let only those log in to a volume whom a rule allows.",
+      description = "Let only the initiators that a rule allows log in to a volume.",
       footer = "  sandrift access close scratch")
   static final class Close extends AccessOpenCommand {
 

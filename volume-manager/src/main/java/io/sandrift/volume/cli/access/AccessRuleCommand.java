@@ -12,7 +12,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The commands about one rule of a volume's access list. */
+/**
+ * The commands that add or remove one rule of a volume's access list.
+ */
 abstract class AccessRuleCommand implements Runnable {
 
   /** {@code sandrift access allow}. */
@@ -43,7 +45,7 @@ abstract class AccessRuleCommand implements Runnable {
   @Command(
       name = "deny",
       description =
-          "Keep an initiator or a network out, whatever else lets it in. Sessions that are there"
+          "Keep an initiator or a network out, whatever else lets it in. Existing sessions"
               + " stay, and are shown, unless --disconnect is given.",
       footer = {
         "  sandrift access deny db --network 10.1.7.0/24",
@@ -92,7 +94,7 @@ abstract class AccessRuleCommand implements Runnable {
       names = {"-i", "--initiator"},
       paramLabel = "IQN",
       defaultValue = "",
-      description = "Name of the initiator; * at its end stands for all that begin so.")
+      description = "Name of the initiator; a trailing * matches all names with that prefix.")
   String initiator = "";
 
   @Option(

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 /** {@code sandrift attachment list}. */
 @Command(
     name = "list",
-    description = "Show the hosts that a volume is attached to, and when each was last heard.",
+    description = "Show the hosts that a volume is attached to, and when each was last heard from.",
     footer = "  sandrift attachment list db")
 final class AttachmentListCommand implements Runnable {
 

@@ -6,7 +6,9 @@ import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Option;
 
-/** What becomes of sessions whose initiators a changed access list keeps out. */
+/**
+ * The option {@code --disconnect}, which ends the sessions of initiators that a changed access list no longer allows.
+ */
 final class DisconnectOption {
 
   @Option(
@@ -15,7 +17,7 @@ final class DisconnectOption {
           "End the sessions of initiators that are logged in, and that the list keeps out now.")
   private boolean disconnects;
 
-  /** The request's body with the option in it. A server that doesn't know it isn't told of a no. */
+  /** Adds the option to a request's body, but only if it is set, since an older server doesn't know the field. */
   ObjectNode in(ObjectNode body) {
     return disconnects ? body.put("disconnect", true) : body;
   }
@@ -25,7 +27,7 @@ final class DisconnectOption {
     return disconnects ? "&disconnect=true" : "";
   }
 
-  /** Prints the changed list, and what can be done about those who are still there. */
+  /** Prints the changed list, and how to end the remaining sessions that it no longer allows. */
   static void print(VolumeMixin shared, JsonNode access) {
     shared.print(access, () -> AccessCommand.table(access));
     if (!access.path("sessions").isEmpty()) {
@@ -34,7 +36,7 @@ final class DisconnectOption {
     Silent.tell(access, shared.err());
   }
 
-  /** A sentence about those who are still there. */
+  /** Describes the remaining sessions that the list no longer allows. */
   static String remaining(JsonNode access) {
     int count = access.path("sessions").size();
     return (count == 1 ? "1 session remains" : count + " sessions remain")

@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
-/** {@code sandrift user}: who may use the admin API. */
+/** {@code sandrift user}: the commands that manage the admin API's users and their tokens. */
 @Command(
     name = "user",
     description = "Create, list and delete users of the admin API, and give them new tokens.",

@@ -53,7 +53,7 @@ final class UserCreateCommand implements Runnable {
       names = "--prefix",
       paramLabel = "TEXT",
       description =
-          "Bind the user to volumes whose names begin so. It can't see or change anything else.")
+          "Restrict the user to volumes whose names have this prefix. It can't see or change anything else.")
   private @Nullable String prefix;
 
   @Option(

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "delete",
     aliases = "rm",
-    description = "Delete a user; its token is worthless from then on.",
+    description = "Delete a user; its token stops working.",
     exitCodeList = "3:there is no such user",
     footer = "  sandrift user delete ann")
 final class UserDeleteCommand implements Runnable {

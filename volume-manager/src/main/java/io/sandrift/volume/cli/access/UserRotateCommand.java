@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** {@code sandrift user rotate}. */
 @Command(
     name = "rotate",
-    description = "Give a user a new token, and print it; the old one is worthless from then on.",
+    description = "Give a user a new token, and print it; the old one stops working.",
     exitCodeList = "3:there is no such user",
     footer = "  sandrift user rotate ann")
 final class UserRotateCommand implements Runnable {

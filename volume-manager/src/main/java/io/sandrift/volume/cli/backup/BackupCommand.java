@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
     description = {
       "Back volumes up to S3 or a directory, verify the backups, and restore them in any cluster.",
       "",
-      "Every backup is whole, and only changes are sent. The servers do the work, so it goes on when"
+      "Every backup is complete, but only changes are sent. The servers do the work, so it continues when"
           + " a command ends."
     },
     subcommands = {

@@ -28,7 +28,7 @@ final class BackupJobCommands {
   @Command(
       name = "create",
       description = {
-        "Back volumes up now, all of one moment.",
+        "Back volumes up now, all from the same point in time.",
         "",
         "The backup stays until you delete it."
       },
@@ -136,7 +136,7 @@ final class BackupJobCommands {
       description = {
         "Delete a backup. At a terminal it asks first, unless --yes is given.",
         "",
-        "All other backups stay whole. The space comes back in the background."
+        "All other backups stay complete. The space comes back in the background."
       },
       footer = "  sandrift backup delete offsite db 20261221-090000-5f0c1e9a")
   static final class Delete implements Runnable {

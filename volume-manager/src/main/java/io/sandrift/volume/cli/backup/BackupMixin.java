@@ -21,7 +21,7 @@ final class BackupMixin extends AdminMixin {
   static final String CONFLICT_LINE = "4:it exists already, is in use, or the key is wrong";
   static final String STATUS = "/v1/backups";
 
-  /** For answers that need every root of a target, which may be far away. */
+  /** The timeout of requests for which the server reads the root of every backup at a target, which may be slow to reach. */
   static final Duration READING_LIMIT = Duration.ofMinutes(15);
 
   static String target(String name) {

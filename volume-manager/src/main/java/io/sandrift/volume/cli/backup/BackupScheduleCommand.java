@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "schedule",
     description = {
-      "Back up a volume, a service class or all volumes with a label by the clock.",
+      "Back up a volume, a service class or all volumes with a label on a schedule.",
       "",
       "The first backup begins at once. A schedule for the same volumes and target keeps what you don't give. --every replaces all its rules, whose"
           + " backups stay as long as those would keep them. A schedule deletes only scheduled backups, and never a volume's newest good one."

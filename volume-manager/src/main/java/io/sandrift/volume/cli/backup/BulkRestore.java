@@ -19,8 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Restores the volumes that a server's plan calls missing. One volume's failure doesn't stop the
- * others, and the jobs go on without the command. Used once, by one thread.
+ * Restores all volumes that have a backup but are missing from the cluster, following the restore plan that a server returns. One volume's failure doesn't stop the others, and the jobs continue if the command ends. Used once, by one thread.
  */
 final class BulkRestore {
   private final BackupMixin shared;
@@ -72,7 +71,7 @@ final class BulkRestore {
     }
   }
 
-  /** Looks at each job as soon as it has ended, since the servers keep only the latest ones. */
+  /** Waits for the jobs, and reads each one's result as soon as it has ended, since the servers keep only the latest ones. */
   void await() {
     while (!running.isEmpty()) {
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
@@ -105,7 +104,7 @@ final class BulkRestore {
     }
   }
 
-  /** Prints the plan as it now stands, and throws if a volume is left out that nobody has. */
+  /** Prints the plan as it now stands, and throws if a volume's state is "failed" or "unclear". */
   void report() {
     TextTable table = TextTable.headed("VOLUME", "BACKUP", "MADE", "STATE", "DETAIL");
     List<String> lacking = new ArrayList<>();

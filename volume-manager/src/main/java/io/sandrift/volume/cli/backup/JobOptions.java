@@ -9,14 +9,16 @@ import io.sandrift.volume.cli.RateConverter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of commands that begin a job, and the watching of that job. */
+/**
+ * The options {@code --rate} and {@code --no-wait} of the commands that start a backup, restore or verification job. Also starts the job, and shows its progress.
+ */
 final class JobOptions {
 
   @Option(
       names = "--rate",
       paramLabel = "RATE",
       converter = RateConverter.class,
-      description = "At most so fast, such as 50MiB/s. Jobs also slow down when hosts notice them.")
+      description = "Rate limit, such as 50MiB/s. Jobs also slow down when they delay hosts' I/O.")
   private @Nullable ByteSize rate;
 
   @Option(

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code sandrift balance}. */
 @Command(
     name = "balance",
-    description = "Show and set how data follow slow disks, load and space.",
+    description = "Show and set how data are rebalanced for slow disks, load and free space.",
     subcommands = {BalanceStatusCommand.class, BalanceSetCommand.class},
     footer = {"  sandrift balance status", "  sandrift balance set full"})
 public final class BalanceCommand {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
       "  roles   It also chooses which copy is read, and which is primary.",
       "  full    It also moves data, replaces slow copies, and limits neighbours.",
       "",
-      "A slow copy gets every write until its replacement is whole, unless two other copies are in sync. A volume with --min-in-sync 2 always keeps two."
+      "A slow copy gets every write until its replacement is in sync, unless two other copies are in sync. A volume with --min-in-sync 2 always keeps two."
     },
     footer = {
       "  sandrift balance set advise",

@@ -26,9 +26,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "capacity",
     description = {
-      "Show the space that is used, free and promised, how much hosts can still write, and how long until a disk is full.",
+      "Show the space that is used, free and provisioned, how much hosts can still write, and how long until a disk is full.",
       "",
-      "PROMISED is what the thin volumes and their copies take once they are full; snapshots come on top. The forecast needs three minutes of history, and uses up to a week."
+      "PROVISIONED is what the thin volumes and their copies take once they are full; snapshots come on top. The forecast needs three minutes of history, and uses up to a week."
     },
     footer = {
       "  sandrift cluster capacity",
@@ -41,7 +41,7 @@ final class ClusterCapacityCommand implements Runnable {
       names = "--add",
       paramLabel = "SIZE",
       converter = SizeConverter.class,
-      description = "As if this much more were promised: a planned volume's size times its copies.")
+      description = "As if this much more were provisioned: a planned volume's size times its copies.")
   private ByteSize more = new ByteSize(0);
 
   @Option(

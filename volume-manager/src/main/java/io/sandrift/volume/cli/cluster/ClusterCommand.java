@@ -2,7 +2,7 @@ package io.sandrift.volume.cli.cluster;
 
 import picocli.CommandLine.Command;
 
-/** {@code sandrift cluster}: the servers together. */
+/** {@code sandrift cluster}: the commands that concern the whole cluster. */
 @Command(
     name = "cluster",
     description = "Build a cluster, look at it as a whole, or recover its catalog.",

@@ -49,10 +49,10 @@ public final class ClusterRecoverCommand implements Runnable {
       arity = "1..*",
       split = ",",
       paramLabel = "SERVER",
-      description = "Your word that these servers are off, and can't come back by themselves.")
+      description = "Confirm that these servers are off, and can't come back by themselves.")
   private List<String> off = new ArrayList<>();
 
-  @Option(names = "--accept-loss", description = "Go on even if volumes may lose data.")
+  @Option(names = "--accept-loss", description = "Continue even if volumes may lose data.")
   private boolean acceptsLoss;
 
   @Mixin private Consent.AfterPreview consent = new Consent.AfterPreview();
@@ -89,7 +89,7 @@ public final class ClusterRecoverCommand implements Runnable {
     }
     if (!consent.isGiven()) {
       shared.note(
-          "Nothing was changed. To go on, repeat with "
+          "Nothing was changed. To continue, repeat with "
               + (mayLoseData ? "--accept-loss --yes." : "--yes."));
       return;
     }
@@ -99,7 +99,7 @@ public final class ClusterRecoverCommand implements Runnable {
           (preview.path("volumes").findValuesAsText("state").contains("conflict")
                   ? "volumes would lose changes"
                   : "it can't be checked whether volumes lose data")
-              + ", so nothing was changed; to go on, repeat with --accept-loss");
+              + ", so nothing was changed; to continue, repeat with --accept-loss");
     }
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("acceptLoss", acceptsLoss);
     off.forEach(request.putArray("isOff")::add);
@@ -141,8 +141,8 @@ public final class ClusterRecoverCommand implements Runnable {
   private static String meaning(String state, boolean isRebuild) {
     return switch (state) {
       case "missing" -> "start it, or name it in --is-off";
-      case "off" -> isRebuild ? "its copies are given up" : "no longer waited for";
-      case "old-disk" -> "its copies are given up";
+      case "off" -> isRebuild ? "its copies are abandoned" : "no longer waited for";
+      case "old-disk" -> "its copies are abandoned";
       case "decided" -> "nothing is lost";
       case "undecided" -> "can't be checked: a missing server or an old disk may hide newer data";
       case "conflict" -> "changes made in the old ZooKeeper are lost";

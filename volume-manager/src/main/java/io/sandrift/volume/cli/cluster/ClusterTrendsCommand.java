@@ -37,7 +37,7 @@ final class ClusterTrendsCommand implements Runnable {
       names = "--points",
       paramLabel = "N",
       defaultValue = "31",
-      description = "About so many rows at most, 1 to 750 (default ${DEFAULT-VALUE}).")
+      description = "Approximate maximum number of rows, 1 to 750 (default ${DEFAULT-VALUE}).")
   private int points;
 
   @Mixin private AdminMixin shared = new AdminMixin();

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "zones",
     description = {
-      "Show whether each zone may fail, and why not. Choose the zone that goes on when the link between zones is cut, and say where hosts stand.",
+      "Show whether each zone may fail, and why not. Choose the zone that keeps serving when the link between zones is cut, and say which hosts are in which zone.",
       "",
       "A host gets a server in its own zone. One on a storage machine needs no subnet."
     },
@@ -42,7 +42,7 @@ final class ClusterZonesCommand implements Runnable {
       names = "--prefer",
       paramLabel = "ZONE|none",
       description =
-          "The zone that goes on; the hosts' platform must prefer the same. With none, it is the larger of two zones, or else that of the first server.")
+          "The zone that keeps serving after a network split; the hosts' platform must prefer the same. With none, it is the larger of two zones, or else that of the first server.")
   private @Nullable String preferred;
 
   @Option(

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of the commands that drain a server, and their wait for its sessions and data. */
+/** The shared options of the commands that drain a server. Also waits until its sessions have moved, and offers to move the data that exist only there. */
 final class DrainProgress {
 
   private static final long LOOK_MILLIS = 500;
@@ -140,7 +140,7 @@ final class DrainProgress {
       }
       if (System.nanoTime() - end > 0) {
         throw new CommandFailure(
-            ExitCode.FAILURE, left + " sessions are left; draining goes on in the background");
+            ExitCode.FAILURE, left + " sessions are left; draining continues in the background");
       }
       try {
         Thread.sleep(LOOK_MILLIS);

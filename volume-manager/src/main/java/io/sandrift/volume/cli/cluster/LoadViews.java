@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The admin API's load as tables. */
+/** Formats the admin API's load report as tables, for {@code sandrift load} and {@code top}. */
 final class LoadViews {
 
   private static final int BAR = 20;

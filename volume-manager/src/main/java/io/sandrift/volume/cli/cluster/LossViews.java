@@ -10,7 +10,9 @@ import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code cluster capacity} says of the space that is left, and of a loss. */
+/**
+ * Formats the parts of {@code sandrift cluster capacity} that show how much hosts can still write, and what the loss of a server, disk or zone would do.
+ */
 final class LossViews {
 
   private LossViews() {}
@@ -69,7 +71,7 @@ final class LossViews {
                 : "."));
     if (!loss.path("notRebuilt").isEmpty()) {
       lines.add(
-          "These keep too few copies, for lack of room or of servers: "
+          "These keep too few copies, for lack of free space or of servers: "
               + listed(loss.path("notRebuilt"))
               + ".");
     }

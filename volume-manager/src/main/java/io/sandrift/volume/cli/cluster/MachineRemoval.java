@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.StreamSupport;
 
-/** The part of {@code server remove} that concerns the machine's ZooKeeper member. */
+/**
+ * The part of {@code sandrift server remove} that takes the machine out of the ZooKeeper ensemble, and waits until it no longer votes.
+ */
 final class MachineRemoval {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);

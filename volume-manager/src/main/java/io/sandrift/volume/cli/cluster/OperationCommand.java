@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "operation",
     description = {
-      "List, show and watch what goes on in the cluster after its request was answered.",
+      "List, show and watch the cluster's long-running operations.",
       "",
       "That is repartitioning, draining and removing servers, and moves of sessions that nobody"
           + " waits for. Any server knows of all."
@@ -59,11 +59,11 @@ public final class OperationCommand {
   @Command(
       name = "list",
       aliases = "ls",
-      description = "List the operations that go on, and those that have ended lately.",
+      description = "List the running operations, and those that have ended recently.",
       footer = {"  sandrift operation list", "  sandrift operation list --running"})
   static final class Listing implements Runnable {
 
-    @Option(names = "--running", description = "Only those that go on.")
+    @Option(names = "--running", description = "Only running operations.")
     private boolean isRunning;
 
     @Mixin private AdminMixin shared = new AdminMixin();
@@ -115,7 +115,7 @@ public final class OperationCommand {
   /** {@code sandrift operation watch}. */
   @Command(
       name = "watch",
-      description = "Tell how far an operation is, until it is over.",
+      description = "Show an operation's progress until it ends.",
       exitCodeList = {
         "0:it is done",
         "1:it failed or was cancelled, or the server failed; the message says why",

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "drain",
     description = {
-      "Move every session off a server, and hold new ones off.",
+      "Move every session off a server, and send it no new ones.",
       "Names the volumes that have their only copy there, and offers to move it."
     },
     exitCodeList = {

@@ -52,7 +52,7 @@ public final class ServerMaintenanceCommand implements Runnable {
 
   @Option(
       names = "--force",
-      description = "Also if volumes can't bear it beside another server's maintenance.")
+      description = "Even if volumes can't tolerate it together with another server's maintenance.")
   private boolean isForced;
 
   @Mixin private DrainProgress drain = new DrainProgress();

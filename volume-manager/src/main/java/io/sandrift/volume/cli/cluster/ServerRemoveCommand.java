@@ -26,13 +26,13 @@ import picocli.CommandLine.Spec;
     description = {
       "Empty a server for good: move its sessions and its partitions to the others.",
       "Can be repeated after it was cut off. When it has ended, stop the server.",
-      "Of a server that is gone for good, the copies are made anew from the others, at once.",
+      "If the server is permanently lost, its copies are rebuilt from the others at once.",
       "A machine or witness that has joined with a token also leaves ZooKeeper, and erases its keys.",
       "Says first if that ends failover, and asks at a terminal."
     },
     exitCodeList = {
       "3:there is no such server",
-      "4:the others have no room or no copy, or another plan runs; the message says which"
+      "4:the others have no free space or no copy, or another plan runs; the message says which"
     },
     footer = {
       "  sandrift server remove server-2",

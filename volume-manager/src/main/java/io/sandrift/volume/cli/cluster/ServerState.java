@@ -2,7 +2,9 @@ package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** A server's health, state or liveness for people. The API has two words for one that is down. */
+/**
+ * Formats a server's health, state or liveness for display. The API's two words for a server that is down, "gone" and "dead", both become "down".
+ */
 final class ServerState {
   private ServerState() {}
 

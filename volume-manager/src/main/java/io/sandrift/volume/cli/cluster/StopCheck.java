@@ -13,10 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Whether a server may stop now. It is judged from answers that the previous release gives too,
- * since an upgrade asks that.
+ * Checks whether a server can be stopped now without making hosts wait. It uses only API responses that the previous release gives too, since a rolling upgrade runs this check.
  *
- * @param obstacles what must pass or be mended first
+ * @param obstacles the conditions that must end or be fixed first
  * @param costs what hosts would notice even then
  * @param voteCost what they would notice if the whole machine were off
  * @param server the server as the API shows it
@@ -127,7 +126,7 @@ public record StopCheck(
     return costs;
   }
 
-  /** All that speaks against switching the machine off. */
+  /** All reasons not to switch the machine off. */
   List<String> reasons() {
     return Stream.of(obstacles.stream(), costs.stream(), voteCost.stream())
         .flatMap(Function.identity())

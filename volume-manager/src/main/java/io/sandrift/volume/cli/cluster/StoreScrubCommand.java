@@ -30,9 +30,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "scrub",
     description = {
-      "Check all stored blocks against their checksums, and mend them from other copies.",
+      "Check all stored blocks against their checksums, and repair them from other copies.",
       "Compare the copies of replicated volumes, and report where they differ.",
-      "Volumes stay in use. The scrub goes on if this command is ended."
+      "Volumes stay in use. The scrub continues if this command is ended."
     },
     exitCodeList = {
       "1:damage or differences remain, copies couldn't be compared, or a server refused or didn't answer",
@@ -60,7 +60,7 @@ final class StoreScrubCommand implements Runnable {
       names = "--rate",
       paramLabel = "SIZE",
       converter = RateConverter.class,
-      description = "Most that a server reads in a second (default: its store.scrub-rate).")
+      description = "Maximum that a server reads per second (default: its store.scrub-rate).")
   private @Nullable ByteSize rate;
 
   @Option(
@@ -97,7 +97,7 @@ final class StoreScrubCommand implements Runnable {
         && scrub.findValues("damagedBlocks").stream().anyMatch(count -> count.asLong() > 0)) {
       throw new CommandFailure(
           ExitCode.FAILURE,
-          "no other copy has mended these blocks; check the disk, and write them anew or restore them from a backup");
+          "no other copy could repair these blocks; check the disk, and write them anew or restore them from a backup");
     }
     if (!isImpatient) {
       requireEqualCopies(scrub);
@@ -158,7 +158,7 @@ final class StoreScrubCommand implements Runnable {
     reasons.addAll(last.path("missing").findValuesAsText("reason"));
     for (String began : first.findValuesAsText("server")) {
       if (!last.findValuesAsText("server").contains(began)) {
-        reasons.add("server " + began + " has stopped; its scrub goes on when it is back");
+        reasons.add("server " + began + " has stopped; its scrub continues when it is back");
       }
     }
     if (!reasons.isEmpty()) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Show the load of the system live, until Ctrl-C, 'q' and Enter, or the end of the input.",
       "",
-      "It goes on when the server doesn't answer for a while."
+      "It keeps running when the server doesn't answer for a while."
     },
     footer = {"  sandrift top", "  sandrift top --interval 5", "  sandrift top --once"})
 public final class TopCommand implements Runnable {
@@ -47,10 +47,10 @@ public final class TopCommand implements Runnable {
       names = "--interval",
       paramLabel = "SECONDS",
       defaultValue = "2",
-      description = "Time between two looks, 1 to 3600 (default ${DEFAULT-VALUE}).")
+      description = "Time between two updates, 1 to 3600 (default ${DEFAULT-VALUE}).")
   private int intervalSeconds = 2;
 
-  @Option(names = "--once", description = "Look once, print, and end.")
+  @Option(names = "--once", description = "Print the load once, and exit.")
   private boolean once;
 
   @Spec private CommandSpec spec = CommandSpec.create();

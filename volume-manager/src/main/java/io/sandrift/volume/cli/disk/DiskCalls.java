@@ -25,7 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the disk commands share: calling the API, waiting, and printing. */
+/**
+ * The code that the {@code sandrift disk} commands share: it calls the admin API, waits for a disk to be drained, and prints the table of disks.
+ */
 public final class DiskCalls {
   public static final String DISKS = "/v1/disks";
   private static final Duration LOOK = Duration.ofMillis(500);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "drain",
     description = {
       "Move a disk's copies to the other disks of its server, and give it no new ones.",
-      "The server goes on if this command is interrupted, and after a restart."
+      "The server continues if this command is interrupted, and after a restart."
     },
     exitCodeList = {
       "3:there is no such server or disk",
@@ -27,7 +27,7 @@ final class DiskDrainCommand implements Runnable {
       description = "The disk, as 'sandrift disk list' names it.")
   private String disk = "";
 
-  @Option(names = "--no-wait", description = "Return at once; the server goes on.")
+  @Option(names = "--no-wait", description = "Return at once; the drain continues.")
   private boolean isDetached;
 
   @Mixin private AdminMixin admin = new AdminMixin();

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The disks of one server, through the admin API. */
+/**
+ * Lists, adds and drains the disks of one server through the admin API.
+ */
 public record ServerDisks(AdminClient client, String server) {
   public static final String DATA_DIRECTORY = "data-dir";
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
     description = {
       "Send no message about some alerts for a while; without criteria, about any.",
       "",
-      "Alerts that are still open at the end are sent then. Heartbeats go on."
+      "Alerts that are still open at the end are sent then. Heartbeats continue."
     },
     footer = {
       "  sandrift notify silence --for 2h --server server-2 --reason 'new disks'",

@@ -8,7 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say what a plan is to achieve. */
+/**
+ * The options that set the goal of a repartition plan: which servers to add or remove, or what to rebalance.
+ */
 final class PlanOptions {
 
   /** The quantities that a plan can balance. */

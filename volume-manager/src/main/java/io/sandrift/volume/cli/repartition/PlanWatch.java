@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Prints a plan's progress until it is over. Used by one thread. */
+/** Polls a repartition plan, and prints its progress until it ends. Used by one thread. */
 final class PlanWatch {
 
   private static final Set<String> OVER = Set.of("done", "cancelled", "failed");

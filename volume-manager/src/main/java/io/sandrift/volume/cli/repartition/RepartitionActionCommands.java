@@ -17,7 +17,7 @@ final class RepartitionActionCommands {
 
   private RepartitionActionCommands() {}
 
-  /** What they share: the plan, the server, and how the result is printed. */
+  /** The base class of these commands. It takes the plan's id, connects, and prints the result. */
   abstract static class Action implements Runnable {
 
     @Parameters(index = "0", paramLabel = "ID", description = "The plan's number.")
@@ -42,7 +42,7 @@ final class RepartitionActionCommands {
   /** {@code sandrift repartition pause}. */
   @Command(
       name = "pause",
-      description = "Break off the copying; what has moved stays. 'resume' goes on.",
+      description = "Pause the copying; what has moved stays. 'resume' continues it.",
       footer = "  sandrift repartition pause 7")
   static final class Pause extends Action {
     @Override
@@ -54,7 +54,7 @@ final class RepartitionActionCommands {
   /** {@code sandrift repartition resume}. */
   @Command(
       name = "resume",
-      description = "Go on with a plan that was paused.",
+      description = "Continue a plan that was paused.",
       footer = "  sandrift repartition resume 7")
   static final class Resume extends Action {
     @Override
@@ -82,7 +82,7 @@ final class RepartitionActionCommands {
   /** {@code sandrift repartition undo}. */
   @Command(
       name = "undo",
-      description = "Run the way back of a plan that is over, as a new plan.",
+      description = "Reverse a plan that has ended, as a new plan.",
       footer = "  sandrift repartition undo 7")
   static final class Undo extends Action {
     @Override

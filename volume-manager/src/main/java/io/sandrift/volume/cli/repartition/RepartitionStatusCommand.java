@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code sandrift repartition status}. */
 @Command(
     name = "status",
-    description = "Show how far a plan is, and who does what for it.",
+    description = "Show a plan's progress, and what each server is doing for it.",
     footer = {"  sandrift repartition status", "  sandrift repartition status 7 --watch"})
 final class RepartitionStatusCommand implements Runnable {
 

@@ -8,7 +8,9 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Formats plans for people. */
+/**
+ * Formats repartition plans, their progress and the load of partitions as tables.
+ */
 public final class RepartitionViews {
 
   /** A plan's table has no more rows than this; the whole plan is in its JSON. */

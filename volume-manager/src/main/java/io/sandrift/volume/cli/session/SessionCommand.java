@@ -2,7 +2,7 @@ package io.sandrift.volume.cli.session;
 
 import picocli.CommandLine.Command;
 
-/** {@code sandrift session}: who is served where, and why. */
+/** {@code sandrift session}: the commands that list, show, move and disconnect iSCSI sessions. */
 @Command(
     name = "session",
     description = "List, show, move and disconnect sessions.",

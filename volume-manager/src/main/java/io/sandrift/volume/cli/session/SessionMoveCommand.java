@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "move",
     description =
-        "Move a session to another server, and wait until it has arrived; its I/O goes on.",
+        "Move a session to another server, and wait until it has arrived; its I/O continues.",
     exitCodeList = {
       "3:there is no such session",
       "4:it is there already, on its way, or the server can't take it"

@@ -6,7 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** The one snapshot that a command is about. */
+/**
+ * The positional argument {@code VOLUME:NAME}, which names the snapshot that a command works on.
+ */
 public final class SnapshotArgument {
 
   @Parameters(

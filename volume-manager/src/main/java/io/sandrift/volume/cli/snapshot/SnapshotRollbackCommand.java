@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rollback",
     description = {
-      "Make a volume read as one of its snapshots does. Detach its hosts first.",
+      "Roll a volume back to one of its snapshots. Detach its hosts first.",
       "",
       "The state before becomes a snapshot, and newer snapshots stay."
     },

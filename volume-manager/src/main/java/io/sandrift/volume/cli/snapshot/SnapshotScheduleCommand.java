@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "schedule",
     description = {
-      "Take snapshots of a volume by the clock, and delete the oldest.",
+      "Take snapshots of a volume on a schedule, and delete the oldest.",
       "",
       "The first is taken at once, the next ones on the hour, at midnight UTC, and so on, or as --at"
           + " and --time-zone say. A schedule keeps its time until you give another. It deletes only its"

@@ -12,7 +12,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** The admin API's snapshots as tables and sentences. */
+/**
+ * Formats the admin API's snapshots as tables and messages.
+ */
 public final class SnapshotViews {
 
   private static final String DAMAGED = "damaged: may have lost data";

@@ -10,7 +10,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Limits and use as tables. */
+/**
+ * Formats the IOPS and bandwidth limits of volumes and service classes, and a volume's current I/O, as tables.
+ */
 final class LimitViews {
 
   private LimitViews() {}

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The rows that say where a volume's copies lie. */
+/**
+ * Adds the rows to a volume's table that show on which servers, disks and disk classes its replicas are.
+ */
 final class PlaceViews {
   private PlaceViews() {}
 
@@ -40,7 +42,7 @@ final class PlaceViews {
     if (!strays.isEmpty()) {
       pairs.row(
           "Outside its class",
-          "%d of %d partition copies; in the mode 'full', the planner moves them once %s has room"
+          "%d of %d partition copies; in the mode 'full', the planner moves them once %s has free space"
               .formatted(sum(strays, "copies"), copies, volume.path("diskClass").asText()));
     }
     List<JsonNode> aside = all.stream().filter(its -> its.path("aside").asLong() > 0).toList();

@@ -13,7 +13,9 @@ import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The options of commands that say what a volume is to be: one for each of its properties. */
+/**
+ * Generates a command-line option for each volume property, for {@code sandrift volume create}, {@code set} and {@code limit}.
+ */
 final class PropertyOptions {
 
   /** Before the options that all commands have. */
@@ -21,7 +23,7 @@ final class PropertyOptions {
 
   private PropertyOptions() {}
 
-  /** Gives a command the options for all that can be said at a volume's creation. */
+  /** Gives a command the options for all properties that can be set at a volume's creation. */
   static final class OfCreation implements IModelTransformer {
     @Override
     public CommandSpec transform(CommandSpec command) {

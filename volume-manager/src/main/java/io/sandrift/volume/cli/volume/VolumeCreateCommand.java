@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
     },
     modelTransformer = PropertyOptions.OfCreation.class,
     exitCodeList = {
-      ExitCode.OK_LINE + ", or the volume existed just so",
+      ExitCode.OK_LINE + ", or the same volume existed already",
       "3:there is no such snapshot or volume",
       "4:a volume of that name exists and is different"
     },
@@ -73,7 +73,7 @@ final class VolumeCreateCommand implements Runnable {
   @Option(
       names = "--independent",
       description =
-          "With --from: the servers copy the data, so the clone shares nothing, and may have other replicas and partitions. Waits for the copy, which goes on if you stop waiting.")
+          "With --from: the servers copy the data, so the clone shares nothing, and may have other replicas and partitions. Waits for the copy, which continues if you stop waiting.")
   private boolean isIndependent;
 
   @Option(

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 /** {@code sandrift volume load}. */
 @Command(
     name = "load",
-    description = "Show what passes through each partition of a volume, and at which server.",
+    description = "Show the I/O load of each partition of a volume, and its server.",
     footer = {"  sandrift volume load scratch", "  sandrift volume load scratch -o json"})
 final class VolumeLoadCommand implements Runnable {
 

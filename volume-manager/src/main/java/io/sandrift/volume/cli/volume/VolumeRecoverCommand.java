@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover",
     description = {
-      "Go on with what one server has of partitions whose copies in sync are all lost.",
+      "Recover partitions that have lost all in-sync copies, from the data that one server still has.",
       "",
       "The last resort: it loses data, and starting the missing servers loses none. Shows what would be lost, and asks. Unmount the volume first, and check its file system afterwards."
     },
@@ -58,7 +58,7 @@ final class VolumeRecoverCommand implements Runnable {
       arity = "1..*",
       split = ",",
       paramLabel = "OTHER",
-      description = "Your word that these servers are off, and can't come back by themselves.")
+      description = "Confirm that these servers are off, and can't come back by themselves.")
   private List<String> off = new ArrayList<>();
 
   @Mixin private Consent.Always consent = new Consent.Always();
@@ -149,7 +149,7 @@ final class VolumeRecoverCommand implements Runnable {
   private void confirm() {
     if (!acceptsLoss) {
       throw new CommandFailure(
-          ExitCode.USAGE, "nothing was changed; to go on, repeat with --accept-loss");
+          ExitCode.USAGE, "nothing was changed; to continue, repeat with --accept-loss");
     }
     consent.require(() -> "Lose these data of '" + name + "' for good?");
   }

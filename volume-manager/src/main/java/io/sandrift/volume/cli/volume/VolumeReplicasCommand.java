@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "replicas",
     description = {
-      "Change on how many servers a volume is kept. It stays in use.",
-      "Shows the progress until it is so; the servers go on if this command is ended."
+      "Change a volume's number of copies. It stays in use.",
+      "Shows the progress until that is done; the servers continue if this command is ended."
     },
     footer = {"  sandrift volume replicas db 3", "  sandrift volume replicas db 2 --no-wait"})
 final class VolumeReplicasCommand implements Runnable {

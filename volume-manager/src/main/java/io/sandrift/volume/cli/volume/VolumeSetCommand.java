@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 /** {@code sandrift volume set}. */
 @Command(
     name = "set",
-    description = "Change how a volume is used. Sessions that are there stay as they are.",
+    description = "Change how a volume is used. Existing sessions stay as they are.",
     modelTransformer = PropertyOptions.OfChange.class,
     exitCodeList = ExitCode.NOT_FOUND_LINE,
     footer = {

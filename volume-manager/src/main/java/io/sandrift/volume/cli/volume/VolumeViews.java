@@ -13,7 +13,7 @@ import io.sandrift.volume.text.Words;
 import java.util.Arrays;
 import java.util.Set;
 
-/** The admin API's volumes as tables. */
+/** Formats the admin API's volumes as tables. */
 final class VolumeViews {
 
   private VolumeViews() {}
