@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The ledger's file of marks in a data directory: a page with the format, then words of marks. */
+/**
+ * Accesses the resync bitmap file in a server's data directory. The file has a header page with the format, followed by words of resync marks.
+ */
 public final class GrainMarks {
 
   private static final String FILE = "store/ledger/pieces";

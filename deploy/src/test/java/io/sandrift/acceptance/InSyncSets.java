@@ -22,8 +22,7 @@ import org.apache.curator.retry.RetryOneTime;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * The rigs' waits for copies. They read the partitions' sets in ZooKeeper, since a server's own
- * view may be from before a fault. Safe for all threads.
+ * Lets test harnesses wait until servers have joined or left the partitions' in-sync sets. It reads the sets from ZooKeeper, since a server's own view may be from before a fault. Safe for all threads.
  */
 public final class InSyncSets implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -56,7 +55,7 @@ public final class InSyncSets implements AutoCloseable {
 
   /** Waits until a server is unregistered, and in no set with a registered one. */
   void awaitGone(String server) {
-    patiently("the others go on without " + server)
+    patiently("the others continue without " + server)
         .untilAsserted(
             () -> {
               List<String> registered = zookeeper.getChildren().forPath(Membership.SERVERS);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RunningCluster.Server;
 
-/** The ways to lose a server, and to get it back. */
+/**
+ * The ways in which a test makes a server fail, and brings it back.
+ */
 public enum Loss {
   KILL,
   SIGSTOP,

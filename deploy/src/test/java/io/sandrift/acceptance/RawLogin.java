@@ -34,8 +34,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A login whose every word the test chooses, the ISID too, as initiators don't let one. It goes on
- * to where it is sent.
+ * An iSCSI login in which the test chooses every parameter, including the ISID, which real initiators don't allow. It follows redirects.
  */
 public final class RawLogin implements AutoCloseable {
 

@@ -128,7 +128,7 @@ public final class RestartableNode implements AutoCloseable {
   }
 
   /**
-   * Stops this server, and returns once the others go on without it. After {@link #close} it can be
+   * Stops this server, and returns once the others keep serving without it. After {@link #close} it can be
    * back before they notice, and their sets from before the stop would pass for whole.
    */
   public void stop() {

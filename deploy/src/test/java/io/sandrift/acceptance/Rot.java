@@ -10,7 +10,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
 
-/** Finds a block of an image in a server's extent files, and flips a bit of it. */
+/**
+ * Simulates bit rot: finds a block of an image in a server's extent files, and flips one of its bits.
+ */
 public final class Rot {
   private static final int BLOCK = 4096;
   private static final long CRC32C_POLYNOMIAL = 0x1_1EDC_6F41L;

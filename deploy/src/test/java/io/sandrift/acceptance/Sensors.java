@@ -1,8 +1,7 @@
 package io.sandrift.acceptance;
 
 /**
- * Options of Java that say whether a server measures the machine that it runs on. The rigs give
- * {@link #CALM}, and a later option overrides it. The POM does the same for servers inside a test.
+ * JVM options that decide whether a test's server measures the load of the machine that it runs on. The test harnesses pass {@link #CALM}, and a later option overrides it. The POM does the same for servers inside a test's process.
  */
 public final class Sensors {
 

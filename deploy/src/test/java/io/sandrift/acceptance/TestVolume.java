@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** For tests that only need some data: runs of one byte. Each call is a session of our client. */
+/**
+ * Writes and checks runs of a single byte value, for tests that only need some data in a volume. Each call opens its own session with Sandrift's client.
+ */
 public record TestVolume(String url) {
   public static final int KIB = 1 << 10;
   public static final int MIB = 1 << 20;

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs. One that a base system lacks is only found after {@link Program#require}. */
+/**
+ * Runs external programs for tests. A program that a base system lacks is only found after {@link Program#require}.
+ */
 public final class Tool {
 
   /** A program's output (both streams) and its exit code. */

@@ -145,9 +145,9 @@ class OffsiteBackupIT {
 
     backUp("db");
     site.eventually("backup status", "db +nas .* ok");
-    site.run("backup restore nas db --as mended --backup " + id);
-    site.run("access open mended");
-    site.assertHolds("mended", whole);
+    site.run("backup restore nas db --as repaired --backup " + id);
+    site.run("access open repaired");
+    site.assertHolds("repaired", whole);
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One of two servers fills up. Hosts get "no space" where they must, and trimming mends it. */
+/** One of two servers fills up. Hosts get "no space" where they must, and trimming fixes that. */
 @Tag("S11")
 @Tag("long")
 @Timeout(300)
@@ -54,7 +54,7 @@ class FullServerIT {
             .atMost(Duration.ofMinutes(1))
             .ignoreExceptions()
             .untilAsserted(() -> device.write(CAPACITY, filled(4 * MIB, 3)));
-        awaitVolume(cluster, "server-2 has no room for them");
+        awaitVolume(cluster, "server-2 has no free space for them");
         setMinInSync(cluster, 2);
         Awaitility.await()
             .atMost(Duration.ofMinutes(1))

@@ -82,7 +82,7 @@ class LoopDisksIT {
     troubleOneDisk("failed", "mount", "-o", "remount,abort");
   }
 
-  /** Runs a command on a server's disk d2 under load, and checks that its sessions go on. */
+  /** Runs a command on a server's disk d2 under load, and checks that its sessions keep working. */
   private RestartableNode troubleOneDisk(String state, String... command) throws Exception {
     RestartableNode a = start("a", 96, 96);
     start("b");

@@ -244,8 +244,7 @@ class ReplicatedDisksIT {
    * partitions, and stops.
    */
   private void moveUnknownToAllCatalogs() throws Exception {
-    // During a slow stop, b would save that a went on alone, and then lead nothing after its
-    // recovery.
+    // During a slow stop, b would record that a continued alone, and then be primary of nothing after its recovery.
     b.stopSpare(
         () -> {
           wayOfB.cut();

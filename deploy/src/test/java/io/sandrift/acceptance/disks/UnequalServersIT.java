@@ -67,7 +67,7 @@ class UnequalServersIT {
     assertThat(a.run(3, "cluster capacity --without e")).contains("no server or zone 'e'");
 
     c.stop();
-    a.eventually("cluster status", "no room for them");
+    a.eventually("cluster status", "no free space for them");
     assertThat(TestDisks.usedBytes(a, "a", "data-dir")).isLessThanOrEqualTo(45 * MIB);
     assertThat(TestDisks.usedBytes(a, "b", "data-dir")).isLessThanOrEqualTo(45 * MIB);
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session of a {@link MixedLoad}. It goes on reading while earlier requests wait, so a server
+ * One session of a {@link MixedLoad}. It keeps reading while earlier requests wait, so a server
  * that was replaced has every chance to show stale bytes. Safe for all threads.
  */
 final class LoadSession {

@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Fails one server after the other in a cluster under load. Each server stays down until it is out
- * of all replica sets and I/O goes on without it. The next loss follows when all replicas are in
+ * Fails one server after the other in a cluster under load. Each server stays down until it is out of all in-sync sets and I/O continues without it. The next loss follows when all replicas are in
  * sync again. The seed chooses kinds and servers; the timing depends on the machine.
  */
 final class LossDriver {

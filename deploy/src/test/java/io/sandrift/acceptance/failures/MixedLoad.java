@@ -32,7 +32,7 @@ final class MixedLoad implements AutoCloseable {
   static final Duration DETECTION = Duration.ofSeconds(2);
 
   private static final Duration PATIENCE =
-      Duration.ofSeconds(Long.getLong("sandrift.patience", 90));
+      Duration.ofSeconds(Long.getLong("sandrift.timeout", 90));
   private static final long STEP_MILLIS = 40;
   private static final int SECTORS = Copies.VOLUME_BYTES / Sectors.BYTES;
 
@@ -118,7 +118,7 @@ final class MixedLoad implements AutoCloseable {
     maySync = false;
   }
 
-  /** Lets the write-through volumes rest from now on, and returns the sessions that go on. */
+  /** Stops the I/O to the write-through volumes, and returns the sessions that continue. */
   synchronized List<LoadSession> keepOnlyWriteBack() {
     isOnlyWriteBack = true;
     return active();
@@ -134,7 +134,7 @@ final class MixedLoad implements AutoCloseable {
     await("all requests end", () -> sessions.stream().allMatch(LoadSession::isIdle));
   }
 
-  /** Goes on after {@link #hold}, with sessions at every server again. */
+  /** Resumes after {@link #hold}, with sessions at every server again. */
   void resume() {
     for (int i = 0; i < sessions.size(); i++) {
       LoadSession session = sessions.get(i);
@@ -180,7 +180,7 @@ final class MixedLoad implements AutoCloseable {
     Map<LoadSession, Long> goals = new HashMap<>();
     which.forEach(session -> goals.put(session, session.begun() + more));
     await(
-        "I/O goes on",
+        "I/O continues",
         () -> which.stream().allMatch(session -> session.answered() >= goals.get(session)));
   }
 

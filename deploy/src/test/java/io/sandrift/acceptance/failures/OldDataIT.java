@@ -252,7 +252,7 @@ class OldDataIT {
 
   @Test
   void aRecoveryWithoutAServerNeedsTheOperatorsWordAndGivesItsCopiesUp() throws Exception {
-    // In the other order, a slow stop lets a record that b went on alone, and a's copy is stale.
+    // In the other order, a slow stop lets a record that b continued alone, and a's copy is stale.
     b.close();
     a.close();
     emptyZooKeeper();

@@ -8,7 +8,9 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The longest wait of each session in each loss, as a table. */
+/**
+ * Records each session's longest I/O stall during each server failure, and formats the stalls as a table.
+ */
 final class Pauses {
 
   /** Which sessions waited, and in which phase. */

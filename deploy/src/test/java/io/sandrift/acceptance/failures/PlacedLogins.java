@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.Objects;
 import org.awaitility.Awaitility;
 
-/** Logs hosts in at a chosen server, by taking turns until it is that server's. */
+/**
+ * Logs hosts in at a chosen server, by repeating the login until the round-robin policy picks that server.
+ */
 final class PlacedLogins {
 
   private static final Duration LIMIT = Duration.ofSeconds(90);

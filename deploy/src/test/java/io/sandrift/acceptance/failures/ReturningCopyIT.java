@@ -41,7 +41,7 @@ class ReturningCopyIT {
       b.stopSpare();
       a.volume("big").write(2, 0, 32 * MIB);
       b.start();
-      a.eventually("volume show big", "b has no room for them");
+      a.eventually("volume show big", "b has no free space for them");
       a.awaitWhole("small");
 
       // A resync runs until it is first checked, so it may still take the first room that is freed.

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dsandrift.seed=N                the losses of an earlier run
  * -Dsandrift.kinds=KILL,SIGSTOP    only these of {@link Loss}
  * -Dsandrift.write-through=true    no volume has a write cache during the losses
- * -Dsandrift.patience=20           seconds that a step may take; 90 by default
+ * -Dsandrift.timeout=20            seconds that a step may take; 90 by default
  * </pre>
  */
 @Tag("S12")

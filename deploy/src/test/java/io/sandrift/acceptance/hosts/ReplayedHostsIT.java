@@ -329,7 +329,7 @@ class ReplayedHostsIT {
     return (host.read("1a 08 08 00 c0 00", 192)[6] & 0x04) != 0;
   }
 
-  /** Aborts a write whose answer has crossed the abort. The session must go on. */
+  /** Aborts a write whose answer has crossed the abort. The session must keep working. */
   private static int abortLate(RawLogin host) throws IOException {
     assertThat(host.command(WRITE, filled(1))).isEqualTo(GOOD);
     int response = host.manage(ABORT_TASK);

@@ -6,7 +6,9 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a message as an administrator would: which part does it tell them to check? Pure. */
+/**
+ * Classifies a server's message by the component that it tells an administrator to check. No I/O.
+ */
 final class Blame {
   private record Part(String name, Pattern words) {
     Part(String name, String words) {

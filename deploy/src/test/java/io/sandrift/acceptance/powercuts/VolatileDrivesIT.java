@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the scripts in {@code src/test/python}, which need root, FUSE and loop devices. With {@code
- * -Dsandrift.proofs=true}, the busy cluster suffers all ten faults, and the rig shows that it finds
+ * -Dsandrift.proofs=true}, the busy cluster suffers all ten faults, and the test harness shows that it finds
  * lost writes.
  */
 @Tag("S12")

@@ -59,7 +59,7 @@ final class WriteChain implements AutoCloseable {
 
   void awaitMore(int count) throws Exception {
     int wanted = begun() + count;
-    Awaitility.await("writes go on")
+    Awaitility.await("writes continue")
         .pollInterval(Duration.ofMillis(10))
         .atMost(Duration.ofMinutes(2))
         .until(() -> running.isDone() || begun() >= wanted);
