@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Tells when the servers last heard from a volume's attached hosts. Blocks; safe for all threads.
+ * Asks all servers which hosts have sessions to a volume, and how long each host has been silent. Blocks; safe for all threads.
  */
 public final class AttachedHosts {
 
@@ -40,9 +40,9 @@ public final class AttachedHosts {
   private final Supplier<Set<ServerId>> servers;
 
   /**
-   * Answers other servers from now on.
+   * Creates the service, and starts answering other servers' requests.
    *
-   * @param servers those that run now
+   * @param servers the servers that are running now
    */
   public AttachedHosts(VolumeTargets targets, PeerCalls peers, Supplier<Set<ServerId>> servers) {
     this.peers = new PeerRpc(peers);

@@ -32,17 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the catalog and the lineages, and presents, changes and removes volumes here accordingly.
- * Changes are applied one at a time on the thread {@code volumes}.
+ * Watches the volume catalog and the lineages in ZooKeeper, and applies each change at this server: it presents new volumes to hosts, updates changed ones, and removes deleted ones. Changes are applied one at a time on the thread {@code volumes}.
  *
- * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or
- * notification: {@link #look} finds missed changes.
+ * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or notification: {@link #look} periodically compares this server with the catalog, and applies missed changes.
  */
 final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(CatalogFollower.class);
 
-  /** After how long a volume is tried again when ZooKeeper didn't answer. */
+  /** The delay before a volume is retried after ZooKeeper didn't answer. */
   private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
   private final VolumeCatalog catalog;
@@ -94,7 +92,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
     agreedWith = catalog.listVersion();
     List<Volume> volumes = catalog.list();
     try {
-      // Count all volumes first, since a lineage's spec depends on all of them.
+      // Register all volumes first, since a lineage's spec depends on all of them.
       thread.submit(() -> volumes.forEach(hosted::count)).get();
       thread.submit(() -> volumes.forEach(this::update)).get();
     } catch (InterruptedException e) {
@@ -142,8 +140,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   }
 
   /**
-   * The lineage's gate is told at once, and again on the thread, which may be opening the lineage
-   * from an older state.
+   * Updates the lineage's snapshot gate at once, and again on the thread, which may be opening the lineage from an older state.
    */
   private void lineageChanged(Lineage lineage) {
     tellGate(lineage);
@@ -263,7 +260,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
     }
   }
 
-  /** The keys that stand for another volume here than in the catalog, or for none. */
+  /** Returns the keys for which this server and the catalog have different volumes, or only one of them has a volume. */
   private Set<VolumeName> compare() {
     Map<VolumeName, VolumeId> here = new HashMap<>();
     online.all().forEach(volume -> here.put(volume.key(), volume.id()));
@@ -355,7 +352,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   }
 
   /**
-   * Withdraws a volume whose key or target has gone to another, before the catalog reports that.
+   * Withdraws a volume whose key or target name now belongs to another volume, before the catalog's notification arrives.
    */
   private void makeWay(Volume other) {
     current(other)

@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TARGET COLD RESET ends a target's sessions at every server, since the target is one iSCSI node
- * whichever portal a session came through (RFC 7143 clause 11.5.1). A server that can't be reached
- * keeps its sessions; their tasks have ended with the reset of the logical unit, which all servers
- * agree on. Safe for all threads.
+ * Forwards an iSCSI TARGET COLD RESET to the other servers, so that it ends the target's sessions everywhere. The target is one iSCSI node, whichever portal a session came through (RFC 7143 clause 11.5.1).
+ *
+ * <p>A server that can't be reached keeps its sessions. Their tasks have already ended with the reset of the logical unit, which all servers agree on. Safe for all threads.
  */
 public final class ColdResets {
 
@@ -32,7 +31,7 @@ public final class ColdResets {
   private final PeerRpc calls;
 
   /**
-   * @param members the servers that are there now
+   * @param members the servers that are running now
    */
   public ColdResets(ServerId self, Supplier<Collection<ServerId>> members, PeerCalls calls) {
     this.self = self;

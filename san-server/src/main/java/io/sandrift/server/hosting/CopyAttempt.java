@@ -30,12 +30,9 @@ import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Copies a part of a snapshot into an independent clone, for a few seconds. Used once; blocks.
+ * One run of a few seconds that copies data from a snapshot into an independent clone, and saves how far it got. Used once; blocks.
  *
- * <p>A server that hangs and wakes must never write into a clone that another has completed. So an
- * attempt first saves its number in the clone's record, then logs in under the nexus name that all
- * attempts share, and writes only if the record still has its number. The attempt that completes
- * the clone therefore has the newest login among the writers, and has fenced the others.
+ * <p>A server that hangs and then resumes must never write into a clone that another server has completed. So an attempt first saves its number in the clone's record, then logs in under the nexus name that all attempts share, and writes only if the record still has its number. The attempt that completes the clone therefore has the newest login among the writers, and has fenced the others.
  */
 final class CopyAttempt {
   private static final String NEXUS = "independent-clone";
@@ -64,9 +61,9 @@ final class CopyAttempt {
   }
 
   /**
-   * Returns the copy as far as it has come.
+   * Copies for a few seconds, and returns the saved progress.
    *
-   * @param ranges gives the snapshot's data from an offset on
+   * @param ranges lists the snapshot's data ranges, starting at an offset
    * @throws CatalogException if a server or ZooKeeper fails, or another attempt has taken over
    */
   PendingCopy run(LongFunction<ChangedRanges> ranges, BooleanSupplier isStopping) {
@@ -155,7 +152,7 @@ final class CopyAttempt {
   }
 
   /**
-   * Has no time limit of its own: a route ends every request, and the buffer is in use until then.
+   * Runs one I/O request and waits for it. It needs no timeout: the route completes every request, and the buffer is in use until then.
    */
   private void perform(String verb, Consumer<IoCompletion> request) {
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
@@ -173,7 +170,7 @@ final class CopyAttempt {
   }
 
   /**
-   * @param release ends what opens after the time limit
+   * @param release releases a result that arrives after the timeout
    */
   private <T> T await(CompletableFuture<T> opening, Function<T, Runnable> release) {
     try {

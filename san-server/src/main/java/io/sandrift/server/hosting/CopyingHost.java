@@ -15,12 +15,11 @@ import io.sandrift.server.scsi.task.NexusListener;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A session's host, as the sender of EXTENDED COPY commands that name other disks. Safe for all
- * threads.
+ * A host that sends EXTENDED COPY commands which refer to other volumes. Checks the host's access to those volumes, and logs in to a destination on its behalf. Safe for all threads.
  *
- * @param mayWrite false if its session is read-only
- * @param session its login to the disk that it sends them to
- * @param loop the session's
+ * @param mayWrite false if the host's session is read-only
+ * @param session the host's login to the volume that receives the commands
+ * @param loop the session's event loop
  */
 record CopyingHost(
     Host host, boolean mayWrite, CopyLogins.Login session, EventLoop loop, CopyLogins copies) {

@@ -17,9 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's part in forgetting deleted volumes. It reports the deletions that it has freed, and
- * the first of the servers removes the marks that no server needs any more. Runs on its own thread,
- * {@code deletions}.
+ * Periodically frees this server's data of deleted volumes, and confirms that in ZooKeeper. The first server of the cluster also removes the deletion marks (tombstones) that no server needs any more. Runs on its own thread, {@code deletions}.
  */
 public final class DeletionSweep implements AutoCloseable {
 
@@ -38,7 +36,7 @@ public final class DeletionSweep implements AutoCloseable {
   private long confirmed;
 
   /**
-   * @param members the servers that run now
+   * @param members the servers that are running now
    * @param hasLeft whether an absent server was permanently removed
    */
   public DeletionSweep(
@@ -60,7 +58,7 @@ public final class DeletionSweep implements AutoCloseable {
     thread.every(PAUSE, this::round);
   }
 
-  /** Confirms, and sweeps if it is this server's turn. */
+  /** Frees and confirms new deletions. On the first server, also removes old deletion marks. */
   void round() {
     try {
       long latest = marks.latest();
@@ -79,7 +77,7 @@ public final class DeletionSweep implements AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (CatalogException | ExecutionException e) {
       FaultHandler.reportIfBug("Checking deleted volumes", e);
-      log.debug("Deleted volumes are looked at again later: {}", e.getMessage());
+      log.debug("Deleted volumes are checked again later: {}", e.getMessage());
     }
   }
 

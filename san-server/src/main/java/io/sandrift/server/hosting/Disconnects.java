@@ -34,8 +34,7 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Ends sessions for an administrator. It reports success only when none of their writes can land
- * any more. Blocks; safe for all threads.
+ * Disconnects and fences hosts' sessions on an administrator's request, such as a detach or a change of an access list. It reports success only when none of the sessions' writes can reach a disk any more. Blocks; safe for all threads.
  */
 public final class Disconnects {
 
@@ -64,7 +63,7 @@ public final class Disconnects {
   private final Revocations revocations;
 
   /**
-   * @param servers those that run now
+   * @param servers the servers that are running now
    */
   public Disconnects(
       VolumeTargets targets,
@@ -89,9 +88,9 @@ public final class Disconnects {
   }
 
   /**
-   * Answers {@link #spreadAccessLists} and {@link #fence} from now on.
+   * Starts answering the requests that other servers send for {@link #spreadAccessLists} and {@link #fence}.
    *
-   * @param waiting may block
+   * @param waiting an executor whose tasks may block
    */
   public void start(AccessLists lists, Executor waiting) {
     peers.serve(
@@ -127,7 +126,7 @@ public final class Disconnects {
   /**
    * Ends one session.
    *
-   * @param close has its server close the connection; run even if ZooKeeper doesn't answer
+   * @param close makes the session's server close the connection; run even if ZooKeeper doesn't answer
    * @return the servers at which one of its writes may still land
    * @throws CatalogException if ZooKeeper doesn't answer
    */
@@ -143,8 +142,7 @@ public final class Disconnects {
   }
 
   /**
-   * Ends the sessions that a volume's access list keeps out. Nobody can tell whose the logins at
-   * silent servers are, so these end too; hosts that are allowed log in again.
+   * Ends the sessions that a volume's access list denies. The logins at unresponsive servers can't be attributed to hosts, so they are all revoked too; allowed hosts log in again.
    *
    * @param silent the servers that haven't listed their sessions
    * @see #end(Session, Runnable)
@@ -186,7 +184,7 @@ public final class Disconnects {
   /**
    * Ends the logins of hosts without an attachment, once the volume's access list keeps them out.
    *
-   * @param survey finds the sessions that are to end; asked once all servers know the list
+   * @param survey finds the sessions to end; called after all servers have loaded the access list
    * @return the servers at which one of their writes may still land
    * @throws CatalogException if ZooKeeper doesn't answer
    */
@@ -216,7 +214,7 @@ public final class Disconnects {
     return silent;
   }
 
-  /** Before their connections are closed: after that, the login on record may be a newer one. */
+  /** Revokes the sessions' logins. Call this before closing their connections: afterwards, the recorded login may be a newer one. */
   private void revoke(List<LunSpec> disks, List<Session> sessions) {
     for (LunSpec disk : disks) {
       List<String> nexuses =

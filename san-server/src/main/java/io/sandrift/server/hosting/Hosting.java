@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The volumes of the catalog at this server, from start to stop. Safe for all threads. */
+/**
+ * Serves the catalog's volumes at this server: presents them to hosts, opens them on demand, closes them, and keeps up with changes to the catalog. This is the entry point of its package. Safe for all threads.
+ */
 public final class Hosting implements ServedVolumes, AutoCloseable {
 
   /** Interval for comparing online volumes with the catalog; costs one small ZooKeeper request. */
@@ -31,7 +33,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(12);
 
   /**
-   * Another server hears after this time that a volume is queued. A primary that has just opened
+   * After this time, another server that has asked for a volume is told that the opening is still queued. A primary that has just opened
    * the volume waits for 3 s.
    */
   private static final Duration PEER_WAIT = Duration.ofSeconds(2);
@@ -47,7 +49,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   /**
    * @param online the registry that other code queries; empty until {@link #start}
-   * @param onOnline told of each volume that becomes mountable, on the thread {@code volumes}
+   * @param onOnline called for each volume that becomes mountable, on the thread {@code volumes}
    * @param keptOpen with more lineages than this, each is opened only when it is needed
    */
   public Hosting(
@@ -110,7 +112,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     }
   }
 
-  /** Old lost logins are forgotten by this time, and none before this call. */
+  /** Sets the clock by which the records of lost logins expire. None expires before this call. */
   public void expireBy(InstantSource sureTime) {
     opener.expireBy(sureTime);
   }
@@ -127,7 +129,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   private CompletableFuture<ClosableLineage> open(VolumeId id, Duration time, Duration wait) {
     if (online.hasFailedToOpen(id)) {
-      // The follower tries again at its own pace.
+      // The catalog follower retries on its own schedule.
       return CompletableFuture.failedFuture(
           new UnavailableException("the volume can't be opened; the server's log says why"));
     }
@@ -169,8 +171,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   /**
-   * Shuts out a volume's revoked logins, if its lineage is open. One that is opened later reads
-   * them itself.
+   * Fences a volume's revoked logins, if its lineage is open. A lineage that is opened later reads the valid logins itself.
    */
   public CompletableFuture<Void> shutOutRevoked(VolumeId volume, LostLogins lost) {
     VolumeId id = online.find(volume).map(disk -> disk.volume().lineage()).orElse(volume);
@@ -186,14 +187,14 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
         : quiet;
   }
 
-  /** Completes when the openings that are under way have ended. */
+  /** Completes when the openings that are in progress have finished. */
   public CompletableFuture<?> afterOpenings() {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     follower.submit(() -> ended.complete(null));
     return ended;
   }
 
-  /** Closes the logical units that nobody has used for so long. */
+  /** Closes the logical units that have been unused for the given time. */
   public void closeUnusedDisks(Duration time) {
     follower.submit(() -> lifecycle.closeUnused(time));
   }

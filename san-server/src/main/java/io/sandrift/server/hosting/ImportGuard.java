@@ -15,8 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes an incomplete volume to all but the importing command and administrators' copies. Its
- * published snapshots stay open. It lets in nobody whom the other guard refuses.
+ * Refuses logins to a volume whose import is incomplete, except those of the importing command and of administrators' copy commands. The volume's published snapshots stay accessible. It wraps another guard, and never admits an initiator that the other refuses.
  */
 public final class ImportGuard implements TargetGuard {
 
@@ -26,7 +25,7 @@ public final class ImportGuard implements TargetGuard {
   private final Function<String, Optional<VolumeId>> volumes;
 
   /**
-   * @param volumes which volume a target's name stands for, if it is presented
+   * @param volumes maps a presented target's name to its volume
    */
   public ImportGuard(
       TargetGuard other,

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens volumes and snapshots for the server's own jobs, without a target. Safe for all threads.
+ * Opens volumes and snapshots as block devices for the server's own jobs, such as backups, without an iSCSI target. Safe for all threads.
  */
 public final class InternalDisks {
 

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and closes lineages at this server, and frees a lineage when its last volume is deleted.
- * Runs on {@link CatalogFollower}'s thread; blocks on ZooKeeper. While that thread waits for an
- * {@link OpeningQueue}'s batch, {@link #wake} runs in parallel for different lineages.
+ * Opens and closes lineages (a volume with its snapshots and clones) at this server, and frees a lineage's data when its last volume is deleted.
+ *
+ * <p>Runs on {@link CatalogFollower}'s thread; blocks on ZooKeeper. While that thread waits for an {@link OpeningQueue}'s batch, {@link #wake} runs in parallel for different lineages.
  */
 final class LineageLifecycle {
 
@@ -99,7 +99,7 @@ final class LineageLifecycle {
     return ids;
   }
 
-  /** Counts a volume, has its partitions placed, and returns its lineage's branches and points. */
+  /** Registers a volume, makes sure that its partitions are placed, and returns its lineage's branches and snapshot points. */
   Lineage enter(Volume volume) throws StoreException {
     count(volume);
     VolumeId id = volume.lineage();
@@ -167,7 +167,7 @@ final class LineageLifecycle {
     }
   }
 
-  /** The volume was deleted. */
+  /** Removes a deleted volume from its lineage. */
   void leave(Volume volume) {
     VolumeId id = volume.lineage();
     Map<VolumeId, Volume> its = members.getOrDefault(id, new HashMap<>());
@@ -199,13 +199,13 @@ final class LineageLifecycle {
     }
   }
 
-  /** A lineage with clones has a znode, which goes with the last of its volumes. */
+  /** Whether the whole lineage is deleted. A lineage with clones has a znode, which is deleted with its last volume. */
   private boolean isOver(Volume last) {
     try {
       return catalog.isDeleted(last.lineage())
           || opener.lineages().read(last.lineage()).version() < 0;
     } catch (CatalogException e) {
-      log.debug("What volume '{}' leaves is looked at later: {}", last.name(), e.getMessage());
+      log.debug("The cleanup after deleted volume '{}' is retried later: {}", last.name(), e.getMessage());
       return false;
     }
   }

@@ -5,8 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Makes volumes and snapshots mountable for initiators. Changed on {@link CatalogFollower}'s
- * thread, queried on any.
+ * Exposes volumes and snapshots to initiators as targets that they can log in to. Changed on {@link CatalogFollower}'s thread, and queried on any thread.
  */
 interface LunPresenter {
 
@@ -20,16 +19,16 @@ interface LunPresenter {
   /** Creates the disk's logical unit. May be called before {@link #present}. */
   void opened(OpenLun disk);
 
-  /** The disk has no sessions, is closed, and stays presented. Completes when its route can end. */
+  /** Called when a disk without sessions is closed; it stays presented. Completes when its route may be released. */
   CompletableFuture<?> closed(LunSpec disk);
 
   /** Notifies initiators of the parts of a change that affect them. */
   void changed(LunSpec before, LunSpec now);
 
-  /** The disk was rolled back, and this server has a new route to it. */
+  /** Called after a rollback, when this server has a new route to the disk. */
   void rolledBack(OpenLun disk);
 
-  /** Presents it no longer and ends its sessions; completes when none of their I/O is under way. */
+  /** Removes the disk's target and ends its sessions; completes when none of their I/O is in flight. */
   CompletableFuture<Void> withdraw(LunSpec disk);
 
   /** Where initiators find the disk, {@code iscsi://host:port/target/0} for each portal. */

@@ -14,7 +14,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk that one target presents: a volume, or one of its snapshots.
+ * Identifies what one iSCSI target presents as its SCSI disk: a volume, or one of the volume's snapshots.
  *
  * @param snapshot null for the volume itself
  */

@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A stateless view of the lineages in the catalog's mirror and in the store. */
+/**
+ * Looks up lineages, open or closed, in this server's cached copy of the catalog and in its stores. It has no state of its own.
+ */
 record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLineages {
 
   @Override

@@ -33,8 +33,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lineages that are open at this server, and the volumes and snapshots of all lineages that
- * initiators can mount. Changed by {@link CatalogFollower}, asked on any thread.
+ * This server's registry of its open lineages, and of all volumes and snapshots that initiators can log in to, open or not. Changed by {@link CatalogFollower}, and queried on any thread.
  */
 public final class OnlineVolumes implements HostedLineages {
 
@@ -63,7 +62,7 @@ public final class OnlineVolumes implements HostedLineages {
   private final Set<VolumeId> unopened = new HashSet<>();
 
   /**
-   * @param space asked by the writes that find none
+   * @param space asked to free space when a write finds a disk full
    */
   public OnlineVolumes(
       CatalogMirror mirror, Disks disks, SpaceSource space, ServerRuntime runtime) {
@@ -234,7 +233,7 @@ public final class OnlineVolumes implements HostedLineages {
     return unopened.contains(lineage);
   }
 
-  /** Notes whether this server has the copies that a closed lineage's map counts on. */
+  /** Records whether this server has the replicas that a closed lineage's partition map expects here. */
   public synchronized void setUsable(VolumeId lineage, boolean isUsable) {
     if (isUsable) {
       unusable.remove(lineage);
@@ -295,12 +294,12 @@ public final class OnlineVolumes implements HostedLineages {
     notifyAll();
   }
 
-  /** Returns false if the time was over before the snapshot was presented, or withdrawn. */
+  /** Waits until the snapshot is presented or withdrawn; returns false on timeout. */
   boolean awaitPublished(SnapshotName name, boolean isPublished, Duration timeout) {
     return await(() -> find(name).isPresent() == isPublished, timeout);
   }
 
-  /** Returns false if the time was over before a volume was online as it is now. */
+  /** Waits until this version of the volume, or a newer one, is online; returns false on timeout. */
   boolean awaitOnline(Volume volume, Duration timeout) {
     return await(
         () -> {
@@ -310,7 +309,7 @@ public final class OnlineVolumes implements HostedLineages {
         timeout);
   }
 
-  /** Returns false if the time was over before the volume was gone. */
+  /** Waits until the volume is removed; returns false on timeout. */
   boolean awaitGone(VolumeId id, Duration timeout) {
     return await(() -> !volumes.containsKey(id), timeout);
   }

@@ -39,8 +39,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * A lineage that is open on this server: its local partitions, its map, and a route to all its data
- * for each nexus. Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any.
+ * The runtime state of a lineage (a volume with its snapshots and clones) that is open on this server: its local replicas, its partition map, and for each login a route to all of its partitions. Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any thread.
  */
 final class OpenLineage implements ClosableLineage, AutoCloseable {
 
@@ -114,7 +113,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     return runtime;
   }
 
-  /** Follows the map and the logins from now on. */
+  /** Starts watching the partition map, and lets the gates reload the valid logins. */
   void start() {
     owned.readLoginsBy(
         () -> epochs.logins(volume).orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
@@ -136,16 +135,15 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     return owned.lineageGate().lineage();
   }
 
-  /** Reads its branches and points anew. Blocks. */
+  /** Reloads the lineage's branches and snapshot points from ZooKeeper. Blocks. */
   void catchUp() {
     await(owned.lineageGate().refresh());
   }
 
   /**
-   * Waits for what ZooKeeper has to answer.
+   * Waits for an answer from ZooKeeper.
    *
-   * @throws CatalogException if it doesn't
-   */
+   * @throws CatalogException if the request fails or times out */
   <T> T await(CompletableFuture<T> answer) {
     try {
       return answer.get(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -195,7 +193,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     return replicas;
   }
 
-  /** Keeps it open for at least so long. */
+  /** Keeps the lineage open for at least the given time. */
   void keepFor(Duration time) {
     keptUntilNanos.accumulateAndGet(
         runtime.nanoTime() + time.toNanos(), (one, other) -> one - other > 0 ? one : other);
@@ -240,7 +238,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   /**
    * Logs a nexus in; see {@code NexusOpener}.
    *
-   * @param viewNumber asked once the nexus has its epoch
+   * @param viewNumber called after the nexus has got its epoch
    */
   CompletableFuture<Way> open(
       String nexus,

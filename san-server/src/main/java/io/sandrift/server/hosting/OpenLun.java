@@ -21,9 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A volume or a published snapshot that is open at this server, and the logins to it. Each login
- * keeps the view that it began with, so a rollback ends it. Opened, changed and closed on {@link
- * CatalogFollower}'s thread; asked on any.
+ * A volume or a published snapshot that is open for I/O at this server, together with its logins. Each login keeps the view (branch or snapshot) that it began with, so a rollback ends the login. Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any thread.
  */
 final class OpenLun implements AutoCloseable {
 
@@ -75,7 +73,7 @@ final class OpenLun implements AutoCloseable {
   static OpenLun of(OpenLineage lineage, PublishedLun online, EventLoop loop) {
     LunSpec disk = online.disk();
     if (disk.viewNumber(lineage.lineage()).isEmpty()) {
-      // The catalog may tell of a clone before its lineage does.
+      // A clone may appear in the catalog before it appears in the cached lineage.
       lineage.catchUp();
     }
     long view =
@@ -112,7 +110,7 @@ final class OpenLun implements AutoCloseable {
     }
   }
 
-  /** Keeps it open for a while; false if it is closed already. */
+  /** Resets the idle timer; returns false if the disk is already closed. */
   synchronized boolean use() {
     usedAtNanos = runtime.nanoTime();
     return !isRetired;
@@ -123,7 +121,7 @@ final class OpenLun implements AutoCloseable {
     usedAtNanos = runtime.nanoTime();
   }
 
-  /** Refuses all {@link #use} from now on, if there was none for so long. */
+  /** If the disk has been idle for the given time, makes every later {@link #use} fail, and returns true. */
   synchronized boolean retireIfUnusedFor(Duration time) {
     Route route = own.route();
     long operations = route.localOperations() + remoteOperations(route);
@@ -161,7 +159,7 @@ final class OpenLun implements AutoCloseable {
   /**
    * Logs in for one EXTENDED COPY to this disk. That isn't a session, but keeps the disk open.
    *
-   * @param viewNumber of {@link #ownViewNumber} when the copy began
+   * @param viewNumber the value of {@link #ownViewNumber} when the copy began
    */
   CompletableFuture<NexusDevice> openForCopy(long viewNumber, WriteLease lease, EventLoop itsLoop) {
     countUsers(1);
@@ -228,9 +226,9 @@ final class OpenLun implements AutoCloseable {
   }
 
   /**
-   * After a rollback, ends the logins to the old branch and opens {@link #device} anew. Blocks.
+   * After a rollback, ends the logins to the old branch and reopens {@link #device}. Blocks.
    *
-   * @return whether there was one
+   * @return whether there was a rollback
    */
   boolean followRollback() {
     OpenLineage.Way before = own;

@@ -22,14 +22,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The queue of volumes that logins and other servers wait for. Safe for all threads.
+ * Queues the requests of logins and of other servers to open closed volumes, and runs them in parallel batches. Safe for all threads.
  *
- * <p>An opening mostly waits for ZooKeeper, so several lineages are opened in parallel. {@link
- * CatalogFollower}'s thread waits for each batch, so no change of the catalog overlaps an opening.
+ * <p>Opening a volume mostly waits for ZooKeeper, so several lineages are opened in parallel. {@link CatalogFollower}'s thread waits for each batch, so no change of the catalog overlaps an opening.
  *
- * <p>Other servers' requests go first, since those servers would otherwise time out and drop this
- * server's copies. A login to a closed lineage causes such requests, so a batch has only a few of
- * them. See docs/decisions/0023-overload-slows-down.md.
+ * <p>Other servers' requests go first, since those servers would otherwise time out and drop this server's replicas from the in-sync sets. A login to a closed lineage causes such requests, so a batch has only a few such logins.
+ *
+ * <p>See docs/decisions/0023-overload-slows-down.md.
  *
  * @param <T> the result of an opening
  */
@@ -37,12 +36,11 @@ final class OpeningQueue<T> implements AutoCloseable {
 
   static final int MAX_BATCH = 16;
 
-  /** The logins to closed lineages in one batch. */
+  /** The maximum number of logins to closed lineages in one batch. */
   static final int MAX_LOGINS = 4;
 
   /**
-   * On a lagging server, the lineages that logins have opened, and whose replicas are still
-   * starting. If all started at once, each would take so long that its members timed out.
+   * On an overloaded server, the maximum number of lineages that logins have opened and whose replicas are still starting. If all started at once, each would take so long that its members timed out.
    */
   static final int MAX_STARTING = 16;
 
@@ -86,7 +84,7 @@ final class OpeningQueue<T> implements AutoCloseable {
   /**
    * @param threads {@link #MAX_BATCH} threads, which this queue closes
    * @param timeout how long a login waits
-   * @param stretch this server's factor for timeouts
+   * @param stretch the factor by which this server currently extends its timeouts
    */
   OpeningQueue(
       Owner owner, Worker threads, Duration timeout, LongSupplier nanoTime, IntSupplier stretch) {
@@ -203,7 +201,7 @@ final class OpeningQueue<T> implements AutoCloseable {
   }
 
   /**
-   * At most one opening for each lineage. Other servers' requests never take the last place, so
+   * At most one opening for each lineage. Other servers' requests never fill the last slot of a batch, so
    * that logins advance.
    */
   private List<Opening<T>> takeBatch() {

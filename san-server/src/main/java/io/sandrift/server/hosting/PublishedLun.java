@@ -9,13 +9,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A volume or a published snapshot that initiators can log in to, whether it is open or not.
- * Changed on {@link CatalogFollower}'s thread; asked on any.
+ * The small record that this server keeps for each volume or published snapshot that initiators can log in to, whether it is open or not. It refers to the {@link OpenLun}, if there is one, and remembers recent rollbacks. Changed on {@link CatalogFollower}'s thread; queried on any thread.
  */
 final class PublishedLun {
 
   /**
-   * How long new logins are told of a rollback. Sessions that the rollback ended may return at any
+   * How long after a rollback new logins get a unit attention for it. Sessions that the rollback ended may return at any
    * server, some under another ISID, so they can't be distinguished from new ones.
    */
   private static final Duration ROLLBACK_TOLD = Duration.ofMinutes(10);

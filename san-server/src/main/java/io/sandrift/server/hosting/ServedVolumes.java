@@ -6,10 +6,12 @@ import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
 import java.util.List;
 
-/** How this server serves the catalog's volumes. Safe to call from any thread. */
+/**
+ * Reports the status of volumes and snapshots at this server (whether they are online, their sessions and their space), and waits for changes of that status. Safe to call from any thread.
+ */
 public interface ServedVolumes {
 
-  /** How this server serves the volume now. */
+  /** Returns the volume's current status at this server. */
   Served served(VolumeId id);
 
   /** The session count of {@link #served}, cheap enough to query for every volume. */
@@ -27,35 +29,34 @@ public interface ServedVolumes {
     return served(id).allocatedBytes();
   }
 
-  /** How it serves the snapshot now: online while that is published here. */
+  /** Returns the snapshot's current status. It is online while it is published at this server. */
   Served served(SnapshotName name);
 
   /**
    * Waits until initiators can mount the snapshot here, or until they can't any more.
    *
-   * @return false if the time was over before
+   * @return false on timeout
    */
   boolean awaitPublished(SnapshotName name, boolean isPublished, Duration timeout);
 
   /**
    * Waits until initiators can mount the volume here as it is now.
    *
-   * @return false if the time was over before
+   * @return false on timeout
    */
   boolean awaitOnline(Volume volume, Duration timeout);
 
   /**
    * Waits until this server has forgotten the volume.
    *
-   * @return false if the time was over before
+   * @return false on timeout
    */
   boolean awaitGone(VolumeId id, Duration timeout);
 
   /**
    * @param online whether initiators can mount it here
    * @param urls where, one {@code iscsi://host:port/target/0} for each portal; empty unless online
-   * @param allocatedBytes what the extents of its whole lineage take here; told for a lineage's id
-   *     also when its first volume is gone
+   * @param allocatedBytes the space that the extents of its whole lineage take here; reported for a lineage's id even after its first volume is deleted
    * @param sessions the normal sessions that are logged in to it here
    * @param requests of those sessions
    */
@@ -71,7 +72,7 @@ public interface ServedVolumes {
   }
 
   /**
-   * @param local those that found their bytes at their session's server
+   * @param local the requests whose data were stored at their session's server
    */
   record Requests(long local, long all) {
     public static final Requests NONE = new Requests(0, 0);

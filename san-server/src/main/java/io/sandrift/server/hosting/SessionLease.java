@@ -3,7 +3,9 @@ package io.sandrift.server.hosting;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.iscsi.session.HostLease;
 
-/** A session's lease, as the data path sees it. */
+/**
+ * Adapts an iSCSI session's {@link HostLease} to the {@link WriteLease} that the data path uses for write deadlines.
+ */
 record SessionLease(HostLease lease) implements WriteLease {
 
   @Override

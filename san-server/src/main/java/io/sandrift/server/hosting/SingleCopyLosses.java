@@ -27,9 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * After this server has lost writes, counts the loss in the maps of the partitions whose only copy
- * is here. Hosts then hear of it at their next flush. Replicated partitions count their losses when
- * an unsure copy takes over.
+ * Records in the partition maps that this server may have lost writes to unreplicated partitions, for example in a power cut. Hosts then get an error at their next flush. A replicated partition records its loss itself, when a replica that may have lost writes becomes primary.
  */
 public final class SingleCopyLosses {
 
@@ -53,7 +51,7 @@ public final class SingleCopyLosses {
   }
 
   /**
-   * Counts the loss of unsynced writes, before the disk is used. Volumes without {@link
+   * Records the loss of unsynced writes, before the disk is used. Volumes without {@link
    * CachedWrites} get only a {@linkplain PartitionEntry#afterGap gap}. Skips volumes that are known
    * to be closed, as they were flushed then. A recovery of the catalog forgets which are closed.
    * Blocks on ZooKeeper.
@@ -84,7 +82,7 @@ public final class SingleCopyLosses {
     }
   }
 
-  /** Counts the loss of the whole disk, which closed volumes suffer too. Blocks on ZooKeeper. */
+  /** Records the loss of the whole disk, which affects closed volumes too. Blocks on ZooKeeper. */
   public void countAll(List<Volume> volumes) {
     byLineage(volumes).values().forEach(volume -> record(volume, true));
   }

@@ -18,9 +18,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Asks the servers of a partition to make room for a write that found none. Only a server knows
- * which of its disks is full, and whether it can purge trash there or move partitions away. Safe
- * for all threads; doesn't block.
+ * Asks a partition's servers to free space when a write has found a disk full. Only the server itself knows which of its disks is full, and whether it can purge trash there or move partitions away. Safe for all threads; doesn't block.
  */
 public final class SpaceRequests implements SpaceSource {
   private record Question() {}
@@ -32,14 +30,14 @@ public final class SpaceRequests implements SpaceSource {
 
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /** A server that is still at work after this time says so, and is asked again. */
+  /** A server that is still freeing space after this time says so, and is asked again. */
   private static final long ANSWER_MILLIS = 1000;
 
   private final ServerRuntime runtime;
   private final Function<ServerId, CompletableFuture<Boolean>> ask;
   private final Map<ServerId, AtomicBoolean> isAsking = new ConcurrentHashMap<>();
 
-  /** For each server, when the last question was sent that it declined or didn't answer. */
+  /** For each server, when the last request was sent that it declined or didn't answer. */
   private final Map<ServerId, Long> declinedNanos = new ConcurrentHashMap<>();
 
   public SpaceRequests(PeerRpc peers, ServerRuntime runtime) {
@@ -55,9 +53,9 @@ public final class SpaceRequests implements SpaceSource {
   }
 
   /**
-   * Answers the servers' questions from now on.
+   * Starts answering other servers' requests for space.
    *
-   * @param ways each begins to make room without blocking, and tells whether waiting may help
+   * @param ways each starts freeing space without blocking, and tells whether waiting may help
    */
   public static void serve(PeerRpc peers, List<Supplier<CompletableFuture<Boolean>>> ways) {
     peers.serve(
@@ -72,7 +70,7 @@ public final class SpaceRequests implements SpaceSource {
                 .thenApply(Answer::new));
   }
 
-  /** A write waits until each server has declined a question that was sent after its refusal. */
+  /** A write waits until each server has declined a request that was sent after the write was refused. */
   @Override
   public boolean askFor(Collection<ServerId> servers, long sinceNanos) {
     List<ServerId> undecided =

@@ -27,9 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills independent clones, a slice of each in turn, on the first of the servers. Progress is kept
- * in each clone's record, so the next server continues where a dead one has stopped. Runs on the
- * thread {@code copies}, which sleeps while there is nothing to copy.
+ * The background job that copies snapshots' data into independent clones. It runs on the first server of the cluster, and gives each clone a few seconds in rotation. Progress is kept in each clone's record, so another server can continue where a dead one stopped. Runs on the thread {@code copies}, which sleeps while there is nothing to copy.
  */
 public final class VolumeCopies implements VolumeListener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(VolumeCopies.class);
@@ -152,7 +150,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
     try {
       transitions.changeCopy(clone, copy -> copy.troubledBy(trouble));
     } catch (CatalogException | VolumeRefusal e) {
-      log.debug("That can't be recorded: {}", e.getMessage());
+      log.debug("The copy's error can't be recorded: {}", e.getMessage());
     }
   }
 
@@ -168,7 +166,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
     }
   }
 
-  /** Sweeps at once, so that whoever waits for the clone doesn't find its helper snapshot. */
+  /** Deletes the helper snapshot at once, so that whoever waits for the clone doesn't find its helper snapshot. */
   private void sweepSource(PendingCopy copy) {
     for (Volume volume : mirror.volumesOf(copy.lineage())) {
       snapshots.holds().sweep(volume, point -> point.number() == copy.point());

@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Guards targets by the access lists of their volumes. */
+/**
+ * Decides from a volume's access list which initiators may log in to its targets, and how they must authenticate.
+ */
 public final class VolumeGuard implements TargetGuard {
 
   private final AccessLists lists;

@@ -22,10 +22,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Takes a volume through its states at this server: online, opened and closed, changed while in
- * use, with published snapshots, rolled back, and deleted. A volume in the trash stays among the
- * online ones, so that its data are kept and repaired, but it has no target. Runs on {@link
- * CatalogFollower}'s thread.
+ * Applies a volume's state changes at this server: it brings the volume online, opens and closes it, grows or renames it while in use, publishes its snapshots, follows rollbacks, and removes it when it is deleted.
+ *
+ * <p>A volume in the trash stays among the online ones, so that its data are kept and repaired, but it has no target. Runs on {@link CatalogFollower}'s thread.
  */
 final class VolumeLifecycle {
 
@@ -92,8 +91,8 @@ final class VolumeLifecycle {
   }
 
   /**
-   * A volume that waits for other servers is presented closed. Its hosts are then told to try
-   * again; after "target not found" they would give up.
+   * A volume that waits for other servers is presented without being opened. Its hosts are then told to try
+   * again; after "target not found" they would stop retrying.
    */
   private Lineage enter(Volume volume) throws StoreException {
     try {
@@ -178,7 +177,7 @@ final class VolumeLifecycle {
     return opened;
   }
 
-  /** Closes the disks that nobody has used for so long. */
+  /** Closes the disks that have been unused for the given time. */
   void closeUnused(Duration time) {
     for (PublishedLun disk : online.openDisks()) {
       OpenLun open = disk.opened().orElseThrow();
@@ -246,7 +245,7 @@ final class VolumeLifecycle {
           .join();
     } catch (CompletionException e) {
       // Primaries refuse any later I/O.
-      log.warn("I/O of '{}' is still under way, though it was withdrawn", disk.disk().name());
+      log.warn("I/O of '{}' is still in flight, although its target was removed", disk.disk().name());
     }
     close(disk);
   }

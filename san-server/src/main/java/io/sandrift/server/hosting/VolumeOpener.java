@@ -38,8 +38,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.utils.ZKPaths;
 
 /**
- * Opens lineages and their disks at this server, on {@link CatalogFollower}'s thread. Different
- * lineages may be opened in parallel; see {@link OpeningQueue}.
+ * Builds the runtime objects of a lineage when it is opened at this server (stores, gates, replicas and a watch on its partition map), and tears them down when it is closed. It also opens the lineage's volumes and snapshots for I/O.
+ *
+ * <p>Runs on {@link CatalogFollower}'s thread. Different lineages may be opened in parallel; see {@link OpeningQueue}.
  */
 public final class VolumeOpener {
 
@@ -196,7 +197,7 @@ public final class VolumeOpener {
     return lineages;
   }
 
-  /** The volume was deleted, and its lineage lives on. */
+  /** Deletes the login records of a deleted volume whose lineage still has other volumes. */
   void forgetNexuses(Volume volume) {
     epochs.forget(volume.lineage(), NexusScope.of(volume.lineage(), volume.id()));
   }

@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Writes the first map of a volume, and moves blank partitions off servers that have gone. Safe for
- * all threads; blocks on ZooKeeper and on other servers.
+ * Chooses the servers for a new volume's partitions, and writes its first partition map. It also reassigns blank (never opened) partitions whose servers are down. Safe for all threads; blocks on ZooKeeper and on other servers.
  */
 public final class VolumePlacer {
 

@@ -60,8 +60,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Presents volumes and published snapshots as iSCSI targets: one target for each, whose LUN 0 is a
- * SCSI disk.
+ * Presents volumes and published snapshots as iSCSI targets: one target for each, whose LUN 0 is a SCSI disk. It connects each login to its volume's data path, after fencing the host's earlier logins.
  */
 public final class VolumeTargets implements LunPresenter {
 
@@ -72,8 +71,7 @@ public final class VolumeTargets implements LunPresenter {
   private static final int MAX_WAITING_STEPS = 65_536;
 
   /**
-   * How long the first logins to a volume wait for what its servers agree on; its commands are BUSY
-   * as long as that isn't known.
+   * How long the first logins to a volume wait for its shared SCSI state, such as reservations. Commands get BUSY until that state is known.
    */
   static final Duration UNIT_LIMIT = Duration.ofSeconds(5);
 
@@ -144,8 +142,7 @@ public final class VolumeTargets implements LunPresenter {
   }
 
   /**
-   * The threads on which long commands go on, step by step; to be ended after the target server, as
-   * what they do would be dropped silently.
+   * Creates the thread pool that runs the steps of long commands. Shut it down after the target server, or steps would be dropped silently.
    */
   public static ExecutorService longWork() {
     ThreadPoolExecutor threads = Daemons.pool("scsi-work", WORK_THREADS, MAX_WAITING_STEPS);
@@ -307,8 +304,7 @@ public final class VolumeTargets implements LunPresenter {
   }
 
   /**
-   * @param wasLost whether the nexus's last login was lost with its server, and with it the unit
-   *     attentions that it was owed there
+   * @param wasLost whether the nexus's last login was lost with its server, and with it the unit attentions that were pending there
    */
   private static Set<AdditionalSense> attentions(OpenLun disk, boolean wasLost) {
     Set<AdditionalSense> attentions = EnumSet.noneOf(AdditionalSense.class);
@@ -322,7 +318,7 @@ public final class VolumeTargets implements LunPresenter {
   }
 
   /**
-   * They wait side by side, for the same silent server; the nexus is released if the fence fails.
+   * Waits for the fence and the opening, which run in parallel since both may wait for the same unresponsive server. Releases the nexus if the fence fails.
    */
   private static CompletableFuture<OpenLun.NexusDevice> afterBoth(
       CompletableFuture<Void> fenced,
@@ -431,7 +427,7 @@ public final class VolumeTargets implements LunPresenter {
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
 
-  /** Whether a nexus that is logged in here has a key that holds at this target port alone. */
+  /** Whether a nexus that is logged in here has a persistent reservation key that is registered for this target port only. */
   public boolean isRegistered(String target, NexusId nexus) {
     return online(target)
         .flatMap(lun -> unit(lun.disk()))

@@ -1,6 +1,5 @@
 /**
- * The life of volumes at this server: opened, followed in the catalog, grown, presented to
- * initiators, and closed.
+ * Manages the lifecycle of volumes at this server: it follows the catalog, and opens, grows, presents to initiators and closes each volume.
  *
  * <pre>
  *  catalog, lineages ──▶ CatalogFollower ──▶ LineageLifecycle ──▶ OpenLineage: store, map, replicas
@@ -10,12 +9,9 @@
  *  OnlineVolumes has both, for other code to query
  * </pre>
  *
- * <p>Every volume is online: it has a target, and a PublishedLun of a few hundred bytes. In a large
- * catalog its lineage and its disk are open only while they are needed. Logins and other servers'
- * requests open them; {@code idle} opens them for background work, and closes them.
+ * <p>Every volume is online: it has a target, and a {@code PublishedLun} of a few hundred bytes. In a large catalog, its lineage and its disk are open only while they are needed. Logins and other servers' requests open them; the package {@code idle} opens them for background work, and closes them. See docs/decisions/0014-unused-volumes-are-closed.md.
  *
- * <p>Wired by the node, asked by admin, repartition and client distribution on any thread. To all
- * of them a lineage at this server is a {@link io.sandrift.server.block.HostedLineage}.
+ * <p>The node wires this package. The admin API, repartitioning and client distribution query it on any thread, and see a lineage at this server as a {@link io.sandrift.server.block.HostedLineage}.
  */
 @NullMarked
 package io.sandrift.server.hosting;

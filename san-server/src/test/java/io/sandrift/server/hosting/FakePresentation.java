@@ -10,7 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** Presents volumes to the test: as with targets, one of each name. */
+/**
+ * A fake {@link LunPresenter} that records the presented volumes for a test. As with real targets, each name is presented only once.
+ */
 final class FakePresentation implements LunPresenter {
 
   private final Map<String, OpenLun> volumes = new ConcurrentHashMap<>();

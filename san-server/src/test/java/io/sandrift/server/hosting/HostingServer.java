@@ -49,8 +49,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * A server from its open disks up to its volumes, with snapshots and repairs, inside the test. It
- * can fall silent at once, as a process that ends.
+ * An in-process test server with all layers from the disks up to the volumes, including snapshots and repairs. It can stop abruptly, like a process that is killed.
  */
 public final class HostingServer implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(5);

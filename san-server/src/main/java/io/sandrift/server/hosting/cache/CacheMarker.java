@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * This server's cache marks of one open volume. Safe for all threads; nothing here blocks.
+ * Maintains this server's cache mark for one open volume. A cache mark is a dirty flag in ZooKeeper: it is recorded before a write is acknowledged from the cache, and removed after a flush once the volume is idle. Safe for all threads; nothing here blocks.
  *
  * <pre>
  *            a write           recorded         a minute
@@ -26,8 +26,7 @@ import java.util.function.Supplier;
  *     └─────────────────── another minute ──────────────────┘
  * </pre>
  *
- * <p>Writes are cached only in USED and UNUSED. Closing and a change to write-through lead from any
- * state to UNMARKED. A mark that was given up stays recorded until a later flush has succeeded.
+ * <p>Writes are cached only in USED and UNUSED. Closing and a change to write-through lead from any state to UNMARKED. A mark that is no longer used stays recorded until a later flush has succeeded.
  */
 public final class CacheMarker {
 
@@ -131,7 +130,7 @@ public final class CacheMarker {
       transition(State.USED);
       ageLater(number);
     } else {
-      settle(); // It was given up before it could be listed.
+      settle(); // The mark was abandoned before it was recorded.
     }
   }
 
@@ -154,7 +153,7 @@ public final class CacheMarker {
   /**
    * Flushes and removes the marks that aren't in use, after the opening or a change of mode.
    *
-   * @return completes when that is done or given up
+   * @return completes when that is done, or all attempts have failed
    */
   public CompletableFuture<Void> settle() {
     return settle(ATTEMPTS);
@@ -198,7 +197,7 @@ public final class CacheMarker {
   private synchronized CompletableFuture<Void> settleWithCache(
       Optional<String> era, CacheMode now) {
     if (era.isEmpty()) {
-      // The mark stands for servers that don't mark, should the mode change after a power cut.
+      // This mark covers older servers that don't set marks, in case the cache mode changes after a power cut.
       if (status.state() == State.UNMARKED) {
         beginUse();
       }
@@ -214,7 +213,7 @@ public final class CacheMarker {
         .thenCompose(former -> flushAndRemove(former.stream().filter(this::isOwn).toList(), now));
   }
 
-  /** Until the flush has succeeded, a mark stands for what was cached before this era. */
+  /** Until the flush has succeeded, a placeholder mark covers the writes that were cached before this generation. */
   private CompletableFuture<Void> flushIn(String era, CacheMode now) {
     Mark standIn = new Mark(self, UUID.randomUUID().toString());
     return formerMarks()
@@ -237,7 +236,7 @@ public final class CacheMarker {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** A flush counts for nothing if the volume was closed, or its mode has changed. */
+  /** Flushes the volume. Fails if the volume was closed or its cache mode has changed meanwhile. */
   private CompletableFuture<Void> flushed(CacheMode before) {
     return (mode.get().isEmpty() ? completedFuture(IoStatus.UNAVAILABLE) : flush.get())
         .thenAccept(
@@ -251,7 +250,7 @@ public final class CacheMarker {
   /**
    * Flushes and removes the present mark, when the volume has no sessions and is being closed.
    *
-   * @return completes soon, and never fails; a mark that is left goes at the next opening
+   * @return completes soon, and never fails; a leftover mark is removed at the next opening
    */
   public synchronized CompletableFuture<?> close() {
     if (status.state() == State.UNMARKED) {

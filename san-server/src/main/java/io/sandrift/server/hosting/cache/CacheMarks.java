@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The cluster's record of cached writes. Nothing here blocks, and any answer may be a failure. */
+/**
+ * The cluster-wide store of cache marks: dirty flags that say which servers may have acknowledged writes to a volume without making them durable. Nothing here blocks, and any call may fail.
+ */
 public interface CacheMarks {
 
   /**
@@ -17,7 +19,7 @@ public interface CacheMarks {
    */
   record Mark(ServerId server, String id) {}
 
-  /** Lets later questions see all that was recorded before this call. */
+  /** Makes later reads see everything that was recorded before this call. */
   CompletableFuture<?> catchUp();
 
   CompletableFuture<List<Mark>> of(Volume volume);
@@ -27,7 +29,7 @@ public interface CacheMarks {
 
   CompletableFuture<?> remove(Volume volume, Mark mark);
 
-  /** Names a time in which all servers mark. Empty while one runs a release that doesn't. */
+  /** Returns the current generation: the id of a period in which all servers set cache marks. Empty while a server runs a release that doesn't. */
   CompletableFuture<Optional<String>> era();
 
   CompletableFuture<Boolean> wasFlushedIn(String era, VolumeId lineage);

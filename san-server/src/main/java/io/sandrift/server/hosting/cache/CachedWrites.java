@@ -15,14 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a lineage may have acknowledged writes that aren't durable. Safe for all threads;
- * nothing here blocks.
+ * Decides whether a lineage may have acknowledged writes that aren't durable, and thus whether a power cut counts as a loss of data. Safe for all threads; nothing here blocks.
  *
- * <p>A server's {@link CacheMarker} marks a volume before a write is answered from the cache, and
- * removes the mark after a flush. No flush succeeds before a loss is counted.
+ * <p>A server's {@link CacheMarker} marks a volume before a write is acknowledged from the cache, and removes the mark after a flush. No flush succeeds before a loss has been recorded.
  *
- * <p>Earlier releases cache without a mark. So where a volume's mode allows a cache, the absence of
- * marks counts only if the lineage was flushed in this {@linkplain CacheMarks#era era}.
+ * <p>Earlier releases cache writes without a mark. So if a volume's mode allows caching, the absence of marks counts only if the lineage was flushed in the current {@linkplain CacheMarks#era generation}.
  */
 public final class CachedWrites {
 
@@ -39,7 +36,7 @@ public final class CachedWrites {
   }
 
   /**
-   * Never fails: without an answer from ZooKeeper, they may exist.
+   * Whether cached writes may exist. Never fails: the result is true if ZooKeeper doesn't answer.
    *
    * @param volumes all volumes of one lineage
    */
@@ -85,7 +82,7 @@ public final class CachedWrites {
   }
 
   /**
-   * Keeps the marks of a volume that this server has opened.
+   * Creates the marker for a volume that this server has opened.
    *
    * @param mode gives the cache mode as it is now; empty once the volume is closed here
    * @param flush flushes the whole lineage

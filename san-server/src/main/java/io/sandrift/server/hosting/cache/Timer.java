@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Real or simulated time. */
+/**
+ * Provides asynchronous delays in real or simulated time, so that simulations can run the cache marking code.
+ */
 @FunctionalInterface
 public interface Timer {
 

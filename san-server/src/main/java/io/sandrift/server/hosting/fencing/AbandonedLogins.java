@@ -30,17 +30,15 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * QEMU draws a new ISID at each login, so its login fences nothing of the session that it has
- * abandoned. Deadlines stop that session's writes within seconds, but QEMU reconnects at once after
- * a reset. So before a new nexus begins, two kinds of logins are revoked and shut out: those at
- * silent servers, and those whose connections are closed while their writes may still land. Whoever
- * still used one logs in again.
+ * Fences the sessions that a host may have abandoned, before it logs in under a new nexus name.
  *
- * <p>That reads every login of the volume. Where there are many, they are read only if the
- * cluster's members have changed, a server is silent, or the last reading is a minute old;
- * otherwise it is enough that all servers answer.
+ * <p>QEMU picks a new ISID at each login, so its login doesn't fence its previous session. Deadlines stop that session's writes within seconds, but QEMU reconnects at once after a reset. So before a new nexus begins, two kinds of logins are revoked and fenced: those at unresponsive servers, and those whose connections are closed while their writes may still arrive. A host that was still using one logs in again.
+ *
+ * <p>That reads every login of the volume. If there are many, they are read only if the cluster's members have changed, a server doesn't answer, or the last read is a minute old; otherwise it is enough that all servers answer.
  *
  * <p>Safe for all threads; nothing here blocks.
+ *
+ * <p>See docs/decisions/0006-nexus-epochs-and-gates.md.
  */
 public final class AbandonedLogins {
 
@@ -81,7 +79,7 @@ public final class AbandonedLogins {
     this.lost = lost;
   }
 
-  /** Old lost logins are forgotten by this time, and none before this call. */
+  /** Sets the clock by which the records of lost logins expire. None expires before this call. */
   public void expireBy(InstantSource sureTime) {
     earliest = sureTime;
   }
@@ -106,12 +104,12 @@ public final class AbandonedLogins {
                 .thenApply(wasAny -> new byte[wasAny ? 1 : 0]));
   }
 
-  /** Has a server shut out a lineage's revoked logins, and wait for what they have under way. */
+  /** Makes a server fence a lineage's revoked logins, and wait for their requests in flight. */
   static CompletableFuture<byte[]> shutOutAt(PeerRpc peers, ServerId server, VolumeId lineage) {
     return peers.ask(server, TOPIC, bytes(lineage), ANSWER_LIMIT);
   }
 
-  /** Has servers revoke their closed logins; completes with whether there were any. Never fails. */
+  /** Makes servers revoke their logins whose connections are closed; completes with whether there were any. Never fails. */
   static CompletableFuture<Boolean> revokeClosedAt(
       PeerRpc peers, Collection<ServerId> servers, VolumeId lineage) {
     return servers.stream()
@@ -142,7 +140,7 @@ public final class AbandonedLogins {
         .thenApply(revoked -> !closed.isEmpty());
   }
 
-  /** To be called just before the nexus's epoch is taken; fails without ZooKeeper. */
+  /** If the nexus is new, fences the abandoned logins. Call this just before the nexus's epoch is taken; it fails without ZooKeeper. */
   public CompletableFuture<Void> endBefore(HostedLineage volume, String nexus) {
     VolumeId lineage = volume.spec().id();
     CompletableFuture<CuratorEvent> own =
@@ -272,7 +270,7 @@ public final class AbandonedLogins {
                     : completedFuture(null));
   }
 
-  /** Has the living servers revoke their closed logins, and shuts out all that were revoked. */
+  /** Makes the live servers revoke their closed logins, and then fences all revoked logins. */
   private CompletableFuture<Void> shutOut(
       HostedLineage volume, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
     List<ServerId> living = places(areLost, false).stream().map(LoginRecord::server).toList();

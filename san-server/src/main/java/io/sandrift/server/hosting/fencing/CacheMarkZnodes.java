@@ -21,8 +21,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * Keeps {@link CacheMarks} in ZooKeeper. A lineage's znode names the era of its last flush. Below
- * it, each volume has a znode whose children are its marks, named {@code SERVER@ID}.
+ * Stores {@link CacheMarks}, the dirty flags of volumes with cached writes, in ZooKeeper. A lineage's znode holds the generation of its last flush. Below it, each volume has a znode whose children are its marks, named {@code SERVER@ID}.
  */
 public final class CacheMarkZnodes implements CacheMarks {
 
@@ -32,7 +31,7 @@ public final class CacheMarkZnodes implements CacheMarks {
     this.zookeeper = zookeeper;
   }
 
-  /** As a real server has them. */
+  /** Creates the production instance, which uses ZooKeeper and real time. */
   public static CachedWrites cachedWrites(CuratorFramework zookeeper, ServerId self) {
     return new CachedWrites(new CacheMarkZnodes(zookeeper), Timer.SYSTEM, self);
   }

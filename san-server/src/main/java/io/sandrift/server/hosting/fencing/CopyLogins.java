@@ -25,11 +25,9 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * Ends the copies of sessions that were replaced or revoked.
+ * Fences the EXTENDED COPY commands of sessions that were replaced or revoked, so that they stop writing to other volumes.
  *
- * <p>An EXTENDED COPY that writes to another volume logs in there, and ties that login to its
- * session in an ephemeral znode. It adds the tie and then checks its session's epoch; a new login
- * takes its epoch and then reads the ties. So at least one of them sees the other.
+ * <p>An EXTENDED COPY that writes to another volume logs in there, and ties that login to its session in an ephemeral znode. It adds the tie and then checks its session's epoch; a new login takes its epoch and then reads the ties. So at least one of them sees the other.
  *
  * <p>Safe for all threads; nothing here blocks.
  */
@@ -108,13 +106,13 @@ public final class CopyLogins {
         .thenApply(expecting(Code.OK));
   }
 
-  /** The copy has ended. */
+  /** Removes the tie of a copy that has ended. */
   public void remove(Tie tie) {
     LoginZnodes.ask(zookeeper.delete().guaranteed(), tie.path());
   }
 
   /**
-   * Revokes the copies of the lineage's invalid logins, and has all servers shut them out. A
+   * Revokes the copies of the lineage's invalid logins, and makes all servers fence them. A
    * primary that doesn't answer is not waited for: its successor reads the logins.
    */
   public CompletableFuture<Void> endOrphans(VolumeId lineage) {

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * The content of a nexus's znode.
+ * The record of a nexus's latest login, as stored in the nexus's znode.
  *
  * @param server where the nexus logged in last
- * @param isLost whether another process ended that login, and not the one that served it
+ * @param isLost whether the login was revoked by a process other than the one that served it
  */
 record LoginRecord(ServerId server, boolean isLost) {
 

@@ -27,11 +27,10 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
 /**
- * The znodes of a volume's nexuses, as they were read.
+ * The valid login epochs of a volume's nexuses, as read from ZooKeeper at one time. The static methods read, revoke and delete the znodes of logins.
  *
- * @param epochs by the znode's name
- * @param lastListChange when one was last made or deleted: a login that isn't listed has ended by
- *     then, or begins later
+ * @param epochs the epochs by znode name
+ * @param lastListChange the transaction that last created or deleted such a znode. A login that isn't listed had ended by then, or begins later
  */
 public record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements ValidLogins {
 
@@ -163,7 +162,7 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
         .thenApply(done -> batches.stream().flatMap(batch -> batch.join().stream()).toList());
   }
 
-  /** Curator repeats only its own requests; so one of those waits for the next connection. */
+  /** Retries after a connection loss. Curator retries only its own requests, so a sync through Curator is used to wait for the next connection. */
   private static CompletableFuture<List<ChildData>> readBatch(
       CuratorFramework zookeeper, List<String> paths, int attempts) {
     return readBatch(zookeeper, paths)

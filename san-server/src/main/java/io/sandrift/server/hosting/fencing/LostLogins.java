@@ -25,8 +25,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Logins whose server can't end them, because it is dead, hangs or is cut off: others revoke them,
- * and tell the nexus when it logs in again. Safe for all threads; nothing here blocks.
+ * Detects and revokes lost logins: those whose server can't end them, because it is dead, hung or cut off. The host gets a unit attention for the loss when it logs in again. Safe for all threads; nothing here blocks.
  */
 public final class LostLogins {
 
@@ -55,7 +54,7 @@ public final class LostLogins {
   }
 
   /**
-   * Answers for this server's logins; to be called once its volumes are open, which marks those of
+   * Starts confirming to other servers that this server's logins are alive. Call it once the volumes are open, which marks those of
    * an earlier process as lost.
    */
   public void start() {

@@ -19,8 +19,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Names a time in which all servers have marked their cached writes. The name changes for good
- * whenever a server starts with a release that doesn't.
+ * Computes the cache mark generation: the id of a period in which all servers have set cache marks for their cached writes. The id changes permanently whenever a server starts with an older release that sets none.
  */
 final class MarkingEra {
 

@@ -36,12 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The epochs of nexuses in ZooKeeper: a znode for each nexus of a lineage, written by each login.
- * Its epoch is the number of that write in ZooKeeper's own order (the znode's mzxid), so that it
- * grows whatever becomes of the znode in between.
+ * Issues and stores login epochs, the fencing tokens by which primaries reject the writes of older logins. Each nexus of a lineage has a znode, which every login writes. The epoch is that write's ZooKeeper transaction id (the znode's mzxid), so it increases even if the znode was deleted in between.
  *
- * <p>The znode goes when the nexus leaves in order, some time after its login was lost, and with
- * its volume.
+ * <p>The znode is deleted when the session ends cleanly, some time after its login was lost, or with its volume.
+ *
+ * <p>See docs/decisions/0006-nexus-epochs-and-gates.md.
  */
 public final class NexusEpochZnodes implements NexusEpochs {
 
@@ -60,7 +59,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   private volatile Function<VolumeId, List<Volume>> volumesOf = lineage -> List.of();
 
   /**
-   * Whether the last login found its znode. In a storm all do, or none; a wrong guess costs a
+   * Whether the last login found its znode. In a login storm all do, or none; a wrong guess costs a
    * request.
    */
   private volatile boolean wasLastThere;
@@ -116,9 +115,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   /**
-   * Marks the logins as lost that an earlier process of this server left behind: killed, it
-   * released none. Forgets those that were lost long ago, as initiators that begin each time under
-   * another name would add to them for good. Called before anybody can log in to the volume here.
+   * Marks as lost the logins that an earlier process of this server left behind when it was killed. Deletes those that were lost long ago, since initiators that use a new name each time would add to them without limit. Called before anybody can log in to the volume here.
    * Blocks.
    */
   public void forgetEarlier(VolumeId volume, Instant now) {
@@ -255,7 +252,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
     return name.split("@", -1)[0].contains("-");
   }
 
-  /** Whether the znode at a path is that of a server's own way. */
+  /** Whether the znode at a path is that of a server's own nexus. */
   static boolean isOwnWay(String path, ServerId server) {
     return path.endsWith(name(NexusScope.ofName(path).ownWay(server)));
   }

@@ -6,10 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One target's nexuses among those of its lineage. An initiator port may be logged in to a volume,
- * its clone and its snapshot at once, and none of these logins fences another.
+ * The namespace of one target's nexuses within a lineage. An initiator port may be logged in to a volume, its clone and its snapshot at once, and none of these logins may fence another.
  *
- * @param suffix of the nexuses' names, and of their znodes' names
+ * @param suffix is appended to the names of the nexuses and of their znodes
  */
 public record NexusScope(String suffix) {
 

@@ -20,9 +20,7 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * {@link OwedNotices} in the data of the parent of a lineage's nexus znodes: a line with the name
- * of each. Earlier versions leave those data empty, and don't read them. {@link WritingHosts}
- * covers the hosts that this list misses.
+ * Stores in ZooKeeper which nexuses must still be told that unflushed writes were lost; see {@link OwedNotices}. The list is the data of the parent of a lineage's nexus znodes, with one name on each line. Earlier versions leave those data empty, and don't read them. {@link WritingHosts} covers the hosts that this list misses.
  */
 public final class OwedNoticesZnode implements OwedNotices {
 

@@ -32,8 +32,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Revokes logins for an administrator, and makes certain that none of their writes lands
- * afterwards, whether their own server takes part or not. Blocks; safe for all threads.
+ * Revokes logins on an administrator's request, and makes sure that none of their writes reaches a disk afterwards, even if the server that has the session doesn't respond. Blocks; safe for all threads.
  */
 public final class Revocations {
 
@@ -49,8 +48,8 @@ public final class Revocations {
   private final Duration patience;
 
   /**
-   * @param primaries reads those of a lineage from ZooKeeper
-   * @param patience how long a primary may stay silent before it is given up; enough for a takeover
+   * @param primaries reads a lineage's primaries from ZooKeeper
+   * @param patience how long to wait for an unresponsive primary; long enough for a takeover
    */
   public Revocations(
       CuratorFramework zookeeper,
@@ -139,10 +138,10 @@ public final class Revocations {
   }
 
   /**
-   * Has all primaries shut out a lineage's revoked logins, and the copies that these have sent to
+   * Makes all primaries fence a lineage's revoked logins, and the copies that these have sent to
    * other volumes.
    *
-   * @return the primaries that haven't confirmed it; if there is none, nothing of them can land
+   * @return the primaries that haven't confirmed it; if there is none, no write of those logins can reach a disk
    */
   public SortedSet<ServerId> shutOut(VolumeId lineage) {
     Set<VolumeId> lineages = new HashSet<>(await(copies.revokeOrphans(lineage)));

@@ -1,8 +1,9 @@
 /**
- * Login epochs in ZooKeeper. Each login takes a higher epoch, so that primaries can reject the
- * writes of earlier logins. Also revokes the logins of lost servers.
+ * Fences old and revoked logins by means of login epochs in ZooKeeper. Each login takes a higher epoch, so that primaries can reject the writes of earlier logins. This package also revokes the logins of lost servers.
  *
- * <p>Called by hosting at each login and logout. Imports block, peer calls and Curator.
+ * <p>{@code hosting} calls it at each login and logout. It depends on {@code block}, peer calls and Curator.
+ *
+ * <p>See docs/decisions/0006-nexus-epochs-and-gates.md.
  */
 @NullMarked
 package io.sandrift.server.hosting.fencing;

@@ -39,8 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rounds that close unused volumes, and open a few at a time of those that need work. Public
- * methods are safe for all threads.
+ * The background task that closes unused volumes, and opens closed volumes that need work such as a rebuild, a few at a time. Public methods are safe for all threads.
+ *
+ * <p>See docs/decisions/0014-unused-volumes-are-closed.md.
  */
 public final class IdleVolumes implements AutoCloseable {
 
@@ -49,13 +50,13 @@ public final class IdleVolumes implements AutoCloseable {
       Topic.json("volume.open", Open.class, Boolean.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
-  /** Volumes that this server has open only for background work; and that it closes at a time. */
+  /** The maximum number of volumes that are open only for background work, and also of volumes that are being closed. */
   private static final int AT_ONCE = 16;
 
-  /** Volumes that were opened to leave a lost disk, and aren't closed again. Bounds the heap. */
+  /** The maximum number of volumes that are still open after being opened to drop replicas on a lost disk. Limits heap use. */
   private static final int MOST_AFTER_DISK_LOSS = 512;
 
-  /** Blank volumes that one round places anew, before it turns to the other work. */
+  /** The number of blank volumes that one run reassigns, before it turns to the other work. */
   private static final int BLANK_AT_ONCE = 64;
 
   private static final Duration AFTER_CHANGE = Duration.ofMillis(50);
@@ -65,7 +66,7 @@ public final class IdleVolumes implements AutoCloseable {
   private static final Duration STUCK = Duration.ofMinutes(2);
 
   /**
-   * The first holder closes a volume. The other holders try after this delay, since the volume may
+   * The first of the servers with a volume's replicas closes it. The others try after this delay, since the volume may
    * already be closed at the first.
    */
   private static final Duration HEAD_START = Duration.ofSeconds(10);
@@ -143,7 +144,7 @@ public final class IdleVolumes implements AutoCloseable {
                 }));
   }
 
-  /** Answers other servers from now on. Background work begins with the first outlook. */
+  /** Starts answering other servers. Background work begins with the first call of {@link #follow}. */
   public void start() {
     closing.serve();
     opening.serve(
@@ -217,14 +218,13 @@ public final class IdleVolumes implements AutoCloseable {
     try {
       return members.get().containsAll(placer.placeOnPresentServers(volume).servers());
     } catch (CatalogException e) {
-      LOG.debug("Volume '{}' can't be placed anew: {}", volume.name(), e.getMessage());
+      LOG.debug("Volume '{}' can't be reassigned to running servers: {}", volume.name(), e.getMessage());
       return false;
     }
   }
 
   /**
-   * Leaving a set copies nothing, and the disk can't be removed before. So it doesn't wait for the
-   * turns of other work, which volumes keep for minutes while they wait for that very disk.
+   * Opens the volumes whose replicas on a lost disk must leave their in-sync sets. That copies nothing, and the disk can't be removed before. So it has its own limit: volumes with other work may hold their slots for minutes while they wait for that very disk.
    */
   private void leaveLostDisks() {
     openedAfterDiskLoss

@@ -21,16 +21,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Closes a volume at all servers that hold its replicas. A secondary that closed alone would be
- * taken out of its sets.
+ * The protocol that closes an idle volume at all servers that hold its replicas together. A secondary that closed alone would be removed from its in-sync sets.
  *
  * <pre>
  * ASK ──all ready──▶ PAUSE ──all ready──▶ CLOSE
  *  └─marks─▶ CLEAR     └─in use again─▶ RESUME
  * </pre>
  *
- * <p>If the steps break off, paused primaries lead again after 1.5 s, and their links open the
- * others. On the rpc's thread.
+ * <p>If the protocol is interrupted, paused primaries resume after 1.5 s, and their replication links reopen the volume at the other servers. Runs on the thread of its RPC handler.
  */
 final class LineageClosing {
 

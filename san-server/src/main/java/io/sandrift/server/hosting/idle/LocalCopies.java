@@ -13,13 +13,15 @@ import io.sandrift.volume.partition.PartitionMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Compares this server's stored data of a closed volume with its map. Never waits for the disk. */
+/**
+ * Checks this server's replicas of a closed volume against the volume's partition map, to find out whether they are usable and whether the volume must be opened for repair or cleanup. Never waits for the disk.
+ */
 final class LocalCopies {
 
   /**
-   * @param isUsable false if the map counts on a copy that is empty, or can't lead
-   * @param needsWork whether opening the volume would put something right
-   * @param mustLeaveASet whether it would take a copy on a lost disk out of its set
+   * @param isUsable false if the map relies on a replica that is empty, or can't become primary
+   * @param needsWork whether opening the volume would repair or clean up something
+   * @param mustLeaveASet whether opening it would remove a replica on a lost disk from its in-sync set
    */
   record Finding(boolean isUsable, boolean needsWork, boolean mustLeaveASet) {}
 
@@ -32,7 +34,7 @@ final class LocalCopies {
   }
 
   /**
-   * @param isOpen an open volume's marks are cleared when it is closed, so they don't count
+   * @param isOpen an open volume's resync marks are cleared when it is closed, so they don't count
    */
   Finding examine(
       PackedMap packed, boolean isOpen, Predicate<ServerId> isPresent, boolean hasDiskFailed) {
@@ -79,7 +81,7 @@ final class LocalCopies {
   }
 
   /**
-   * Whether the store has extents of partitions that aren't placed here. Takes time for each unit.
+   * Whether the store has extents of partitions that aren't placed here. Takes time for each stripe unit.
    */
   boolean hasLeftovers(KnownLineage volume) {
     ExtentUsage extents = volume.extents().filter(some -> some.unitLimit() > 0).orElse(null);

@@ -24,9 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether a volume's replicas would change if it were open. An absent server stays in the
- * sets of closed volumes until they can be rebuilt, since it misses no write. Pure; for one set of
- * inputs and one thread.
+ * Decides whether a closed volume must be opened to rebuild or move replicas, by running the placement policy on its partition map. An absent server stays in the in-sync sets of closed volumes until they can be rebuilt, since it misses no write. Does no I/O; for one set of inputs and one thread.
  */
 final class PlacementNeeds {
 
@@ -47,7 +45,7 @@ final class PlacementNeeds {
   }
 
   /**
-   * @param sizes of the partitions here; asked only if a copy could change its zone
+   * @param sizes the sizes of the partitions here; called only if a copy could change its zone
    */
   boolean needsWork(PackedMap map, int wanted, Supplier<IntFunction<CopySize>> sizes) {
     if (answers.size() > MOST_ANSWERS) {

@@ -19,8 +19,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * The volumes that need work at this server, in the order of their turns. A volume is looked at
- * only when something has changed. Used by one thread.
+ * The queue of volumes that need background work at this server, such as a rebuild, a resync or a cleanup. A volume is checked only when something has changed. Used by one thread.
  */
 final class WorkBacklog {
 
@@ -29,10 +28,10 @@ final class WorkBacklog {
   private final LocalCopies copies;
   private final Set<VolumeId> due = new LinkedHashSet<>();
 
-  /** Those of them that still count on a copy on a lost disk here. */
+  /** The queued volumes that still have an in-sync replica on a lost disk here. */
   private final Set<VolumeId> onLostDisk = new LinkedHashSet<>();
 
-  /** Blank volumes that this server is to place anew, instead of opening them. */
+  /** Blank volumes that this server is to reassign to running servers, instead of opening them. */
   private final Set<VolumeId> blank = new LinkedHashSet<>();
 
   /** Blank volumes for which that has failed. */
@@ -50,8 +49,7 @@ final class WorkBacklog {
   }
 
   /**
-   * Looks at the volumes that have changed or are being worked on, or at all if the servers, the
-   * plans or the disk have.
+   * Checks the volumes that have changed or are being worked on. Checks all volumes if the servers, the planned moves or the disk's state have changed.
    */
   void follow(Set<VolumeId> changed, ReconcileInputs current, boolean isDiskFailed) {
     Set<VolumeId> concerned = new LinkedHashSet<>();
@@ -71,14 +69,14 @@ final class WorkBacklog {
     concerned.forEach(id -> review(id, changed.contains(id)));
   }
 
-  /** Looks at a volume again. */
+  /** Checks a volume again, and returns whether it needs work. */
   boolean needsWork(VolumeId id) {
     review(id, true);
     return due.contains(id) || volumes.known().find(id).filter(copies::hasLeftovers).isPresent();
   }
 
   /**
-   * Returns up to this many closed volumes whose turn it is. They move to the end of the queue
+   * Returns up to this many closed volumes from the head of the queue. They move to the end of the queue
    * until their work is done.
    */
   List<VolumeId> next(int most) {
@@ -103,7 +101,7 @@ final class WorkBacklog {
   }
 
   /**
-   * Has up to this many blank volumes placed anew.
+   * Reassigns up to this many blank volumes to running servers.
    *
    * @param place returns false if it can't; the volume is then opened like any other
    * @return whether more are waiting

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Behind a link that keeps going down, copies that have left their sets stay out: each return would
- * stop the hosts once more. Time is counted in rounds, as in {@link Isolation}. Pure; for one
- * thread.
+ * Decides whether this server's out-of-sync replicas should stay out of the in-sync sets because its network link is flapping. If they rejoined, the next outage would stall the hosts again.
+ *
+ * <p>Time is counted in probe rounds, as in {@link Isolation}. Does no I/O; for one thread.
  */
 final class FlapRule {
-  /** The copies then catch up, since the data lack a copy meanwhile. */
+  /** After this many rounds the replicas resync anyway, since redundancy is reduced while they stay out. */
   static final long LONGEST_STAY_OUT = Duration.ofMinutes(2).dividedBy(Isolation.ROUND);
 
   private static final int RECONNECTING_ROUNDS = 25;
@@ -22,7 +22,7 @@ final class FlapRule {
   /**
    * Ends a round, and returns whether this server's copies stay out.
    *
-   * @param isPair both of a pair see the link flap, and both may lose ZooKeeper
+   * @param isPair whether the cluster has two servers; both then see the link flap, and both may lose ZooKeeper
    * @param isBehind see {@link Isolation#isBehind}
    * @param isSpare see {@link Isolation#isSpare}
    */
@@ -41,7 +41,7 @@ final class FlapRule {
 
   /**
    * After a flap, the other servers are back seconds before ZooKeeper is. During a longer outage
-   * this server serves on, since nobody could take over.
+   * this server keeps serving, since nobody could take over.
    */
   private boolean mayMapsBeOld() {
     return roundsWithZooKeeper <= REREADING_ROUNDS && roundsWithoutZooKeeper <= RECONNECTING_ROUNDS;

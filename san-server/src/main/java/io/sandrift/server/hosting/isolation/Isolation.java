@@ -9,12 +9,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides whether this server is cut off, or its peers have died. It hears from nobody in either
- * case, but a server that is cut off loses its partitions, whereas a survivor becomes their only
- * replica. A server whose disk hangs is judged in the same way.
+ * Decides whether this server is cut off from the cluster and should stop serving replicated volumes, or whether its peers have died and it should keep serving. It can reach no peer in either case, but a server that is cut off loses its partitions, whereas a survivor becomes their only in-sync replica. A server whose disk hangs is judged in the same way.
  *
- * <p>Time is counted in rounds of probes, so a pause of this server, however long, is one round.
- * Pure; for one thread.
+ * <p>Time is counted in probe rounds, so a pause of this server, however long, counts as one round. Does no I/O; for one thread.
  */
 final class Isolation {
 
@@ -23,7 +20,7 @@ final class Isolation {
   /** The number of silent rounds before a verdict. Together they last longer than a takeover. */
   static final int SILENT_ROUNDS = 5;
 
-  /** The best answer of a round. */
+  /** Who answered the probes of a round. */
   enum Heard {
     A_SERVER,
     ONLY_ZOOKEEPER,
@@ -32,15 +29,15 @@ final class Isolation {
 
   enum Verdict {
     SERVES,
-    /** Other servers run, and have taken this one out of their sets. */
+    /** Other servers are running, and have removed this one from their in-sync sets. */
     LEFT_BEHIND,
-    /** It reaches neither the other members of its sets, nor ZooKeeper to take them out. */
+    /** It can reach neither the other members of its in-sync sets, nor ZooKeeper to remove them. */
     REACHES_NOBODY,
-    /** The others go on without it, and what its sessions have begun at the disk doesn't end. */
+    /** Its sessions' disk I/O doesn't complete, and the other servers keep serving without it. */
     DISK_HANGS,
-    /** It is on a side that doesn't go on; see {@link SplitRule}. */
+    /** It is on the losing side of a network split; see {@link SplitRule}. */
     SPLIT,
-    /** Its copies have left their sets, and stay out until its link is steady. */
+    /** Its replicas have fallen out of sync, and stay out until its link stops flapping. */
     FLAPS,
     /** The same, until it has stopped pausing; see {@link PauseRule}. */
     PAUSES
@@ -62,7 +59,7 @@ final class Isolation {
   }
 
   /**
-   * Decides whether this server steps aside. It does only if it has lost more partitions than it
+   * Decides whether this server stops serving replicated volumes. It stops only if it has lost more partitions than it
    * serves alone. So a survivor stays even if it was still joining a few, and of two servers that
    * remove each other at least one stays.
    *
@@ -86,7 +83,7 @@ final class Isolation {
     return hasHungForLong ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
   }
 
-  /** Whether most of this server's copies are out of their sets. */
+  /** Whether most of this server's replicas are out of sync. */
   boolean isBehind(Stream<PartitionEntry> partitions) {
     return partitions
             .filter(entry -> entry.replicas().contains(self))
@@ -95,7 +92,7 @@ final class Isolation {
         > 0;
   }
 
-  /** Whether a volume lacks no other copy than this server's, and takes writes without that. */
+  /** Whether a volume can do without this server: all its other replicas are in sync, and are enough to accept writes. */
   boolean isSpare(List<PartitionEntry> volume, int copies, int minInSync) {
     return volume.stream()
         .filter(entry -> entry.replicas().contains(self))
@@ -105,7 +102,7 @@ final class Isolation {
                     >= Math.max(copies - 1, minInSync));
   }
 
-  /** Whether it gives up a volume with these partitions when it steps aside. */
+  /** Whether this server, when it is isolated, stops serving a volume with these partitions. */
   boolean givesUp(List<PartitionEntry> volume) {
     return volume.stream().anyMatch(PartitionEntry::isReplicated)
         && !volume.stream().allMatch(this::leadsAlone);

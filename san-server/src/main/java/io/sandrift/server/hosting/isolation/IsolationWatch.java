@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns initiators away for as long as {@link Isolation} or {@link SplitRule} says so. Any thread
- * may ask it.
+ * Drops sessions and refuses logins while this server is cut off, has a hung disk, is unstable, or is on the losing side of a network split, so that hosts fail over to another server. {@link Isolation} and {@link SplitRule} make the decisions. Any thread may query it.
  */
 public final class IsolationWatch implements AutoCloseable {
 
@@ -56,7 +55,7 @@ public final class IsolationWatch implements AutoCloseable {
   private Set<Session> dropped = Set.of();
 
   /**
-   * @param servers that are registered, or were when ZooKeeper went away
+   * @param servers the registered servers, as of the last contact with ZooKeeper
    * @param isAlone whether no other server runs or has a partition; {@link #wake} follows each
    *     change
    */
@@ -96,16 +95,16 @@ public final class IsolationWatch implements AutoCloseable {
     return verdict != Verdict.SERVES;
   }
 
-  /** Why this server stands aside, and what to do; empty while it serves. */
+  /** Why this server has stopped serving replicated volumes, and what to do; empty while it serves. */
   public Optional<String> obstacle() {
     return switch (verdict) {
       case SERVES -> Optional.empty();
       case LEFT_BEHIND ->
-          Optional.of(advice("no other server answers, and they go on without this one"));
+          Optional.of(advice("no other server answers, and they keep serving without this one"));
       case REACHES_NOBODY -> Optional.of(advice("neither another server nor ZooKeeper answers"));
       case SPLIT ->
           Optional.of(
-              advice("it can't reach " + Words.listed(split.splitFrom()) + ", whose side goes on"));
+              advice("it can't reach " + Words.listed(split.splitFrom()) + ", whose side keeps serving"));
       case FLAPS -> Optional.of(advice("its link to another server keeps going down"));
       case PAUSES ->
           Optional.of(

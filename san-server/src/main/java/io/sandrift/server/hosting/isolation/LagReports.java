@@ -7,9 +7,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * What servers tell each other about their lag and their pauses, in pings and their answers. The
- * second byte of such a message has the sender's {@link TimeoutStretch}, and the third whether it
- * keeps pausing; see {@link PauseRule}. Safe for all threads.
+ * Encodes and decodes the overload and pause status that servers exchange in pings and ping replies. The second byte of such a message has the sender's {@link TimeoutStretch}, and the third says whether the sender keeps pausing; see {@link PauseRule}. Safe for all threads.
  */
 final class LagReports {
   /** The first byte is left to the caller. */

@@ -15,16 +15,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What pings show of this server's links to the others. A link is down if the pings of either end
- * go unanswered. Times are in milliseconds, and the owner says how they pass. Pure; for one thread.
+ * Tracks the state of this server's links to the other servers, from the results of pings. A link is down if the pings of either end go unanswered. Times are in milliseconds, and the caller advances the clock. Does no I/O; for one thread.
  */
 final class Links {
-  /** In a larger cluster, the servers take turns. */
+  /** The maximum number of pings in a round. In a larger cluster, the servers are pinged in rotation. */
   static final int MOST_PINGS = 8;
 
   private static final long SUSPICIOUS = 300;
 
-  /** A server that starts or wakes has shorter silences. */
+  /** The silence after which a link is certainly down. A server that starts or resumes is silent for less. */
   private static final long CONFIRMED = 2000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -32,9 +31,8 @@ final class Links {
   /**
    * The answer to a ping.
    *
-   * @param isReady whether ZooKeeper has just answered it, and it misses nobody on its side. A
-   *     troubled caller has it ask
-   * @param isOlder whether it is of 0.5, and so says none of this
+   * @param isReady whether ZooKeeper has just answered the server, and the server can reach everyone on its side. A ping from a server that suspects a split makes it query ZooKeeper
+   * @param isOlder whether the server runs release 0.5, which reports none of this
    */
   record Reply(boolean missesCaller, boolean lacksZooKeeper, boolean isReady, boolean isOlder) {}
 
@@ -60,9 +58,7 @@ final class Links {
   }
 
   /**
-   * Takes back most of the time that has just passed from the silence of servers that are short of
-   * processor time, or of all servers if this one is. The same goes for a server's word that it
-   * gets no answers: only its next answer can withdraw that, and it is just as late.
+   * Discounts most of the time that has just passed from the silence of servers that are short of CPU time, or of all servers if this one is. The same applies to a server's report that it can't reach this one: only its next reply can withdraw the report, and that reply is just as late.
    */
   void discount(long millis, ToIntFunction<ServerId> stretch) {
     links.forEach(
@@ -81,7 +77,7 @@ final class Links {
     links.replaceAll((server, link) -> new Link());
   }
 
-  /** Chooses the servers to ping in a round. At least half of the places go to links that work. */
+  /** Chooses the servers to ping in a round. At least half of the pings go to links that work. */
   List<ServerId> nextPings() {
     List<ServerId> inTurn =
         links.keySet().stream()
@@ -157,7 +153,7 @@ final class Links {
     return of(server).passesSmallFrames;
   }
 
-  /** Whether each of its answers has said so, for so long. */
+  /** Whether all of the server's replies for the given time have said that it can't reach ZooKeeper. */
   boolean lacksZooKeeper(ServerId server, long millis) {
     return of(server).lacksSince <= now - millis;
   }
@@ -166,7 +162,7 @@ final class Links {
     return !isDown(server) && of(server).hasSince <= now - millis;
   }
 
-  /** Whether each of its answers has said that it is ready, for so long. */
+  /** Whether all of the server's replies for the given time have said that it is ready. */
   boolean isReady(ServerId server, long millis) {
     return !isDown(server) && of(server).readySince <= now - millis;
   }
@@ -176,7 +172,7 @@ final class Links {
     return last != null && last.isOlder();
   }
 
-  /** Whether the server had its turn in the last second, and its link isn't down. */
+  /** Whether the server was pinged in the last second, and its link isn't down. */
   boolean isHeard(ServerId server) {
     return of(server).pingedAt > now - 1000 && !isDown(server);
   }

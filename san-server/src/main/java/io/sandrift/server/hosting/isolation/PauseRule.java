@@ -3,23 +3,19 @@ package io.sandrift.server.hosting.isolation;
 import java.time.Duration;
 
 /**
- * Decides whether this server pauses so often that its copies should stay out of sync. Each pause
- * of a server that is in sync stops the hosts until the others have dropped it, so taking it back
- * at once would stop them again and again.
+ * Decides whether this server's process pauses so often (as from swapping or garbage collection) that its replicas should stay out of the in-sync sets. Each pause of an in-sync server stalls the hosts until the others have dropped it, so letting it rejoin at once would stall them again and again.
  *
- * <p>The rule only keeps copies from rejoining, and never drops one. It does nothing while another
- * server pauses too, since the hosts would gain nothing. Pure; for one thread at a time.
+ * <p>The rule only keeps replicas from rejoining, and never drops one. It does nothing while another server pauses too, since the hosts would gain nothing. Does no I/O; for one thread at a time.
  */
 final class PauseRule {
-  /** A shorter pause costs no lease. */
+  /** A shorter pause doesn't let a lease expire. */
   static final Duration MIN_PAUSE = Duration.ofSeconds(1);
 
   /** Two pauses within this time make a server unstable, and this time without any ends that. */
   static final Duration STABLE_AFTER = Duration.ofSeconds(30);
 
   /**
-   * The time for rebuilds to begin elsewhere. Copies that had no other place then get as long to
-   * catch up, so that no data have one copy for ever.
+   * The time for rebuilds to begin elsewhere. Replicas that couldn't be rebuilt elsewhere then get the same time to resync, so that no data stay unreplicated forever.
    */
   static final Duration GRACE = Duration.ofMinutes(2);
 
@@ -42,7 +38,7 @@ final class PauseRule {
   }
 
   /**
-   * Whether this server's copies stay out. To be asked at least every few seconds.
+   * Whether this server's copies stay out. Call this at least every few seconds.
    *
    * @param paused the total time for which this process has been paused so far
    * @param isStarved whether it gets so little processor time that this explains its pauses

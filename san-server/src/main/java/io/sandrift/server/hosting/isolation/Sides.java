@@ -15,12 +15,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The verdict on a split: the servers in numbered <i>sides</i>, whose members hear each other. Side
- * 0 goes on. A later side keeps only the volumes that no earlier one can serve. Pure.
+ * The cluster's recorded decision on a network split. It divides the servers into numbered <i>sides</i>, whose members can reach each other. Side 0 keeps serving. A side with a higher number is <i>behind</i>, and keeps only the volumes that no lower side can serve. Immutable.
  *
  * @param behind the side of each server that isn't on side 0
- * @param running those of them that have shown that they are cut off, and not dead, with the
- *     servers that each misses
+ * @param running those of them that have shown that they are cut off rather than dead, each with the servers that it can't reach
  */
 record Sides(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> running) {
   static final Sides ONE = new Sides(Map.of(), Map.of());
@@ -61,7 +59,7 @@ record Sides(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> running
         || running.getOrDefault(other, Set.of()).contains(one);
   }
 
-  /** The other servers that one of these misses, or that miss one of these. */
+  /** The other servers whose link to one of these is down. */
   Set<ServerId> cutFrom(Set<ServerId> servers, Set<ServerId> registered) {
     return registered.stream()
         .filter(
@@ -71,8 +69,8 @@ record Sides(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> running
 
   /**
    * Finds who serves a volume: the first side that has a copy in sync of each partition, or else
-   * servers of several sides that hear each other. With a-c and b-d cut, the sides may be ab and
-   * cd, and b and c still serve a volume that only they have whole. Empty if nobody can.
+   * servers of several sides that can reach each other. With a-c and b-d cut, the sides may be ab and
+   * cd, and b and c still serve a volume of which only they together have all partitions. Empty if nobody can.
    */
   Function<List<PartitionEntry>, Set<ServerId>> serving(Set<ServerId> registered) {
     Map<Integer, Set<ServerId>> sides =

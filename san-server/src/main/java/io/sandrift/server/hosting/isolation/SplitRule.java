@@ -21,19 +21,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's part in settling a split. Nobody can tell a dead server from one behind a cut link,
- * so both get the same treatment:
+ * Decides, for one server, which side of a network split keeps serving, and what this server must stop serving. A dead server can't be told from one behind a broken link, so both are treated alike:
  *
  * <ol>
- *   <li>A server that misses others of its side <i>claims</i> that side: it moves them to the next
- *       one in the {@link Sides}. ZooKeeper takes only the first of two claims.
- *   <li>The side that should go on claims sooner; see {@link #patience}.
- *   <li>A server removes a silent one's copies only as the sides allow.
- *   <li>A server that finds itself behind says that it runs, and gives up the volumes that it can't
- *       serve. It rejoins once it misses nobody there.
+ *   <li>A server that can't reach others of its side <i>claims</i> that side: it moves them to the next side in {@link Sides}. ZooKeeper accepts only the first of two competing claims.
+ *   <li>The side that should keep serving claims sooner; see {@link #patience}.
+ *   <li>A server removes an unreachable server's replicas from the in-sync sets only as the sides allow.
+ *   <li>A server that finds itself on a losing side records that it is running, and hands over the volumes that it can't serve. It rejoins an earlier side once it can reach all servers there.
  * </ol>
  *
- * <p>Times are in milliseconds. Pure; for one thread.
+ * <p>Times are in milliseconds. Does no I/O; for one thread.
  */
 final class SplitRule {
   static final long TICK = 100;
@@ -79,8 +76,8 @@ final class SplitRule {
   /**
    * What a split means for this server.
    *
-   * @param splitFrom the servers of other sides that run, and to which its link is down
-   * @param ahead the servers to which it leaves its copies
+   * @param splitFrom the servers of other sides that are running, and to which its link is down
+   * @param ahead the servers on earlier sides, which take over from its replicas
    * @param groups who serves each volume that is open here, if anybody can
    * @param givenUp the volumes whose hosts must look for another server
    */
@@ -111,9 +108,8 @@ final class SplitRule {
   }
 
   /**
-   * @param serving the servers that have a volume whole, and hear each other
-   * @param leaving those that one of them misses. They leave even the sets whose members hear them,
-   *     since a host's server must reach every copy
+   * @param serving servers that can reach each other, and together have an in-sync replica of each of a volume's partitions
+   * @param leaving the servers that one of them can't reach. They leave even the in-sync sets whose members can reach them, since a host's server must reach every replica
    */
   record Group(Set<ServerId> serving, Set<ServerId> leaving) {
     static final Group NONE = new Group(Set.of(), Set.of());
@@ -137,14 +133,14 @@ final class SplitRule {
     others.remove(self);
     links.pass(millis, others);
     if (facts.hasZooKeeper() && withoutZooKeeper >= WITHOUT_ZOOKEEPER) {
-      links.forget(); // The others have only now begun to miss this server, and keep their lead.
+      links.forget(); // The others have only now noticed this server's absence, and should claim first.
     }
     withZooKeeper = facts.hasZooKeeper() ? withZooKeeper + millis : 0;
     withoutZooKeeper = facts.hasZooKeeper() ? 0 : withoutZooKeeper + millis;
     readyToRejoin = sideToRejoin(facts.sides()).isPresent() ? readyToRejoin + millis : 0;
   }
 
-  /** Whether time must pass in ticks, and not just in rounds of pings. */
+  /** Whether a link is down or this server is on a losing side. The clock must then advance in short ticks, not just once per round of pings. */
   boolean isTroubled() {
     return facts.sides().of(self) > 0 || !links.where(links::isDown).isEmpty();
   }
@@ -164,7 +160,7 @@ final class SplitRule {
     Set<ServerId> missed = missedOnOwnSide(seen);
     OptionalInt earlier = sideToRejoin(seen);
     UnaryOperator<Sides> change;
-    // During a split, a rejoin can make another side whole. A takeover should have ended by then.
+    // During a split, a rejoin can give another side all partitions of a volume. A takeover should have ended by then.
     long calm = links.where(links::isDown).isEmpty() ? BEFORE_REJOINING : LONGEST_SEARCH;
     Set<ServerId> older =
         links.where(each -> seen.of(each) > own && links.isOlder(each) && links.works(each));
@@ -183,7 +179,7 @@ final class SplitRule {
     return Optional.of(sides -> sides.of(self) == own ? change.apply(sides) : sides);
   }
 
-  /** The missed servers that this one names in the verdict: at most a few, of the first sides. */
+  /** The unreachable servers that this one names in the verdict: at most a few, of the first sides. */
   private Set<ServerId> missedInRecord(Sides sides) {
     return links.where(links::isConfirmedDown).stream()
         .sorted(sides.order())
@@ -231,7 +227,7 @@ final class SplitRule {
   }
 
   /**
-   * How long this server waits before its claim. One that misses a single server goes first, so a
+   * How long this server waits before its claim. A server that has lost only one peer goes first, so a
    * bad network card costs one server, and a dead server costs no time.
    */
   private long patience(Set<ServerId> missed, Sides sides) {
@@ -244,7 +240,7 @@ final class SplitRule {
     if (isAlone && facts.hasNarrowPort()) {
       step = 4;
     } else if (missed.size() == 1) {
-      // Servers that hear both ends are on either side, and so decide nothing.
+      // Servers that can reach both ends are on either side, and so decide nothing.
       step = isFavoured(Set.of(self), missed, isAlone) ? 1 : 2;
     } else {
       step = !isFavoured(heard, missed, true) ? 4 : isAlone ? 1 : 3;
@@ -256,7 +252,7 @@ final class SplitRule {
         + (isAlone && missed.stream().anyMatch(links::passesSmallFrames) ? FOR_NARROW_PORT : 0);
   }
 
-  /** By the volumes that each side has whole, the preferred zone, their sizes, and the first id. */
+  /** Whether the own side should win. Compares, in order: the volumes that each side can serve alone, the preferred zone, the number of servers, and the lowest server id. */
   private boolean isFavoured(Set<ServerId> own, Set<ServerId> other, boolean byData) {
     // In a larger cluster, the two sets are only samples.
     boolean knowsAll = facts.servers().size() <= Links.MOST_PINGS + 1;
@@ -280,7 +276,7 @@ final class SplitRule {
     return side.stream().anyMatch(facts::isInPreferredZone);
   }
 
-  /** Whether this server may take another out of a volume's sets. Ping that server first. */
+  /** Whether this server may remove another from a volume's in-sync sets. Ping that server first. */
   boolean mayRemove(ServerId server, List<PartitionEntry> volume) {
     Set<ServerId> registered = facts.servers();
     if (!registered.contains(server) || links.works(server)) {
@@ -290,7 +286,7 @@ final class SplitRule {
     Set<ServerId> serving = sides.serving(registered).apply(volume);
     boolean goesFirst =
         !serving.contains(server) && (serving.contains(self) || sides.of(self) < sides.of(server));
-    // Until the servers behind have said whom they miss, it is open whether any group can serve.
+    // Until the servers behind have reported whom they can't reach, it is unknown whether any group can serve.
     long wait =
         serving.isEmpty()
             ? LONGEST_SEARCH + FOR_PROOFS
@@ -302,8 +298,7 @@ final class SplitRule {
   }
 
   /**
-   * Half a takeover stops a volume on both sides. So this side must have it whole, and if the other
-   * has that too, first shows that it has a ready server for every partition.
+   * A partial takeover stops a volume on both sides. So this side must have an in-sync replica of every partition. If the other side has that too, this side must first have a ready server for every partition.
    */
   private boolean canTakeAll(List<PartitionEntry> volume, Sides sides, int otherSide) {
     return Sides.isWhole(volume, each -> sides.of(each) == otherSide)
@@ -311,7 +306,7 @@ final class SplitRule {
         : Sides.isWhole(volume, each -> sides.of(each) == sides.of(self));
   }
 
-  /** A primary without ZooKeeper can't remove a lost member, so it gives way to those with it. */
+  /** A primary without ZooKeeper can't remove a lost member, so it hands over to servers that can reach ZooKeeper. */
   Set<ServerId> betterPrimaries() {
     return withoutZooKeeper < WITHOUT_ZOOKEEPER
         ? Set.of()
@@ -327,7 +322,7 @@ final class SplitRule {
     }
     Set<ServerId> registered = new HashSet<>(facts.servers());
     registered.add(self);
-    // A volume that no group has whole can be served only by a server that reaches all its copies.
+    // A volume of which no group has all partitions can be served only by a server that reaches all its copies.
     boolean mayBeBridged = !isGuess && registered.size() > 2;
     Map<VolumeId, List<PartitionEntry>> volumes = facts.volumes();
     Map<VolumeId, Group> groups = groups(volumes, sides, registered);
@@ -368,7 +363,7 @@ final class SplitRule {
     return groups;
   }
 
-  /** Without ZooKeeper, this server assumes that those it misses run, and have gone on. */
+  /** Without ZooKeeper, this server assumes that the servers it can't reach are running, and keep serving without it. */
   private Sides worstCase() {
     Set<ServerId> behind =
         links.where(each -> !links.isDown(each) && !links.isReady(each, LONGEST_SEARCH));
@@ -376,7 +371,7 @@ final class SplitRule {
     return claim(Sides.ONE, 0, behind);
   }
 
-  /** The servers ahead have shown by their claim that they run. */
+  /** The servers ahead have shown by their claim that they are running. */
   private Set<ServerId> splitFrom(Sides sides, boolean onlyAhead) {
     int own = sides.of(self);
     Set<ServerId> servers = new TreeSet<>(links.where(links::isConfirmedDown));

@@ -50,9 +50,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link SplitRule}: pings the other servers, with frames as large as those of data, and keeps
- * the {@link Sides} in ZooKeeper. The thread {@code splits} owns the state, and {@code splits-zk}
- * waits for ZooKeeper. The public methods are safe for all threads, and never block.
+ * Detects network splits and applies {@link SplitRule} to them. It pings the other servers, with frames as large as those that carry data, and stores the resulting {@link Sides} in ZooKeeper.
+ *
+ * <p>The thread {@code splits} owns the state, and {@code splits-zk} waits for ZooKeeper. The public methods are safe for all threads, and never block.
  */
 public final class SplitWatch implements Splits, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SplitWatch.class);
@@ -62,7 +62,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private static final long ROUND = Isolation.ROUND.toMillis();
   private static final Duration PING_LIMIT = Duration.ofSeconds(2);
 
-  /** The time for a server ahead to take this one out of their sets. */
+  /** The time that a server on a winning side gets to remove this one from their shared in-sync sets. */
   private static final Duration HEAD_START = Duration.ofSeconds(10);
 
   /**
@@ -76,7 +76,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private static final int IS_READY = 4;
 
   /**
-   * @param servers that are registered
+   * @param servers the registered servers
    * @param hasNarrowPort whether hosts have stopped getting this server's large frames
    * @param flaps whether a link between this server and another keeps going down
    */
@@ -198,12 +198,12 @@ public final class SplitWatch implements Splits, AutoCloseable {
     return zookeeper.getZookeeperClient().isConnected();
   }
 
-  /** The servers that run, and that this one is split from. */
+  /** The running servers that this one is split from. */
   public Map<ServerId, PathFault> faults() {
     return faults;
   }
 
-  /** Says who goes on and who stands aside, if the cluster is split. */
+  /** If the cluster is split, describes which servers keep serving and which are excluded. */
   public Optional<Split> split() {
     Sides sides = facts.sides();
     Set<ServerId> first = new TreeSet<>(facts.servers());
@@ -216,7 +216,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
         ? Optional.empty()
         : Optional.of(
             new Split(
-                "the cluster is split: it goes on with %s, and without %s; check the link between them"
+                "the cluster is split: it keeps serving with %s, and without %s; check the link between them"
                     .formatted(named(first), named(aside)),
                 ends));
   }
@@ -365,7 +365,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
                 .thenCompose(answered -> waiting.submit(() -> store(change))));
   }
 
-  /** A member that is cut off still answers reads, so this needs a quorum's answer. */
+  /** A ZooKeeper member that is cut off still answers reads, so this needs a quorum's answer. */
   private void askZooKeeper() {
     request(
         () ->

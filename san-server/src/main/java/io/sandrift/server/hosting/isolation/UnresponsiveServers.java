@@ -16,14 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Finds the servers that don't answer. ZooKeeper lists a dead one for 10 s more, and a partition
- * that is placed there is lost from the start. Safe for all threads that may wait.
+ * Finds the registered servers that don't answer pings, so that new partitions aren't placed on them. ZooKeeper lists a dead server for another 10 s, and a partition that is placed there is lost from the start. Safe for all threads that may block.
  */
 public final class UnresponsiveServers {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-  /** Volumes that are created in a row share their questions. */
+  /** How long a result is cached, so that volumes that are created in a row share their pings. */
   static final Duration ANSWER_HOLDS = Duration.ofMillis(250);
 
   private record Heard(boolean hasAnswered, long until) {}

@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads the cluster's members directly from ZooKeeper. Nothing here blocks. */
+/**
+ * Lists the servers that are members of the cluster, directly from ZooKeeper and without a cache. Nothing here blocks.
+ */
 interface ClusterMembers {
 
   /**

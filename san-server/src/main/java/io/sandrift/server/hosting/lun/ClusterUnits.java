@@ -34,22 +34,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logical units that this server presents, and its part in the agreement on their states.
+ * Holds this server's open SCSI logical units, and keeps their shared state (reservations, registrations and mode parameters) consistent with the other servers.
  *
- * <p>A server that is cut off from ZooKeeper serves normally until its {@link MembershipLease}
- * ends, since no other server continues without it before then. After that, a unit with a
- * registration or a RESERVE answers BUSY to all commands that a reservation could refuse. That
- * lasts until the membership is confirmed (or a new one has begun) and the unit's state has been
- * read again. A unit with neither continues to serve. So it may miss the <em>first</em>
- * registration, if this server is cut off both from ZooKeeper and from the server that made it, and
- * may admit commands to its own partitions that a reservation excludes. A server that is cut off
- * makes no changes (PERSISTENT RESERVE OUT, RESERVE, RELEASE, MODE SELECT, resets).
+ * <p>A server that is cut off from ZooKeeper serves normally until its {@link MembershipLease} expires, since no other server continues without it before then. After that, a logical unit with a registration or a RESERVE answers BUSY to all commands that a reservation could refuse. That lasts until the membership is confirmed (or a new one has begun) and the unit's state has been read again. A unit with neither continues to serve. So it may miss the <em>first</em> registration, if this server is cut off both from ZooKeeper and from the server that made it, and may admit commands to its own partitions that a reservation excludes. A server that is cut off makes no changes (PERSISTENT RESERVE OUT, RESERVE, RELEASE, MODE SELECT, resets).
  *
- * <p>In SCSI's terms, a unit never loses power: registrations and mode parameters outlast a stop of
- * all servers, with or without APTPL. Otherwise a fenced host could write again after such a stop.
+ * <p>In SCSI's terms, a logical unit never loses power: registrations and mode parameters survive a stop of all servers, with or without APTPL. Otherwise a fenced host could write again after such a stop.
  *
- * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread.
- * A unit can be opened before {@link #start}, and is BUSY until then.
+ * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread. A unit can be opened before {@link #start}, and is BUSY until then.
+ *
+ * <p>See docs/decisions/0013-one-logical-unit.md.
  */
 public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
@@ -138,10 +131,9 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   }
 
   /**
-   * Joins the agreement. The server must be a member already.
+   * Starts synchronizing state with the other servers. The server must be a member already.
    *
-   * @param fence shuts out the revoked logins of a volume that has partitions open here, but no
-   *     unit
+   * @param fence fences the revoked logins of a volume that has partitions open here, but no logical unit
    */
   public void start(Function<VolumeId, CompletableFuture<Void>> fence) {
     isStarted = true;
@@ -153,7 +145,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   }
 
   /**
-   * Completes when an open unit's state is known, or the time is over; at once before {@link
+   * Completes when an open unit's state is known, or on timeout; at once before {@link
    * #start}.
    */
   public CompletableFuture<Void> whenKnown(VolumeId volume, Duration limit) {
@@ -166,7 +158,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
             .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** A server has become a member, or is one no longer. Any thread. */
+  /** Called on any thread when a server has joined or left the cluster. */
   public void membersChanged() {
     thread.execute(
         () -> {
@@ -175,7 +167,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
         });
   }
 
-  /** A volume's unit, until it is closed. Its state becomes known a moment later. */
+  /** Returns a volume's logical unit, which is valid until it is closed. Its state becomes known a moment later. */
   public SharedUnit open(VolumeId volume, UnitName name, LoginFence fence) {
     UnitAgreement agreement =
         units.computeIfAbsent(
@@ -192,7 +184,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     return agreement.unit();
   }
 
-  /** The volume is presented here no longer. */
+  /** Closes a volume's logical unit at this server. */
   public void close(VolumeId volume) {
     UnitAgreement agreement = units.remove(volume);
     if (agreement != null) {
@@ -233,7 +225,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   }
 
   /**
-   * Leaves the agreement: units with a registration or RESERVE answer BUSY from now on. May be
+   * Stops synchronizing: units with a registration or RESERVE answer BUSY from now on. May be
    * called twice.
    */
   @Override
@@ -287,7 +279,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       }
       throw new AssertionError(message.kind());
     } catch (IllegalArgumentException e) {
-      log.warn("Server {} sent of a logical unit what can't be read: {}", from, e.getMessage());
+      log.warn("Server {} sent an unreadable message about a logical unit: {}", from, e.getMessage());
       return CompletableFuture.failedFuture(
           new PeerException(PeerException.Reason.REFUSED, String.valueOf(e.getMessage())));
     }
@@ -324,7 +316,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     }
   }
 
-  /** Asks ZooKeeper whether the membership stands, one question at a time. */
+  /** Asks ZooKeeper whether this server is still a member, one request at a time. */
   private void renew() {
     if (isAsking || isClosed) {
       return;

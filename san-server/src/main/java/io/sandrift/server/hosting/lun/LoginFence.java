@@ -14,13 +14,13 @@ public interface LoginFence {
   /** The servers at which the volume's requests are carried out. */
   Set<ServerId> primaries();
 
-  /** Takes new epochs for the initiators' nexuses that are logged in at none of these servers. */
+  /** Revokes the initiators' logins at all servers except these, by taking new epochs for their nexuses. */
   CompletableFuture<Void> revokeExceptAt(Set<ServerId> servers);
 
   /**
-   * Shuts this server's gates to all logins that are valid no longer.
+   * Makes this server's gates reject all revoked logins.
    *
-   * @return completes when nothing that these gates had admitted is under way
+   * @return completes when none of those logins' requests is in flight any more
    */
   CompletableFuture<Void> shutOutRevoked();
 }

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
  * allows for clock drift, and for delays among ZooKeeper's own servers.
  *
  * <pre>
- *   asked ─────── answered ─────────── lease ends ──────── membership may end, and others go on
- *     └───────────── 2/3 of the session timeout ──┘                                 without us
+ *   asked ─────── answered ─────────── lease ends ──────── membership may end, and the others
+ *     └───────────── 2/3 of the session timeout ──┘        continue without this server
  * </pre>
  */
 final class MembershipLease {

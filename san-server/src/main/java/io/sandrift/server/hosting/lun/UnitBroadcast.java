@@ -19,12 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Delivers a message to every other server, until each has applied it or no longer matters:
+ * Sends a message about a logical unit's state to every other server, and retries until each has applied it or no longer needs it. A server doesn't need the message if:
  *
  * <ul>
- *   <li>its membership has ended: its lease ended before that, so it answers BUSY for units that
- *       grant anybody anything;
- *   <li>it began after the state was written: it reads the state itself before it is sure of it.
+ *   <li>its membership has ended. Its lease expired before that, so it answers BUSY for units with a registration or a reservation;
+ *   <li>its membership began after the state was written. It reads the state from ZooKeeper before it relies on it.
  * </ul>
  */
 final class UnitBroadcast {
@@ -64,11 +63,11 @@ final class UnitBroadcast {
   }
 
   /**
-   * Tells all others that a volume's state is to be taken over.
+   * Tells all other servers to adopt a volume's new state as pending.
    *
    * @param alsoTo are notified too; non-members get one attempt with a short timeout
    * @param changedAt when it was written
-   * @param untilNanos when to give up; then the result fails
+   * @param untilNanos the deadline, after which the result fails
    */
   CompletableFuture<Told> takeOver(
       VolumeId volume,
@@ -81,7 +80,7 @@ final class UnitBroadcast {
         new UnitMessage(Kind.TAKE_OVER, volume, revision, content), alsoTo, changedAt, untilNanos);
   }
 
-  /** Has all others shut their gates to a volume's logins that were revoked. */
+  /** Makes all other servers fence a volume's revoked logins. */
   CompletableFuture<Told> fence(VolumeId volume, long revision, long changedAt, long untilNanos) {
     return all(
         new UnitMessage(Kind.FENCE, volume, revision, new byte[0]),
@@ -222,7 +221,7 @@ final class UnitBroadcast {
                   outcome.complete(Answer.NOT_SERVED);
                 } else if (nanoClock.getAsLong() - untilNanos > 0) {
                   outcome.completeExceptionally(
-                      new UnitsException("server " + server + " has not taken it over", why));
+                      new UnitsException("server " + server + " has not adopted the new state", why));
                 } else {
                   thread.after(RETRY_AFTER, () -> attempt(ANSWER_LIMIT));
                 }

@@ -7,10 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * A message between servers about a unit, big-endian: 1 kind | 16 volume id | 8 revision | state.
- * Its answer is one byte, an {@link Answer}.
+ * A message between servers about a logical unit's shared SCSI state. Its encoding is big-endian, with these lengths in bytes: 1 kind | 16 volume id | 8 revision | state. The reply is one byte, an {@link Answer}.
  *
- * @param content the stored state, with {@link Kind#TAKE_OVER}; else empty
+ * @param content the stored state for {@link Kind#TAKE_OVER}; otherwise empty
  */
 record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
 
@@ -29,7 +28,7 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
   enum Kind {
     /** Adopt the state; answered once all commands that it aborts have ended. */
     TAKE_OVER(1),
-    /** All servers have taken the revision over. */
+    /** All servers have adopted the revision, so it takes effect. */
     SETTLE(2),
     /** See {@link LoginFence#shutOutRevoked}. */
     FENCE(3),

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.lun;
 import io.sandrift.volume.catalog.VolumeName;
 
 /**
- * Identifies a logical unit.
+ * Identifies a SCSI logical unit: a volume, or one of its snapshots.
  *
  * @param point the number of the volume's snapshot; 0 for the volume itself
  */

@@ -3,7 +3,9 @@ package io.sandrift.server.hosting.lun;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Stores the states of logical units for all servers. Nothing here blocks. */
+/**
+ * The cluster-wide store for the logical units' shared SCSI state, such as reservations. It offers up-to-date reads and compare-and-set. Nothing here blocks.
+ */
 interface UnitRegister {
 
   /**

@@ -22,10 +22,9 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Units' states in ZooKeeper: the znode {@code unit}, or a snapshot's {@code unit-<number>},
- * beneath the volume's, so that it goes when the volume is deleted. ZooKeeper answers a write once
- * a majority of its members has it on disk, which is what APTPL asks for. The clock is ZooKeeper's
- * own: the transaction id.
+ * Stores the logical units' shared SCSI state in ZooKeeper, and reads the cluster's members from there.
+ *
+ * <p>The state is in the znode {@code unit}, or {@code unit-<number>} for a snapshot, beneath the volume's znode, so that it is deleted with the volume. ZooKeeper acknowledges a write once a majority of its members has it on disk, which is what APTPL requires. Timestamps are ZooKeeper transaction ids.
  */
 final class UnitZnodes implements UnitRegister, ClusterMembers {
 

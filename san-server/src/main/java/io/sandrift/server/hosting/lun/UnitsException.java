@@ -1,6 +1,8 @@
 package io.sandrift.server.hosting.lun;
 
-/** The servers can't agree now; stays within this package. */
+/**
+ * Signals that the servers can't agree on a logical unit's state at the moment. It never leaves this package.
+ */
 final class UnitsException extends RuntimeException {
 
   UnitsException(String message) {

@@ -17,26 +17,23 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Makes sure that no store has layers of the branches that {@link FoldRules} would fold. Blocks;
- * throws {@link RetryableSnapshotException}.
+ * Makes every server merge the data of obsolete branches, which rollbacks and deleted clones leave behind, so that the branches can be removed from their lineage. This is called folding; {@link FoldRules} chooses the branches. Blocks; throws {@link RetryableSnapshotException}.
  *
- * <p>Once a branch has left its lineage, its layers are freed. A store that hadn't moved those
- * layers yet would lose data, so every server is asked, including those without a partition, which
- * may rejoin with their old data. They are asked twice, because a resync can bring a layer back to
- * a store that has already answered:
+ * <p>Once a branch has left its lineage, its layers are freed. A store that hadn't merged those layers yet would lose data, so every server is asked, including those without a partition, which may rejoin with their old data. They are asked twice, because a resync can bring a layer back to a store that has already answered:
  *
  * <ol>
- *   <li>Each moves the layers, and reports whether none is left.
- *   <li>Each refuses such layers from now on, checks again, and makes the result durable.
+ *   <li>Each server merges the layers, and reports whether none is left.
+ *   <li>Each server refuses such layers from now on, checks again, and makes the result durable.
  * </ol>
  *
- * <p>A store forgets that refusal when it restarts. But after a restart it is resynced only if the
- * partition map changes, and then the attempt fails.
+ * <p>A store forgets that refusal when it restarts. But after a restart it is resynced only if the partition map changes, and then the attempt fails.
+ *
+ * <p>See docs/decisions/0012-snapshots.md.
  */
 final class BranchFolding {
 
   /**
-   * @param isFinal whether this is the second question
+   * @param isFinal whether this is the second request
    */
   record Question(UUID lineage, Set<Long> branches, boolean isFinal) {}
 
@@ -49,7 +46,7 @@ final class BranchFolding {
 
   /**
    * @param maps reads a lineage's map, no older than the call
-   * @param servers all that may have data, whether they run or not
+   * @param servers all servers that may have data, running or not
    */
   BranchFolding(
       Function<VolumeId, PartitionMap> maps, Supplier<Set<ServerId>> servers, PeerRpc rpc) {
@@ -61,7 +58,7 @@ final class BranchFolding {
   /**
    * Returns when the branches may leave their lineage.
    *
-   * @param limit for each answer
+   * @param limit the timeout for each answer
    */
   void empty(VolumeId lineage, Set<Long> branches, Duration limit) {
     PartitionMap before = maps.apply(lineage);

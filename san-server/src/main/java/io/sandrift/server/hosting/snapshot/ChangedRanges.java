@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One page of the ranges in which two snapshots may differ.
+ * One page of a list of the byte ranges in which two snapshots may differ.
  *
- * @param ranges ascending
+ * @param ranges in ascending order
  * @param next the offset at which the next page begins; -1 if this is the last
  */
 public record ChangedRanges(List<Range> ranges, long next) {

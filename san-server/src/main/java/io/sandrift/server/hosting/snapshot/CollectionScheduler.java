@@ -26,14 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background pass: frees what no volume and no snapshot shows any more. One round at a time, in
- * which all disks work at once.
+ * Schedules the garbage collection that frees data which no volume or snapshot refers to any more. One run is active at a time, and works on all disks in parallel.
  */
 final class CollectionScheduler {
 
   private static final Logger LOG = LoggerFactory.getLogger(CollectionScheduler.class);
 
-  /** A lineage whose stores are due. */
+  /** One garbage collection pass over a lineage's stores. */
   private static final class Pass {
     final Lineage lineage;
     final String name;
@@ -55,7 +54,7 @@ final class CollectionScheduler {
   }
 
   /**
-   * @param isLast whether no round need look again if it is complete
+   * @param isLast whether the lineage needs no further check once this pass is complete
    */
   private record Due(Pass pass, CollectionTimes times, boolean isLast) {}
 
@@ -74,7 +73,7 @@ final class CollectionScheduler {
     this.goOn = goOn;
   }
 
-  /** Has a lineage looked at even if it is closed. On any thread. */
+  /** Makes the next run check a lineage, even if it is closed. On any thread. */
   void changed(VolumeId id) {
     changed.add(id);
   }
@@ -106,7 +105,7 @@ final class CollectionScheduler {
     return !kept.isEmpty();
   }
 
-  /** Returns whether the next round has to look again. A closed lineage needs no routine passes. */
+  /** Returns whether the next run must check the lineage again. A closed lineage needs no routine passes. */
   private boolean look(VolumeId id, CollectionTimes its, List<Due> due) {
     HostedLineage open = lineages.volumes().hosted(id).orElse(null);
     if (open != null) {
@@ -141,7 +140,7 @@ final class CollectionScheduler {
       guard.accept(lineage);
       collect(List.of(new Pass(lineage, lineage.id().toString())));
     }
-    // A disk that is away may hold layers of these branches, like a server that is.
+    // An absent disk may hold layers of these branches, like an absent server.
     return stores.stream()
             .allMatch(store -> store.isFreeOf(question.branches(), question.isFinal()))
         && !wasLacking

@@ -5,8 +5,7 @@ import io.sandrift.volume.lineage.Point;
 import java.time.Duration;
 
 /**
- * Decides when a lineage's store is due for a pass that frees data that no view reads. Pure; times
- * are nanoseconds.
+ * Decides when a lineage is due for garbage collection, which frees the data that no volume or snapshot reads. Does no I/O; times are in nanoseconds.
  */
 final class CollectionTimes {
 

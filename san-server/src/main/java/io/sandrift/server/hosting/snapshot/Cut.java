@@ -20,8 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One attempt to cut snapshots of some lineages at the same instant on all their primaries. The
- * methods block, and throw {@link RetryableSnapshotException} if the attempt fails.
+ * One attempt to take a crash-consistent snapshot of some lineages, by briefly holding writes at all their primaries at the same instant. That instant is called the cut. The methods block, and throw {@link RetryableSnapshotException} if the attempt fails.
  *
  * <pre>
  *   LEARN     each primary reads the new snapshot points from ZooKeeper
@@ -31,10 +30,9 @@ import java.util.stream.Collectors;
  *   CONFIRM   each confirms that it hasn't restarted, so no power cut came before the flush
  * </pre>
  *
- * <p>If every primary was still holding writes at RELEASE, there was an instant at which all held
- * them. The partition maps are then read again. A new primary changes its entry before it serves,
- * so unchanged primaries prove that no other server accepted writes. This needs no lease and no
- * clock.
+ * <p>If every primary was still holding writes at RELEASE, there was an instant at which all held them. The partition maps are then read again. A new primary changes its partition's state before it serves, so unchanged primaries prove that no other server accepted writes. This needs no lease and no clock.
+ *
+ * <p>See docs/decisions/0012-snapshots.md.
  */
 final class Cut {
 
@@ -92,7 +90,7 @@ final class Cut {
       }
     }
     require(ask(WriteHolds.CONFIRM, WriteHolds.Numbers::new), "was started again meanwhile");
-    // An added disk can lose power while its server runs on.
+    // An added disk can lose power while its server keeps running.
     requireOfMaps(Primaries::keptWritesUntil, "a disk may have lost writes before the flush");
   }
 

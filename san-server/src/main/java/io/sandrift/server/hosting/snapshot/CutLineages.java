@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The hosted lineages, as cuts need them. */
+/**
+ * Gives the snapshot code access to this server's lineages: their write gates, partition maps, stores and flushes.
+ */
 public record CutLineages(
     HostedLineages volumes, Disks disks, Function<VolumeId, CompletableFuture<IoStatus>> flushes)
     implements OpenLineages {

@@ -18,14 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the holds on snapshots, and deletes snapshots that have none. Safe for all threads; blocks.
+ * Finds out what still needs a snapshot (its {@link Hold}s), and deletes snapshots only if nothing does. Safe for all threads; blocks.
  *
- * <p>A hold has no record of its own. A clone, a job or a standby names its snapshot in its own
- * record, so the hold begins and ends with its holder, whichever release wrote that record.
+ * <p>A hold has no record of its own. A clone, a job or a standby names its snapshot in its own record, so the hold begins and ends with its holder, whichever release wrote that record.
  *
- * <p>A deletion reads the lineage, then the holders, and commits only if the lineage is unchanged.
- * So a holder must exist before its snapshot does, as a job does, or be created in a transaction
- * that changes the lineage, as a clone is.
+ * <p>A deletion reads the lineage, then the holders, and commits only if the lineage is unchanged. So a holder must exist before its snapshot does, as a job does, or be created in a transaction that changes the lineage, as a clone is.
  */
 public final class Holds {
 
@@ -38,7 +35,7 @@ public final class Holds {
 
   private static final Logger log = LoggerFactory.getLogger(Holds.class);
 
-  /** The holders of some kinds. */
+  /** Finds the holds of one or more kinds on a snapshot. */
   @FunctionalInterface
   public interface Holders {
     /**
@@ -61,12 +58,12 @@ public final class Holds {
     return lineages;
   }
 
-  /** Adds the holders of a higher area. It must do so before anything is swept. */
+  /** Registers a source of holds from a higher layer, such as backups. Call this before any snapshot is swept. */
   public void add(Holders holders) {
     others.add(holders);
   }
 
-  /** Whether the servers took the snapshot for their own use, so that it goes with its holds. */
+  /** Whether the servers took the snapshot for their own use, so that it is deleted when its last hold ends. */
   public static boolean isHelper(Point snapshot) {
     return snapshot.schedule().equals(BACKUP) || isHelperName(snapshot.name(), snapshot.volume());
   }
@@ -92,7 +89,7 @@ public final class Holds {
             .toList();
   }
 
-  /** All holders, with the clones that this server has heard of. Doesn't block. */
+  /** All holders, with the clones that this server knows. Doesn't block. */
   public Holders holders() {
     Holders clones = ofClones(mirror.volumes());
     return (volume, snapshot, isFresh) ->

@@ -27,8 +27,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers queries from this server's index, for the partitions of which it is primary. Blocks on
- * the disk.
+ * Answers queries for snapshots' changed ranges and space usage from this server's index, for the partitions of which it is primary. Blocks on the disk.
  */
 final class IndexSurvey {
 
@@ -36,20 +35,20 @@ final class IndexSurvey {
       Topic.json("lineage.changes", AskChanges.class, ChangedRanges.class);
   static final Topic<Share, Usage> USAGE = Topic.json("lineage.usage", Share.class, Usage.class);
 
-  /** So much of a volume is looked at in one step; its ranges fit into one answer. */
+  /** The number of a volume's bytes that one step scans; its ranges fit into one answer. */
   private static final long STEP_BYTES = 256L << 20;
 
   private static final Duration PAGE_TIME = Duration.ofSeconds(2);
   static final int PAGE_RANGES = 40_000;
 
   /**
-   * @param version of the lineage that the asker knows
+   * @param version the lineage's version that the caller knows
    */
   record Share(UUID lineage, int version, List<Integer> partitions) {}
 
   /**
    * @param since a point's number; null for all that {@code to} holds
-   * @param enough so many ranges end the page
+   * @param enough the number of ranges after which the page ends
    */
   record AskChanges(Share share, @Nullable Long since, long to, long offset, int enough) {}
 
@@ -65,7 +64,7 @@ final class IndexSurvey {
 
   /**
    * @param rpc whose threads may block
-   * @param counting counts sizes, so that a backup's questions never wait for that
+   * @param counting counts sizes, so that a backup's requests never wait for that
    */
   void serve(PeerRpc rpc, Worker counting) {
     SizeCounts sizes = new SizeCounts(counting, this::usage, runtime::nanoTime);
@@ -136,7 +135,7 @@ final class IndexSurvey {
     return new ChangedRanges(ranges, -1);
   }
 
-  /** The first unit from this one on that any disk has something of, or -1. */
+  /** The first stripe unit, starting at this one, for which any disk has data, or -1. */
   private long nextAllocated(Share share, long from) {
     return survey(share, (store, units) -> store.nextAllocated(from)).stream()
         .filter(unit -> unit >= 0)

@@ -15,8 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the {@link IndexSurvey} of each primary of a lineage. Blocks; throws {@link
- * RetryableSnapshotException}.
+ * Queries all primaries of a lineage for snapshots' changed ranges or space usage, and merges their answers. Each primary answers through its {@link IndexSurvey}. Blocks; throws {@link RetryableSnapshotException}.
  */
 final class IndexSurveyCalls {
 

@@ -6,7 +6,9 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
-/** The lineages that are open at this server, as far as cuts need them. Safe for all threads. */
+/**
+ * The operations on this server's open lineages that taking a snapshot needs: holding writes, reading the current partition map, and flushing. Safe for all threads.
+ */
 interface OpenLineages {
 
   /**
@@ -17,6 +19,6 @@ interface OpenLineages {
   /** Its map, no older than this call. */
   CompletableFuture<PartitionMap> freshMap(VolumeId lineage);
 
-  /** Makes durable what was written to it, at all members of all its sets. */
+  /** Makes the lineage's writes durable at all in-sync replicas. */
   CompletableFuture<IoStatus> flush(VolumeId lineage);
 }

@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes pending points that no server is taking any more, since each would block further
- * snapshots of its lineage. One round at a time.
+ * Removes the records of unfinished snapshots whose coordinating server has died or abandoned them, since each would block further snapshots of its lineage. One run is active at a time.
  */
 final class OrphanedSnapshots {
 
@@ -67,7 +66,7 @@ final class OrphanedSnapshots {
       removeIfGone(coordinators);
     } catch (Exception e) {
       FaultHandler.reportIfBug("Checking unfinished snapshots", e);
-      LOG.debug("Unfinished snapshots are looked at again later", e);
+      LOG.debug("Unfinished snapshots are checked again later", e);
     }
   }
 

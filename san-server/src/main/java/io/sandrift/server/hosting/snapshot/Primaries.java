@@ -9,7 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The primaries of a lineage's partitions, by one map. Pure. */
+/**
+ * The primaries of a lineage's partitions in one version of its partition map. Comparing with a later map shows whether a primary has changed or may have lost writes. Immutable.
+ */
 record Primaries(PartitionMap map) {
 
   /** The partitions that each server leads. */

@@ -10,8 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /**
- * A failure that a retry may avoid, such as a server that doesn't answer or a partition that
- * changes its primary.
+ * A failure of a snapshot operation that a retry may avoid, such as a server that doesn't answer or a partition that changes its primary.
  */
 final class RetryableSnapshotException extends RuntimeException {
 

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * all threads; blocks.
  *
  * <p>Methods throw {@link LineageException} for an invalid request, and {@link CatalogException}
- * when ZooKeeper or a server doesn't answer.
+ * when ZooKeeper or a server doesn't answer. See docs/decisions/0012-snapshots.md.
  */
 public final class Snapshots implements AutoCloseable {
 
@@ -71,12 +71,12 @@ public final class Snapshots implements AutoCloseable {
    */
   private static final int SHORT_HOLDS = 5;
 
-  /** A store that needs longer goes on merging, and is asked again. */
+  /** A store that needs longer continues merging, and is asked again. */
   private static final Duration FOLD_ANSWER_LIMIT = Duration.ofSeconds(15);
 
   private static final Duration ROUND = Duration.ofSeconds(2);
 
-  /** For volumes that were opened, which changes nothing in the catalog. */
+  /** The polling interval that notices newly opened volumes, since opening changes nothing in the catalog. */
   private static final Duration ROUND_WITHOUT_CHANGE = Duration.ofSeconds(15);
 
   private final ServerRuntime runtime;
@@ -154,9 +154,9 @@ public final class Snapshots implements AutoCloseable {
   }
 
   /**
-   * Folds the branches that rollbacks and clones have left behind, from now on.
+   * Starts merging (folding) the branches that rollbacks and clones have left behind.
    *
-   * @param servers all that may have data, whether they run or not
+   * @param servers all servers that may have data, running or not
    */
   public void startFolding(ServerId self, Supplier<Set<ServerId>> servers) {
     KnownLineages known = hosted.volumes().known();
@@ -222,9 +222,9 @@ public final class Snapshots implements AutoCloseable {
   }
 
   /**
-   * Takes snapshots, all of one moment; they are durable when this returns.
+   * Takes snapshots, all at the same instant; they are durable when this returns.
    *
-   * @param schedule that asks; empty for a user
+   * @param schedule the schedule that takes them; empty for a user
    * @param guard throws to refuse a volume. Each attempt runs it in the transaction that begins the
    *     cut, and again once the cut is made
    */
@@ -524,7 +524,7 @@ public final class Snapshots implements AutoCloseable {
         });
   }
 
-  /** As {@link #changes}, up to a volume as it is now. Writes under way may be missed. */
+  /** As {@link #changes}, up to a volume as it is now. Writes in flight may be missed. */
   public ChangedRanges changesUntilNow(@Nullable SnapshotName since, Volume volume, long offset) {
     return RetryableSnapshotException.overcome(
         runtime,
@@ -541,7 +541,7 @@ public final class Snapshots implements AutoCloseable {
         });
   }
 
-  /** The space of all in a volume's lineage, by {@linkplain Lineage#views view}, for one copy. */
+  /** The space that each volume and snapshot of a volume's lineage takes, by {@linkplain Lineage#views view}, for one copy. */
   public Map<Long, ViewUsage> usage(Volume volume) {
     return RetryableSnapshotException.overcome(
         runtime, PATIENCE_WITH_SIZES, "sizes aren't known", () -> surveys.usage(lineage(volume)));
@@ -595,7 +595,7 @@ public final class Snapshots implements AutoCloseable {
     all.forEach(Worker::finish);
     for (Worker worker : all) {
       if (!worker.awaitEnd(PATIENCE)) {
-        LOG.warn("Work on snapshots is still under way as the server stops");
+        LOG.warn("Work on snapshots is still in progress as the server stops");
       }
     }
   }

@@ -12,7 +12,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** A primary's part in cuts; see {@link Cut}. Never blocks. */
+/**
+ * The primary's side of taking a snapshot: on the coordinator's requests, it loads the changed lineage, holds new writes, and releases them. See {@link Cut} for the protocol. Never blocks.
+ */
 final class WriteHolds {
 
   /** Makes a server load lineages, at least up to those numbers. */

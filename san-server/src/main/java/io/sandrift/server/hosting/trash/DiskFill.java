@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * What the trash needs to know of one disk.
+ * Tells the trash purger how full one disk is, and what takes its space.
  *
- * @param storedBytes of a lineage
- * @param hasRefusedWithin whether the disk had no space for a write within that time
+ * @param storedBytes the bytes that a lineage takes on the disk
+ * @param hasRefusedWithin whether the disk had no space for a write within the given time
  */
 public record DiskFill(
     Supplier<StoreUsage> usage,

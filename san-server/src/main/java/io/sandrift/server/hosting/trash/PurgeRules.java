@@ -21,9 +21,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which deleted volumes are purged. Pure. */
+/**
+ * Chooses which deleted volumes to purge from the trash: expired ones, those beyond the maximum count, and the oldest when a disk needs space. Does no I/O.
+ */
 final class PurgeRules {
-  /** The most volumes in the trash. Each costs the servers what a closed volume does. */
+  /** The maximum number of volumes in the trash. Each costs the servers as much as a closed volume. */
   static final int MOST_VOLUMES = 1000;
 
   private PurgeRules() {}
@@ -39,7 +41,7 @@ final class PurgeRules {
   }
 
   /**
-   * The volumes whose time is over, and those beyond {@link #MOST_VOLUMES}.
+   * The volumes whose retention has expired, and those beyond {@link #MOST_VOLUMES}.
    *
    * @param platformOf names the platform that a volume belongs to
    */
@@ -79,7 +81,7 @@ final class PurgeRules {
         .toList();
   }
 
-  /** How much a disk must free; zero or less if it has room. */
+  /** How much a disk must free; zero or less if it has enough free space. */
   static long excessBytes(StoreUsage usage) {
     return -new Fullness(usage.capacity(), usage.allocated()).roomBeforePurge();
   }
@@ -88,7 +90,7 @@ final class PurgeRules {
    * The oldest volumes that free enough together.
    *
    * @param frees the bytes that a volume is sure to free
-   * @param most since volumes that share data free an unknown amount
+   * @param most the maximum number to choose, since volumes that share data free an unknown amount
    */
   static List<Volume> freeing(
       List<Volume> oldestFirst, long bytes, ToLongFunction<Volume> frees, int most) {

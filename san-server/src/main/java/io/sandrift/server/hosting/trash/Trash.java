@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster's trash. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusal}
- * or {@link CatalogException}.
+ * Deletes volumes into the cluster's trash, from which they can be restored for a retention period, and purges them permanently. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusal} or {@link CatalogException}.
  */
 public final class Trash {
   private static final Logger log = LoggerFactory.getLogger(Trash.class);
@@ -43,7 +42,7 @@ public final class Trash {
    * @param requireCurrentCatalog throws while ZooKeeper may have been restored from a backup, which
    *     could list a volume as trashed that was restored since
    * @param onPurged removes what is kept under a volume's id
-   * @param prefixes the volumes of each count as one platform's; must not block
+   * @param prefixes name prefixes, each of which identifies one platform's volumes; must not block
    */
   public Trash(
       VolumeTransitions transitions,
@@ -118,7 +117,7 @@ public final class Trash {
     }
   }
 
-  /** Those of these deleted volumes whose purge no clone waits for. Doesn't block. */
+  /** Selects the deleted volumes that can be purged, because no clone needs a snapshot that would be lost. Doesn't block. */
   public List<Volume> unheld(List<Volume> deleted) {
     Holds.Holders clones = Holds.ofClones(mirror.volumes());
     return deleted.stream()
@@ -152,7 +151,7 @@ public final class Trash {
   public boolean giveWayIn(VolumeId lineage) {
     Optional<Volume> oldest =
         unheld(list()).stream().filter(volume -> volume.lineage().equals(lineage)).findFirst();
-    oldest.ifPresent(volume -> purge(volume, "its relatives have reached a limit"));
+    oldest.ifPresent(volume -> purge(volume, "the volumes that share its data have reached a limit of snapshots or clones"));
     return oldest.isPresent();
   }
 

@@ -15,8 +15,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The space that the trash takes at this server, and the copies that wait for space anywhere. Safe
- * for all threads; doesn't block.
+ * Accounts for the space that deleted volumes take at this server and that recent purges are about to free. It also collects the requests for space of replicas that can't be rebuilt at some server. Safe for all threads; doesn't block.
  */
 public final class TrashSpace {
   /** How long the servers may take to free what was purged. */
@@ -89,7 +88,7 @@ public final class TrashSpace {
   }
 
   /**
-   * Asks for room for missing copies. The servers have counted most of the trash as free already,
+   * Asks for space to rebuild missing replicas. The servers have counted most of the trash as free already,
    * so only the rest can help.
    */
   public void askForCopies(Collection<ServerId> servers) {
@@ -108,7 +107,7 @@ public final class TrashSpace {
     purgedAtNanos.put(volume.lineage(), nanoTime.getAsLong());
   }
 
-  /** Notes that this server has purged a volume to make room. */
+  /** Notes that this server has purged a volume to free space. */
   void notePurgedForSpace(Volume volume) {
     notePurged(volume);
     settledByNanos = nanoTime.getAsLong() + SETTLING_TIME.toNanos();
@@ -137,7 +136,7 @@ public final class TrashSpace {
     return nanoTime.getAsLong() - purgedNanos > FREEING_TIME.toNanos();
   }
 
-  /** Tells which volumes are in the way of the copies that asked since the last call. */
+  /** Returns a filter for the deleted volumes whose space replicas have asked for since the last call. */
   Predicate<Volume> takeRequests() {
     Set<ServerId> servers = Set.copyOf(askedForCopies);
     askedForCopies.removeAll(servers);

@@ -22,7 +22,7 @@ class IsolationTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "the others went on, ONLY_ZOOKEEPER, ab/b ca/c, abc, LEFT_BEHIND",
+    "the others kept serving, ONLY_ZOOKEEPER, ab/b ca/c, abc, LEFT_BEHIND",
     "single copies don't hold it, ONLY_ZOOKEEPER, ab/b a/a a/a, abc, LEFT_BEHIND",
     "ZooKeeper is gone too, NOBODY, ab/ab ca/ca, abc, REACHES_NOBODY",
     "it is only behind, A_SERVER, ab/b ca/c, abc, SERVES",
@@ -30,7 +30,7 @@ class IsolationTest {
     "a survivor that leads, ONLY_ZOOKEEPER, ab/a bc/bc cb/cb, abc, SERVES",
     "a survivor that loses ZooKeeper, NOBODY, ab/a bc/bc cb/cb, abc, SERVES",
     "a survivor that was joining one, ONLY_ZOOKEEPER, ab/a ab/a ba/b, ab, SERVES",
-    "those that went on are dead, ONLY_ZOOKEEPER, ab/b ca/c, a, SERVES",
+    "those that kept serving are dead, ONLY_ZOOKEEPER, ab/b ca/c, a, SERVES",
     "two took each other out, ONLY_ZOOKEEPER, ab/a ba/b, ab, SERVES",
     "it only forwards, ONLY_ZOOKEEPER, bc/bc cb/cb, abc, LEFT_BEHIND",
     "nobody has replicas, NOBODY, a/a b/b c/c, abc, SERVES"
@@ -43,7 +43,7 @@ class IsolationTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "the others went on, ab/b ca/c, DISK_HANGS",
+    "the others kept serving, ab/b ca/c, DISK_HANGS",
     "all disks hang, ab/ab ca/ca, SERVES",
     "it has most of the last copies, ab/a ab/a ba/b, SERVES"
   })

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who goes on, and when. {@link EverySplitTest} checks that somebody does. */
+/** Checks which side of a network split keeps serving, and when. {@link EverySplitTest} checks that somebody does. */
 @Tag("S12")
 @Tag("D6")
 class SplitRuleTest {

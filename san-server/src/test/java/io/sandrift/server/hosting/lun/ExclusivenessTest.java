@@ -75,7 +75,7 @@ class ExclusivenessTest {
         heal(server);
       }
       int before = made;
-      // All are well again: they agree, and go on.
+      // All are well again: they agree, and keep serving.
       watchFor(Duration.ofSeconds(60));
       submit(cluster.server(1), 0, ServiceAction.PREEMPT, key(0), key(1));
       submit(cluster.server(2), 1, ServiceAction.PREEMPT, key(1), key(2));

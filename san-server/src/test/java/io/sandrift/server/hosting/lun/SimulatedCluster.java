@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
 import org.eclipse.jetty.server.Handler;
 
 /**
- * Servers, their network and ZooKeeper in one thread and in virtual time: all that happens is an
+ * Simulates servers, their network and ZooKeeper in one thread and in virtual time: all that happens is an
  * event, and the seed decides how long everything takes. Servers can be killed, started again,
  * paused, and cut off from ZooKeeper or from each other.
  */
