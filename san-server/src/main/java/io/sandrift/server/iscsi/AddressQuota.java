@@ -6,11 +6,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * A limited number of slots for long-lived clients. No single address can take them all.
- * Thread-safe.
+ * Limits the number of connections or sessions, in total and for each client IP address, so that no single address can take all slots. Thread-safe.
  *
- * <p>An address may hold seven times the number of slots that would remain free: seven eighths if
- * it is alone, fewer with each other heavy user. This leaves slots for new clients.
+ * <p>An address may hold seven times the number of slots that would remain free: seven eighths of all slots if it is alone, and fewer with each other heavy user. This leaves slots for new clients.
  */
 final class AddressQuota {
 
@@ -29,14 +27,14 @@ final class AddressQuota {
     this.isShared = isShared;
   }
 
-  /** Whether there is a place for a client of that address. */
+  /** Whether there is a free slot for a client of that address. */
   synchronized boolean hasPlace(InetAddress address) {
     int left = limit - taken;
     return left > 0
         && (isShared.test(address) || counts.getOrDefault(address, 0) < TIMES_LEFT * left);
   }
 
-  /** Takes a place, if there is one. */
+  /** Takes a slot, if one is free. */
   synchronized boolean take(InetAddress address) {
     if (!hasPlace(address)) {
       return false;
@@ -46,7 +44,7 @@ final class AddressQuota {
     return true;
   }
 
-  /** Gives a place back. */
+  /** Releases a slot. */
   synchronized void leave(InetAddress address) {
     taken--;
     counts.computeIfPresent(address, (client, count) -> count == 1 ? null : count - 1);

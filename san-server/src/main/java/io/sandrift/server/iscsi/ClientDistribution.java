@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The target's interface for deciding which server serves a client. Called on event loops: must not
- * block.
+ * The interface through which the iSCSI target asks which server should serve a login, and reports when sessions begin and end. Called on event loops: must not block.
  */
 public interface ClientDistribution {
 
@@ -94,9 +93,9 @@ public interface ClientDistribution {
     return CompletableFuture.completedFuture(false);
   }
 
-  /** A session is served here from now on. */
+  /** Called when a session has begun at this server. */
   void began(Session session);
 
-  /** A session is served here no longer, and none of its I/O is under way. */
+  /** Called when a session has ended at this server, and none of its I/O is in flight. */
   void ended(Session session);
 }

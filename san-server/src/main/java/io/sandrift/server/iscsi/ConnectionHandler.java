@@ -47,13 +47,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * One connection: leads it through its login, and hands its PDUs to the session that comes of that.
- * Confined to the connection's event loop.
+ * The Netty handler of one iSCSI connection. It runs the login, creates the session, and then passes the received PDUs to that session. Confined to the connection's event loop.
  *
  * <pre>
  *   DECISION ◀──first request── LOGIN ──last request──▶ ADMISSION ──earlier ended, nexus opened──▶ FULL_FEATURE
  *    │     └────served here───▶   └─failed, redirected, late─┴────────────────┴──▶ CLOSED
- *    └────carried to another server, this handler is removed
+ *    └────relayed to another server, this handler is removed
  * </pre>
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter {
@@ -266,19 +265,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     request.release();
     phase = Phase.LOGIN;
     if (lookup instanceof TargetLookup.Relayed relayed) {
-      // The initiator has had answers of ours already, which it wouldn't get from the other.
+      // This server has already sent responses, so the login can't be relayed from its start. Redirect it instead.
       take(ctx, login.decided(new TargetLookup.Moved(relayed.address(), false)));
     } else if (lookup != null) {
       take(ctx, login.decided(lookup));
     } else {
       if (failure == null || !FaultHandler.reportIfBug("Routing a login", failure)) {
-        LOG.error("where a login belongs could not be decided", failure);
+        LOG.error("no server could be chosen for a login", failure);
       }
       take(ctx, login.decided(TargetLookup.unavailable("the decision failed")));
     }
   }
 
-  /** Carries the connection to another server, beginning with this request. */
+  /** Relays the connection to another server, beginning with this request. */
   private void relay(ChannelHandlerContext ctx, LoginRequest request, TargetAddress address) {
     ByteBuf said = ctx.alloc().buffer(encoder.sizeOf(request.data().readableBytes()));
     encoder.encode(said, request);
@@ -297,7 +296,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
               }
               line()
                   .log(
-                      "connection from {} is carried to {}",
+                      "connection from {} is relayed to {}",
                       ctx.channel().remoteAddress(),
                       address);
               leaveLogin();
@@ -309,8 +308,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Gives the session its TSIH, once the one that it takes the place of has ended, with all its
-   * I/O.
+   * Assigns the new session its TSIH, after any session that it reinstates has ended, with all its I/O.
    */
   private void admit(ChannelHandlerContext ctx, LoginStep.Completed completed) {
     if (phase != Phase.ADMISSION) {
@@ -364,7 +362,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       begin(ctx, completed, identity, null, null);
       return;
     }
-    // Only now: a login that reinstates a session needs no further place.
+    // Only now: a login that reinstates a session needs no further slot.
     if (!server.sessions().hasPlace(environment.client())) {
       refuseAsTooMany(ctx, completed);
       return;
@@ -575,12 +573,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Discovery sessions are short, and have places of their own. */
+  /** Discovery sessions are short, and have their own slots. */
   private void limitDiscovery(ChannelHandlerContext ctx, Session discovery) {
     ConnectionSlots.Guest among =
         server
             .discoveries()
-            .enter(environment.client(), () -> discovery.drop("others want to discover as well"));
+            .enter(environment.client(), () -> discovery.drop("its slot is needed for a newer discovery session"));
     if (among == null) {
       discovery.drop("there are too many discovery sessions");
       return;
@@ -652,7 +650,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** The login is over, or the connection is: it counts as an unfinished login no longer. */
+  /** Releases the connection's slot among unfinished logins, when the login has ended or the connection is closed. */
   void leaveLogin() {
     if (loginTimer != null) {
       loginTimer.cancel(false);

@@ -13,12 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limited number of places for short-lived connections: unfinished logins, or discovery sessions.
- * Safe for all threads.
+ * Limits the number of short-lived connections (unfinished logins, or discovery sessions), and evicts idle ones to admit new ones. Safe for all threads.
  *
- * <p>When all places are taken, a new connection evicts an old one: of the address with the most
- * places, the one that has been silent longest. A connection that waits for this server is never
- * evicted.
+ * <p>When all slots are taken, a new connection evicts an old one: of the address with the most slots, the connection that has been idle longest. A connection that waits for this server's response is never evicted.
  */
 final class ConnectionSlots {
 
@@ -72,7 +69,7 @@ final class ConnectionSlots {
     }
   }
 
-  /** A connection that has a place. */
+  /** The slot that one connection holds. */
   final class Guest {
     private final InetAddress address;
     private final Runnable eviction;
@@ -94,7 +91,7 @@ final class ConnectionSlots {
       become(State.SILENT);
     }
 
-    /** Gives the place back. May be called twice. */
+    /** Releases the slot. May be called twice. */
     void leave() {
       become(State.OUTSIDE);
     }
@@ -109,10 +106,10 @@ final class ConnectionSlots {
   }
 
   /**
-   * Takes a place.
+   * Takes a slot.
    *
-   * @param eviction called on the thread of the connection that takes the place over
-   * @return null if all places are taken by connections that wait for this server
+   * @param eviction called on the thread of the connection that takes the slot over
+   * @return null if all slots are taken by connections that wait for this server
    */
   @Nullable Guest enter(InetAddress address, Runnable eviction) {
     Guest evicted = null;

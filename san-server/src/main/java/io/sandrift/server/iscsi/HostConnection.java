@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** A session's connection, as its {@link HostLease} uses it. Confined to its event loop. */
+/**
+ * Lets a {@link HostLease} ping a session's host and check the state of its TCP connection. Confined to the connection's event loop.
+ */
 record HostConnection(Channel channel, Supplier<Session> session) implements HostLease.Connection {
 
   private static final int TCP_ESTABLISHED = 1;

@@ -11,13 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ends the wait of a login on a lagging server shortly before the login would time out. The
- * initiator can then be redirected to the same portal, which it follows at once, whereas some
- * initiators give up after a timeout.
+ * On an overloaded server, stops waiting for a login's volume shortly before the login would time out. The initiator can then be redirected to the same portal, which makes it retry at once, whereas some initiators never retry after a timeout.
  */
 final class LoginDeadline {
 
-  /** Most initiators give up after this time, whatever the server allows. */
+  /** Most initiators time out after this time, whatever the server allows. */
   private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
 
   private LoginDeadline() {}

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  */
 final class LoginQueue {
 
-  /** A slower step continues, but gives up its turn: a hung volume must not block all logins. */
+  /** A slower step continues, but releases its slot: a hung volume must not block all logins. */
   static final Duration LONGEST_TURN = Duration.ofSeconds(5);
 
   enum Step {
@@ -78,7 +78,7 @@ final class LoginQueue {
     result
         .whenComplete(
             (value, failure) -> {
-              // Netty cancels no task that has begun, so the turn is passed on once.
+              // Netty cancels no task that has begun, so the slot is released only once.
               if (timer.cancel(false)) {
                 end.run();
               }

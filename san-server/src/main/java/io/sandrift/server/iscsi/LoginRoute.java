@@ -3,7 +3,9 @@ package io.sandrift.server.iscsi;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.server.net.Trace;
 
-/** The routing decision for a login. Its trace id is for the log. */
+/**
+ * The decision on where a login is served: at this server, at another server by a redirect or a relay, or nowhere for now. Its trace id is for the log.
+ */
 public sealed interface LoginRoute {
 
   Trace trace();

@@ -3,9 +3,7 @@ package io.sandrift.server.iscsi;
 import java.time.Duration;
 
 /**
- * How many logins a server works on at a time. Like TCP's congestion window, it grows while they
- * end quickly and shrinks while they are slow, so that many servers share one ZooKeeper without
- * overloading it. Pure; for one thread at a time.
+ * An adaptive limit on the number of logins that a server processes concurrently. Like TCP's congestion window, it grows while logins finish quickly and shrinks while they are slow, so that many servers share one ZooKeeper without overloading it. Does no I/O; for one thread at a time.
  */
 public final class LoginWindow {
   static final int LEAST = 32;
@@ -20,7 +18,7 @@ public final class LoginWindow {
   private int size = LEAST;
   private int taken;
 
-  /** Takes a turn, if one is free. */
+  /** Takes a slot, if one is free. */
   public boolean take() {
     if (taken >= size) {
       return false;
@@ -30,7 +28,7 @@ public final class LoginWindow {
   }
 
   /**
-   * Ends a turn. After the last one the window is small again: the next storm may be the whole
+   * Releases a slot. After the last one the window is small again: the next storm may be the whole
    * cluster's.
    */
   public void giveBack() {

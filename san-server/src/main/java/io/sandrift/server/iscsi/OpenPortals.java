@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** This server's listening portals, with their advertised addresses. Safe for all threads. */
+/**
+ * Tracks the portals on which this server listens, and works out which addresses to advertise to an initiator for them. Safe for all threads.
+ */
 final class OpenPortals {
 
   /**

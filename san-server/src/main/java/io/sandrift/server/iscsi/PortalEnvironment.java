@@ -19,9 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The environment of one connection's login. Offers every target in the directory through every
- * portal, if the guard admits the client and client distribution places it here. Confined to the
- * connection's event loop.
+ * Looks up the target for one connection's login, checks the initiator's access, and asks client distribution which server should serve it. Every presented target is offered through every portal. Confined to the connection's event loop.
  */
 final class PortalEnvironment implements LoginEnvironment {
 
@@ -93,7 +91,7 @@ final class PortalEnvironment implements LoginEnvironment {
   }
 
   /**
-   * A server that is behind may lack a new target, or a new attachment. Both refusals are final.
+   * Whether the cached state is enough to decide. A server whose cache is stale may lack a new target or a new attachment, and initiators take both refusals as final.
    */
   private boolean isSure(LoginQuery query, String name) {
     Target target = directory.find(name);
@@ -136,7 +134,7 @@ final class PortalEnvironment implements LoginEnvironment {
                 isGroupPortal
                     ? distribution.redirect(query, target, reached, host)
                     : distribution.route(query, target, reached, host));
-    // Also when the decision is there at once: a connection can be carried on from one point only.
+    // Also when the decision is there at once: a connection can be relayed only while its login waits for a decision.
     return new TargetLookup.Undecided(decision.thenApply(route -> answer(route, query, target)));
   }
 
@@ -145,7 +143,7 @@ final class PortalEnvironment implements LoginEnvironment {
     return sessionId;
   }
 
-  /** Where the client is: at the other end of the connection, unless a server carries it here. */
+  /** Where the client is: at the other end of the connection, unless another server relays it here. */
   InetAddress client() {
     if (client == null) {
       // Not before the first request: only by then it is known.
@@ -176,7 +174,7 @@ final class PortalEnvironment implements LoginEnvironment {
     return guard.admits(target, initiator, client());
   }
 
-  /** See {@link Host#rights}; to be called once the login has proven what it had to. */
+  /** See {@link Host#rights}; call it after the login has authenticated. */
   Predicate<String> rights(SessionIdentity identity) {
     String initiator = identity.initiatorName();
     String user = identity.user();
@@ -240,7 +238,7 @@ final class PortalEnvironment implements LoginEnvironment {
       required = authentication;
     }
     return authentication == null
-        ? TargetLookup.unavailable("what initiators must prove can't be read; the log says why")
+        ? TargetLookup.unavailable("the volume's CHAP secrets can't be read; the log says why")
         : new TargetLookup.Found(target.portalGroup(portalGroup), target.alias(), authentication);
   }
 }

@@ -40,7 +40,7 @@ public final class PresentedTargets {
     targets.put(target.name(), target);
   }
 
-  /** Presents it no longer; sessions that exist go on until they are dropped. */
+  /** Removes a target. Its existing sessions continue until they are dropped. */
   public void withdraw(String name) {
     targets.remove(name);
   }

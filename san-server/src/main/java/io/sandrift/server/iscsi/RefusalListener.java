@@ -2,7 +2,9 @@ package io.sandrift.server.iscsi;
 
 import java.net.InetAddress;
 
-/** Is notified of refused logins, on their event loops. Must not block. */
+/**
+ * A callback for refused logins. Called on their event loops; must not block.
+ */
 @FunctionalInterface
 public interface RefusalListener {
   /**

@@ -89,7 +89,7 @@ final class SessionRegistry {
     }
   }
 
-  /** The session that a login with this identity takes the place of (clause 6.3.5). */
+  /** The session that a login with this identity reinstates (clause 6.3.5). */
   synchronized @Nullable Session reinstatedBy(SessionIdentity identity) {
     Session found = byTarget.getOrDefault(identity.targetName(), Map.of()).get(identity.nexusId());
     return found != null && found.identity().isReinstatedBy(identity) ? found : null;

@@ -2,12 +2,14 @@ package io.sandrift.server.iscsi;
 
 import io.sandrift.server.iscsi.session.Session;
 
-/** Is notified of sessions other than discovery, on their event loops. Must not block. */
+/**
+ * A callback for the start and the end of normal (not discovery) sessions. Called on their event loops; must not block.
+ */
 public interface SessionWatcher {
 
   /** Called before the session's first command. */
   default void began(Session session) {}
 
-  /** Called when none of its I/O is under way any more. */
+  /** Called when none of its I/O is in flight any more. */
   default void ended(Session session) {}
 }

@@ -51,8 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's iSCSI portals and all that comes in through them. Its methods are safe for all
- * threads.
+ * This server's iSCSI front end. It listens on the portals, accepts connections within the configured limits, and owns all sessions and their event loops. Its methods are safe for all threads.
  */
 public final class TargetServer implements AutoCloseable {
 
@@ -64,7 +63,7 @@ public final class TargetServer implements AutoCloseable {
   /** The longest data segment before anything else is agreed on (RFC 7143 clause 13.12). */
   private static final int LOGIN_SEGMENT_BYTES = 8192;
 
-  /** Data-In waits while more than the upper mark is unsent, and goes on below the lower one. */
+  /** Data-In waits while more than the upper mark is unsent, and resumes below the lower one. */
   private static final WriteBufferWaterMark SEND_MARKS =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
@@ -94,7 +93,7 @@ public final class TargetServer implements AutoCloseable {
   private final ConnectionSlots discoveries;
   private final LoginQueue loginQueue = new LoginQueue();
 
-  /** Addresses of servers that have carried clients here. */
+  /** Addresses of servers that have relayed clients here. */
   private final Set<InetAddress> relays = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isClosing;
@@ -165,8 +164,7 @@ public final class TargetServer implements AutoCloseable {
   /**
    * Begins to listen.
    *
-   * @param told where initiators reach this portal, from behind whatever forwards or balances
-   *     connections; null where they reach it as it is
+   * @param told the advertised address, if initiators connect through port forwarding or a load balancer; null if they connect directly
    * @return the address that it listens on, with the port that the system chose if {@code address}
    *     has port 0
    * @throws IOException when it can't, with a message that says why and what to do
@@ -216,12 +214,12 @@ public final class TargetServer implements AutoCloseable {
     return portalGroup;
   }
 
-  /** Has clients distributed over servers from now on; before, they are served here. */
+  /** Sets how clients are distributed over the servers. Until then, all are served here. */
   public void distributeBy(ClientDistribution clientDistribution) {
     distribution = clientDistribution;
   }
 
-  /** Tells of each login that is refused from now on. */
+  /** Sets the listener for refused logins. */
   public void tellOfRefusals(RefusalListener listener) {
     refusals = listener;
   }
@@ -247,7 +245,7 @@ public final class TargetServer implements AutoCloseable {
 
   /**
    * Ends all sessions of a target, such as one that is being deleted; completes when none of their
-   * I/O is under way.
+   * I/O is in flight.
    */
   public CompletableFuture<Void> dropSessions(String targetName, String reason) {
     return CompletableFuture.allOf(
@@ -327,7 +325,7 @@ public final class TargetServer implements AutoCloseable {
     return relays.contains(address) || proxies.test(address);
   }
 
-  /** Remembers where a connection came from whose client is elsewhere. */
+  /** Records the address of a server that relays clients here. */
   void carriedBy(InetAddress relay) {
     relays.add(relay);
   }
@@ -336,7 +334,7 @@ public final class TargetServer implements AutoCloseable {
     return limits.unfinishedLoginsBeside(sessions.size());
   }
 
-  /** Places for unfinished logins with long texts. */
+  /** Slots for unfinished logins with long texts. */
   ConnectionSlots longLogins() {
     return longLogins;
   }
@@ -345,7 +343,7 @@ public final class TargetServer implements AutoCloseable {
     return loginQueue;
   }
 
-  /** Places for discovery sessions. */
+  /** Slots for discovery sessions. */
   ConnectionSlots discoveries() {
     return discoveries;
   }
@@ -404,8 +402,7 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /**
-   * The targets that the initiator may see, each at the portal that the initiator has found: that
-   * one it can reach. Those with several paths are at all portals that it may reach.
+   * The targets that the initiator may see, each listed at the portal that it has connected to, since that one is known to be reachable. Multipath targets are listed at all portals that it may reach.
    */
   private List<TargetDirectory.Entry> listing(
       Channel channel, InetAddress from, IscsiName initiator) {

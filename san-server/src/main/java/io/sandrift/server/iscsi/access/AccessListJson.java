@@ -11,7 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** An {@link AccessList} as its znode holds it. */
+/**
+ * Converts an {@link AccessList} to and from the JSON that is stored in its znode.
+ */
 final class AccessListJson {
   private static final int FORMAT = 1;
 

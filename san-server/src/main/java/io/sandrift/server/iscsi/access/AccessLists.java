@@ -46,9 +46,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The access lists of all volumes: {@code /sandrift/access/<volume id>} in ZooKeeper, changed by
- * compare-and-set, and a copy in memory, from which logins are judged without waiting, also while
- * ZooKeeper is away. Safe for all threads; changes block on ZooKeeper.
+ * Stores the access lists of all volumes, and decides from them who may log in and how they must authenticate.
+ *
+ * <p>Each list is at {@code /sandrift/access/<volume id>} in ZooKeeper, and is changed by compare-and-set. Logins are checked against a copy in memory, without waiting, even while ZooKeeper is unreachable. Safe for all threads; changes block on ZooKeeper.
  */
 public final class AccessLists implements AutoCloseable {
 
@@ -73,7 +73,7 @@ public final class AccessLists implements AutoCloseable {
   /**
    * @param zookeeper started by the caller, and closed by it after this
    * @param clusterSecret a secret shared only by the servers
-   * @param isOpen whether a volume without a list is everybody's
+   * @param isOpen whether a volume without a list is open to all initiators
    */
   public AccessLists(CuratorFramework zookeeper, byte[] clusterSecret, boolean isOpen) {
     this.zookeeper = Objects.requireNonNull(zookeeper);
@@ -93,7 +93,7 @@ public final class AccessLists implements AutoCloseable {
   }
 
   /**
-   * Reads all lists, and follows them from then on. Initiators that are refused give up, so the
+   * Reads all lists, and follows them from then on. Initiators that are refused don't retry, so the
    * portals open only after this.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
@@ -111,7 +111,7 @@ public final class AccessLists implements AutoCloseable {
     watch.catchUp(CATCH_UP_LIMIT);
   }
 
-  /** Completes when all earlier changes have been read. Doesn't block, and has no limit. */
+  /** Completes when all earlier changes have been read. Doesn't block, and has no timeout. */
   public CompletableFuture<Void> caughtUp() {
     return watch.catchUpWith(ROOT);
   }
@@ -125,7 +125,7 @@ public final class AccessLists implements AutoCloseable {
     watch.reread(ROOT + "/" + volume, CATCH_UP_LIMIT);
   }
 
-  /** The volume's list, or what holds for a volume without one. */
+  /** The volume's list, or the default for a volume without one. */
   public AccessList of(VolumeId volume) {
     return lists.getOrDefault(volume, unlisted);
   }
@@ -219,7 +219,7 @@ public final class AccessLists implements AutoCloseable {
     }
   }
 
-  /** Has a volume made in one transaction with a list that admits everybody, or nobody. */
+  /** Creates a volume in one transaction with an access list that admits everybody, or nobody. */
   public VolumeCatalog.Creation createWithList(
       boolean isOpen, Function<SideRecords, VolumeCatalog.Creation> making) {
     byte[] list = AccessListJson.encode(AccessList.CLOSED.opened(isOpen));
@@ -253,7 +253,7 @@ public final class AccessLists implements AutoCloseable {
    * Sets or removes a CHAP user of the volume's initiators, or the target's own name.
    *
    * @param secret null to remove it
-   * @param isTarget whether it is what the target proves itself with
+   * @param isTarget whether these are the target's credentials for mutual CHAP
    * @throws IllegalArgumentException if the secret can't be used
    */
   public AccessList chap(VolumeId volume, String name, @Nullable String secret, boolean isTarget) {
@@ -273,7 +273,7 @@ public final class AccessLists implements AutoCloseable {
    * Sets a CHAP user of the volume's initiators, and who may be that user.
    *
    * @param secret null to leave it as it is
-   * @param initiators those alone; empty for all
+   * @param initiators the only initiators that may authenticate as the user; empty for all
    * @throws IllegalArgumentException if the secret can't be used, or there is neither a secret nor
    *     such a user
    */
@@ -370,7 +370,7 @@ public final class AccessLists implements AutoCloseable {
     return cipher.seal(secret, purpose(volume, name, isTarget));
   }
 
-  /** The volume was deleted. */
+  /** Removes the access list of a deleted volume. */
   public void remove(VolumeId volume) {
     table.delete(volume.toString());
     lists.remove(volume);

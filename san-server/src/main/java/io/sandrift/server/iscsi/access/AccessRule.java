@@ -5,9 +5,9 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The initiators that a rule matches, and whether it allows them. An omitted criterion matches all.
+ * One allow or deny rule of a volume's access list. It matches initiators by name and by source network; an omitted criterion matches all.
  *
- * @param isAllowed false for a rule that keeps out, which is stronger than one that lets in
+ * @param isAllowed false for a deny rule, which overrides allow rules
  * @param initiator an {@link InitiatorPattern}; empty for every name
  * @param network where the connection comes from; empty for everywhere
  */

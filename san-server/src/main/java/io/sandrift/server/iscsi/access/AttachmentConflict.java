@@ -1,6 +1,8 @@
 package io.sandrift.server.iscsi.access;
 
-/** A host can't be attached, because of an attachment that exists. */
+/**
+ * Thrown when a host can't be attached to a volume, because that conflicts with an existing attachment.
+ */
 public final class AttachmentConflict extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -4,13 +4,12 @@ import io.sandrift.volume.catalog.VolumeName;
 import java.time.Instant;
 
 /**
- * Says that an import has begun to write a volume, and hasn't ended.
+ * A record that marks a volume as incomplete, because an import has begun to write it and hasn't finished.
  *
  * @param id tells this import from a later one
  * @param source what is imported, for people to read
  * @param initiator the normalised name under which the importing command may log in
- * @param lineageNumber of the volume's lineage when the import began; snapshots up to this number
- *     have nothing of it
+ * @param lineageNumber the number of the volume's lineage when the import began; snapshots up to this number contain none of the imported data
  */
 public record ImportMark(
     String id,
@@ -20,7 +19,7 @@ public record ImportMark(
     String initiator,
     long lineageNumber) {
 
-  /** This mark in the place of one whose import didn't end: the volume is incomplete since then. */
+  /** Returns this mark as the replacement for that of an unfinished import. The volume has been incomplete since the earlier import began. */
   public ImportMark after(ImportMark earlier) {
     return new ImportMark(id, volume, source, began, initiator, earlier.lineageNumber);
   }

@@ -18,9 +18,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * The marks of incomplete volumes: {@code /sandrift/imports/<volume id>} in ZooKeeper, and a copy
- * in memory by which logins are judged. A mark outlives the command that made it. Safe for all
- * threads; methods that ask ZooKeeper block, and throw {@link CatalogException}.
+ * Stores which volumes have an unfinished import, so that hosts can be kept away from their incomplete data. Each {@link ImportMark} is at {@code /sandrift/imports/<volume id>} in ZooKeeper, and logins are checked against a copy in memory. A mark outlives the command that made it.
+ *
+ * <p>Safe for all threads; methods that ask ZooKeeper block, and throw {@link CatalogException}.
  */
 public final class ImportMarks implements AutoCloseable {
 
@@ -68,7 +68,7 @@ public final class ImportMarks implements AutoCloseable {
     return table.update(volume.toString(), change);
   }
 
-  /** Gives an import up if its volume was rolled back to a snapshot from before it. */
+  /** Removes an import's mark if its volume was rolled back to a snapshot from before it. */
   public void rolledBack(VolumeId volume, long snapshotNumber) {
     update(volume, mark -> mark.filter(its -> its.lineageNumber() < snapshotNumber));
   }
@@ -86,7 +86,7 @@ public final class ImportMarks implements AutoCloseable {
             .put("lineageNumber", mark.lineageNumber()));
   }
 
-  /** Any format is read, and damage too: a mark that is ignored would open its volume. */
+  /** Accepts any format version, and even a damaged record: ignoring a mark would open its volume to hosts. */
   private static ImportMark decode(ChildData znode) {
     try {
       return decode(Json.MAPPER.readTree(znode.getData()));

@@ -8,8 +8,7 @@ import java.security.SecureRandom;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * A random value in ZooKeeper, from which the key of the passes is derived together with the
- * cluster's secret. Once it is replaced, whoever has stolen that secret can make no pass.
+ * A random salt in ZooKeeper from which, together with the cluster's secret, the key for {@link CopyPass} credentials is derived. Replacing it invalidates all passes, and someone who has stolen only the cluster's secret can then create none.
  */
 public final class PassSalt {
 

@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What an initiator has to prove before it may log in. */
+/**
+ * The authentication that a target requires of an initiator at login: none, CHAP, or CHAP only if the initiator insists on it.
+ */
 public sealed interface Authentication {
 
-  /** Nothing. */
+  /** No authentication is required. */
   record NotRequired() implements Authentication {}
 
   /**
-   * That it knows a secret.
+   * The initiator must authenticate with CHAP.
    *
    * @param initiators the names and secrets, one of which it must prove; at least one. A name may
-   *     have several secrets, while one follows another
-   * @param target what this target proves in turn, to an initiator that asks; null when it can't
-   * @param tied which initiators may use a name: those that one of its patterns is for; a name that
-   *     isn't here, every initiator
+   *     have several secrets, while a secret is being rotated
+   * @param target the target's credentials for mutual CHAP; null if it has none
+   * @param tied the initiator patterns that each CHAP name is restricted to; a name without an entry is unrestricted
    */
   record Chap(
       List<ChapCredentials> initiators,
@@ -97,7 +98,7 @@ public sealed interface Authentication {
   /**
    * No authentication is required, but an initiator that insists on CHAP must pass it.
    *
-   * @param users where a proof of some name can be looked up
+   * @param users looks up the credentials for a CHAP name
    */
   record Voluntary(ChapUsers users) implements Authentication {}
 

@@ -71,7 +71,7 @@ final class Authenticator {
     return user;
   }
 
-  /** Whether the initiator has chosen a method, and an exchange is under way. */
+  /** Whether the initiator has chosen a method, and an exchange is in progress. */
   boolean isUnderWay() {
     return progress == Progress.CHOSEN || progress == Progress.CHALLENGED;
   }
@@ -80,7 +80,7 @@ final class Authenticator {
    * Takes the security keys of a text.
    *
    * @param reply where the answers are added
-   * @return why the login fails, or null when it goes on
+   * @return why the login fails, or null if it continues
    * @throws MalformedTextException when a value is not what its key takes
    */
   @Nullable LoginRefusal receive(TextPairs text, TextPairs.Builder reply)

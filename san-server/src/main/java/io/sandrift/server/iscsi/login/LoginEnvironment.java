@@ -1,6 +1,8 @@
 package io.sandrift.server.iscsi.login;
 
-/** What the login phase asks the rest of the server. */
+/**
+ * The interface through which a login looks up its target: whether it exists, which server serves it, and which authentication it requires.
+ */
 public interface LoginEnvironment {
 
   /**

@@ -210,7 +210,7 @@ public final class LoginPhase {
   }
 
   /**
-   * Goes on after {@link LoginStep.Waiting}.
+   * Continues after {@link LoginStep.Waiting}.
    *
    * @param lookup a redirection, a refusal, or that the target is here
    */

@@ -4,7 +4,9 @@ import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.iscsi.text.TargetAddress;
 import java.util.List;
 
-/** The targets that an initiator may see. */
+/**
+ * Lists the targets that an initiator may see, for SendTargets discovery.
+ */
 public interface TargetDirectory {
 
   /**

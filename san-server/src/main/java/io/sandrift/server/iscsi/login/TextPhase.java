@@ -38,7 +38,7 @@ public final class TextPhase {
   /** Response text that didn't fit into a response yet. */
   private ByteBuf unsent = Unpooled.EMPTY_BUFFER;
 
-  /** The tag that the open exchange goes on with; the reserved tag when none is open. */
+  /** The tag with which the open exchange continues; the reserved tag when none is open. */
   private int openTag = BasicHeader.RESERVED_TAG;
 
   private int openTask = BasicHeader.RESERVED_TAG;
@@ -88,7 +88,7 @@ public final class TextPhase {
       openTask = request.initiatorTaskTag();
     } else if (request.targetTransferTag() != openTag || request.initiatorTaskTag() != openTask) {
       return refuse(
-          "a text request goes on with target transfer tag 0x%08x, which is not open"
+          "a text request continues with target transfer tag 0x%08x, which is not open"
               .formatted(request.targetTransferTag()));
     }
     received.add(request.data());

@@ -2,15 +2,17 @@ package io.sandrift.server.iscsi.login;
 
 import io.netty.buffer.ByteBuf;
 
-/** What to do after a text request. */
+/**
+ * Tells the session how to answer an iSCSI text request: with a text response, or with a Reject.
+ */
 public sealed interface TextStep {
 
   /**
    * Send a text response with these fields.
    *
    * @param last the F bit: the exchange is over
-   * @param more the C bit: the text goes on in the next response
-   * @param targetTransferTag for the initiator to go on with, or the reserved tag when it is over
+   * @param more the C bit: the text continues in the next response
+   * @param targetTransferTag for the initiator to continue with, or the reserved tag when it is over
    * @param data owned by the caller
    */
   record Reply(boolean last, boolean more, int targetTransferTag, ByteBuf data)

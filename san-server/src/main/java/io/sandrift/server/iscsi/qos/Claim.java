@@ -3,9 +3,9 @@ package io.sandrift.server.iscsi.qos;
 import java.util.Objects;
 
 /**
- * One server's demand for both limits of a volume. Goes between servers as JSON.
+ * One server's report of its demand for a volume's IOPS and throughput limits. Sent between servers as JSON.
  *
- * @param limitsHash tells claims from before a change of the limits from those after it
+ * @param limitsHash distinguishes reports from before a change of the limits from those after it
  */
 record Claim(int limitsHash, Demand commands, Demand bytes) {
 

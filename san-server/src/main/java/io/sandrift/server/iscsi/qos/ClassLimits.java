@@ -18,8 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The limits of service classes: {@code /sandrift/limits/<class>} in ZooKeeper, and a copy in
- * memory that applies while ZooKeeper is unreachable. Safe for all threads.
+ * Stores the QoS limits of service classes, which apply to volumes that don't set their own. They are at {@code /sandrift/limits/<class>} in ZooKeeper, and a copy in memory applies while ZooKeeper is unreachable. Safe for all threads.
  */
 public final class ClassLimits implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClassLimits.class);
@@ -98,7 +97,7 @@ public final class ClassLimits implements AutoCloseable {
       throw e;
     } catch (IOException | IllegalArgumentException e) {
       LOG.warn(
-          "{} is damaged; set it anew with 'sandrift volume limit --service-class'",
+          "{} is damaged; set it again with 'sandrift volume limit --service-class'",
           znode.getPath());
       return null;
     }

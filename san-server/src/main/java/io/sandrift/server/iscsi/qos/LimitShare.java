@@ -4,13 +4,9 @@ import io.sandrift.volume.catalog.Burst;
 import java.util.List;
 
 /**
- * Works out this server's part of one limit, round by round. Pure; not thread-safe. All rates are
- * parts of the limit.
+ * Computes this server's share of one cluster-wide QoS limit of a volume, once per interval. All rates are fractions of the limit. Does no I/O; not thread-safe.
  *
- * <p>Parts are max-min fair: a server that needs less than an equal part leaves the rest to the
- * others. They rest on the last round's demand, so together they can be too much or too little.
- * Each server therefore counts what all have used beyond the limit, and corrects the total by that.
- * A burst is an excess that is allowed.
+ * <p>Shares are max-min fair: a server that needs less than an equal share leaves the rest to the others. They are based on the last interval's demand, so their sum can be too high or too low. Each server therefore counts what all have used beyond the limit, and corrects the total by that. A burst is an excess that is allowed.
  */
 final class LimitShare {
 
@@ -62,7 +58,7 @@ final class LimitShare {
     excess = Math.max(excess, other.excessSeconds());
   }
 
-  /** Ends a round, and sets the bucket's rate for the next. */
+  /** Ends an interval, and sets the bucket's rate for the next. */
   void turn(List<Demand> others, long now) {
     double seconds = Math.max(1, now - roundNanos) / 1e9;
     double usedNow = bucket.used(now);

@@ -12,11 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Holds this server's sessions of one volume to their part of its limits. Safe for all threads; has
- * no thread or timer of its own.
+ * The rate limiter for one volume at this server: it throttles the volume's sessions to this server's share of the IOPS and throughput limits. Safe for all threads; has no thread or timer of its own.
  *
- * <p>It rests until a command comes. Then it asks for {@linkplain #turn rounds}, until the volume
- * has been idle here for a while.
+ * <p>It is inactive until a command arrives. Then it asks for {@linkplain #turn periodic updates} of its share, until the volume has been idle here for a while.
  */
 final class Limiter {
 
@@ -64,7 +62,7 @@ final class Limiter {
     this.bytes = new LimitShare(limits.burst(), clock.getAsLong());
   }
 
-  /** For one more session. */
+  /** Adds a session, and returns its throttle. */
   synchronized Throttle join() {
     sessions++;
     return new SessionThrottle();
@@ -102,7 +100,7 @@ final class Limiter {
     }
   }
 
-  /** Ends a round; returns whether it needs another. */
+  /** Ends an interval and recomputes the shares; returns whether further updates are needed. */
   synchronized boolean turn() {
     long now = clock.getAsLong();
     others.values().removeIf(heard -> now - heard.nanos() > CLAIM_NANOS);

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** This server's sessions of one volume or published snapshot. Safe for all threads. */
+/**
+ * The QoS state of one volume or published snapshot at this server: its sessions, its limiter, and its measured traffic. Safe for all threads.
+ */
 final class MountedVolume {
 
   /**
@@ -124,7 +126,7 @@ final class MountedVolume {
     return sum;
   }
 
-  /** The commands that are under way, without those that a limit holds. */
+  /** The commands that are in flight, without those that a limit holds. */
   synchronized int underWay() {
     return sessions.keySet().stream().mapToInt(session -> session.counters().underWay()).sum();
   }

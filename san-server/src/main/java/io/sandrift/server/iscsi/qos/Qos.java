@@ -23,12 +23,9 @@ import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The volumes that have sessions at this server: applies their limits, and measures their use. It
- * keeps nothing of other volumes, and has a timer only while a limited volume is in use. Safe for
- * all threads; never blocks.
+ * Enforces the IOPS and throughput limits of the volumes that have sessions at this server, and measures their traffic. It keeps no state for other volumes, and has a timer only while a limited volume is in use. Safe for all threads; never blocks.
  *
- * <p>Volumes are known here by the last part of their targets, which a rename leaves alone. A
- * published snapshot, {@code db:monday}, counts apart from its volume, with the same maximums.
+ * <p>Volumes are identified here by the last part of their target names, which a rename doesn't change. A published snapshot, such as {@code db:monday}, is counted separately from its volume, with the same maximums.
  */
 public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable {
 
@@ -186,7 +183,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
         limitsOf(target), loweredFor(nameOf(target)).map(NeighbourLimit::maxIops).orElse(0));
   }
 
-  /** Replaces the temporary limits that keep other volumes' minimums. */
+  /** Replaces the temporary limits that protect other volumes' minimum IOPS. */
   public void lower(List<NeighbourLimit> limits) {
     if (!limits.equals(lowered)) {
       lowered = List.copyOf(limits);

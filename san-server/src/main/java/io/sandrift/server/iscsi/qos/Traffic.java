@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.iscsi.session.SessionCounters;
 
 /**
- * What sessions have done: in all, or {@linkplain #per in a second}.
+ * The I/O statistics of some sessions, as totals or as {@linkplain #per rates per second}.
  *
  * @param commands that were answered
  * @param busySeconds the time that those took, without waiting for a limit
  * @param heldSeconds the time that commands waited for a limit
- * @param hostDepths the sum, over the commands, of how many their host had under way
+ * @param hostDepths the sum, over the commands, of how many their host had in flight
  */
 public record Traffic(
     double commands, double bytes, double busySeconds, double heldSeconds, double hostDepths) {
@@ -54,7 +54,7 @@ public record Traffic(
         hostDepths / seconds);
   }
 
-  /** How many commands a host keeps under way, on average. */
+  /** How many commands a host keeps in flight, on average. */
   public double queueDepth() {
     return commands == 0 ? 0 : hostDepths / commands;
   }

@@ -1,9 +1,7 @@
 /**
- * Limits of volumes, and their measured usage. Commands and bytes count at the servers that serve a
- * volume's sessions; these share the limit by demand, without a coordinator.
+ * Quality of service: enforces volumes' IOPS and throughput limits, and measures their traffic. Commands and bytes are counted at the servers that have a volume's sessions. These servers divide the limit by demand, without a coordinator.
  *
- * <p>Called by sessions on their event loops, and by the admin API. Its own work runs on the thread
- * {@code qos}.
+ * <p>Called by sessions on their event loops, and by the admin API. Its own work runs on the thread {@code qos}.
  */
 @NullMarked
 package io.sandrift.server.iscsi.qos;

@@ -1,18 +1,15 @@
 package io.sandrift.server.iscsi.session;
 
 /**
- * Measures how long answers and commands travel, from the ExpStatSN that each command carries. That
- * needs no ping, which some initiators can't handle.
+ * Estimates a session's round-trip time to its host from the ExpStatSN that each command carries. That needs no ping, which some initiators can't handle.
  *
- * <p>One answer at a time is followed. A command that doesn't acknowledge it left the host before
- * the answer arrived there. So the answer's age at the last such command is a lower bound of the
- * round trip, and includes no time in which the host had nothing to send.
+ * <p>One response at a time is tracked. A command that doesn't acknowledge it left the host before the response arrived there. So the response's age at the last such command is a lower bound of the round trip, and includes no time in which the host had nothing to send.
  *
  * <p>Written by the session's event loop; any thread may read the totals.
  */
 public final class AnswerEcho {
 
-  /** An answer is followed this often at most, which keeps the cost per command to a comparison. */
+  /** The minimum time between tracked responses, which keeps the cost per command to a comparison. */
   private static final long PAUSE_NANOS = 5_000_000;
 
   private boolean isFollowing;
@@ -21,7 +18,7 @@ public final class AnswerEcho {
   private long ageNanos;
   private volatile Totals totals = new Totals(0, 0);
 
-  /** The number of followed answers, and the sum of their round trips. */
+  /** The number of tracked responses, and the sum of their round trips. */
   public record Totals(long count, long nanos) {}
 
   AnswerEcho(long nowNanos) {

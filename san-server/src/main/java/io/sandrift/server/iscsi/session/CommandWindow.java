@@ -7,11 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order and the number of a session's commands (RFC 7143 clause 4.2.2.1): which CmdSN is next,
- * and how far ahead the initiator may go. Confined to the session's event loop.
+ * A session's iSCSI command window (RFC 7143 clause 4.2.2.1). It puts commands in CmdSN order, and limits how far ahead the initiator may send. Confined to the session's event loop.
  *
- * <p>The window closes as tasks pile up and opens as they end; its upper end never moves back, as
- * the clause demands.
+ * <p>The window closes as tasks pile up and opens as they end; its upper end never moves back, as the clause demands.
  */
 final class CommandWindow {
 
@@ -32,7 +30,7 @@ final class CommandWindow {
 
   /**
    * @param expCmdSn the first command's number
-   * @param depth how many commands may be under way at once, 1 to 65535
+   * @param depth how many commands may be in flight at once, 1 to 65535
    */
   CommandWindow(int expCmdSn, int depth) {
     this.expCmdSn = expCmdSn;
@@ -89,7 +87,7 @@ final class CommandWindow {
     }
   }
 
-  /** Leaves room for at most so many commands. Only before the initiator is told of the window. */
+  /** Shrinks the window to at most this many commands. Only before the initiator is told of the window. */
   void narrow(int commands) {
     maxCmdSn = expCmdSn + Math.min(commands - 1, maxCmdSn - expCmdSn);
   }

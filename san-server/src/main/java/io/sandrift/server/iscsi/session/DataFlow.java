@@ -9,20 +9,17 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says when a session's data may come and go, so that it keeps to its {@linkplain DataShare share}
- * of the server's memory. Confined to the session's event loop.
+ * Flow control for one session's data: it keeps the session within its {@linkplain DataShare share} of the server's memory budget. Confined to the session's event loop.
  *
  * <ul>
- *   <li>Reads and R2Ts start only when there is room. Until then the task waits here.
- *   <li>Unsolicited data are limited by the command window, which is sized by the mean amount per
- *       command.
- *   <li>If too much arrives anyway, reading pauses briefly so that the store can catch up. Then it
- *       resumes, since pings must be answered, and commands without room get TASK SET FULL.
+ *   <li>Reads and R2Ts start only when the share has free memory. Until then the task waits here.
+ *   <li>Unsolicited data are limited by the command window, which is sized by the mean amount per command.
+ *   <li>If too much arrives anyway, reading from the socket pauses briefly so that the store can catch up. Then it resumes, since pings must be answered, and commands whose data don't fit get TASK SET FULL.
  * </ul>
  */
 final class DataFlow {
 
-  /** Interval of checks for room that other sessions have freed. */
+  /** Interval of checks for memory that other sessions have freed. */
   private static final long LOOK_MILLIS = 50;
 
   /**
@@ -40,10 +37,10 @@ final class DataFlow {
   private final Transmitter transmitter;
   private final int depth;
 
-  /** Tasks that wait for room, oldest first. */
+  /** Tasks that wait for memory, oldest first. */
   private final Set<Task> waiting = new LinkedHashSet<>();
 
-  /** Tasks that wait for the channel, the oldest first: one read ends before the next goes on. */
+  /** Tasks that wait for the channel, the oldest first: one read ends before the next continues. */
   private final Set<Task> stalled = new LinkedHashSet<>();
 
   private boolean isResumeDue;
@@ -56,7 +53,7 @@ final class DataFlow {
   private boolean isCongested;
 
   /**
-   * @param depth how many commands may be under way at once
+   * @param depth how many commands may be in flight at once
    */
   DataFlow(Channel channel, DataShare share, Digests digests, int depth) {
     this.channel = channel;
@@ -78,7 +75,7 @@ final class DataFlow {
     return room;
   }
 
-  /** Whether the channel takes a task's data now. If not, the task is told to go on later. */
+  /** Whether the channel takes a task's data now. If not, the task is resumed later. */
   boolean maySend(Task task) {
     if (transmitter.isWritable()) {
       return true;
@@ -87,7 +84,7 @@ final class DataFlow {
     return false;
   }
 
-  /** Lets stalled tasks go on, as far as the channel takes their data. */
+  /** Resumes stalled tasks, as far as the channel takes their data. */
   void resumeSoon() {
     if (!stalled.isEmpty() && !isResumeDue && transmitter.isWritable()) {
       isResumeDue = true;
@@ -141,7 +138,7 @@ final class DataFlow {
     }
   }
 
-  /** Polls, because other sessions free room without telling this one. */
+  /** Polls, because other sessions free memory without telling this one. */
   private void lookLater() {
     if (!isLookScheduled) {
       isLookScheduled = true;
@@ -182,7 +179,7 @@ final class DataFlow {
     usualUnasked += (unasked - usualUnasked) / SMOOTHING;
   }
 
-  /** How many commands there is room for beside those under way. */
+  /** How many more commands fit in the share, besides those in flight. */
   int commands(int underWay) {
     int most = Math.max(0, depth - underWay);
     if (usualUnasked == 0) {

@@ -69,7 +69,7 @@ final class DataInTransfer {
     return new DataInTransfer(task, new Execution.SendData(data.readableBytes(), source), data);
   }
 
-  /** Ends the transfer. Reads in flight still free their room when they complete. */
+  /** Ends the transfer. Reads in flight still release their buffers when they complete. */
   void close() {
     dropAhead();
     held.release();
@@ -92,8 +92,7 @@ final class DataInTransfer {
   }
 
   /**
-   * Goes on until all is sent, the channel is full, enough was asked for ahead, or there is no room
-   * for more data in flight.
+   * Reads and sends until everything is sent, the channel is full, the read-ahead limit is reached, or the session's memory share is used up.
    */
   void pump() {
     if (task.isOver()) {

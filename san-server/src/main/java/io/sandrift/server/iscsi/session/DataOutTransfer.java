@@ -22,7 +22,7 @@ import java.util.Queue;
  * DataPDUInOrder and DataSequenceInOrder are both Yes. Data out of order end the command (clause
  * 11.4.7.2), not the session.
  *
- * <p>Data are asked for when there is room for them in the session's {@link DataFlow}, where they
+ * <p>Data are solicited when there is memory for them in the session's {@link DataFlow}, where they
  * count from then until the store has taken them.
  */
 final class DataOutTransfer {
@@ -116,7 +116,7 @@ final class DataOutTransfer {
     goOn();
   }
 
-  /** Frees the room of open R2Ts, and discards the sink unless it has answered. */
+  /** Frees the memory reserved for outstanding R2Ts, and discards the sink unless it has answered. */
   void close() {
     session.flow().giveBack(awaited);
     await(-awaited);

@@ -21,7 +21,7 @@ final class FairShare {
   /** A limit that grows to this ends. */
   private static final int UNLIMITED = 32;
 
-  /** How often a waiting command asks for its turn. */
+  /** How often a waiting command checks whether it may start. */
   private static final long POLL_NANOS = Duration.ofMillis(25).toNanos();
 
   /** How many commands may wait here. The others wait at the host. */

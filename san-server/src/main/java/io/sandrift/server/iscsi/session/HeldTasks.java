@@ -8,17 +8,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The reads and writes of a session that wait for their volume's limit or their {@link FairShare},
- * oldest first. Confined to the session's event loop.
+ * The queue of a session's throttled reads and writes, which wait for their volume's QoS limit or their {@link FairShare}, oldest first. Confined to the session's event loop.
  *
- * <p>The queue is kept short by the command window. The rest waits at the host, where it takes no
- * memory of ours and runs into no command timeout. The connection is still read, so pings, task
- * management and all other commands pass.
+ * <p>The command window keeps the queue short. Further commands wait at the host, where they take none of this server's memory and run into no command timeout. The connection is still read, so pings, task management and all other commands pass.
  */
 final class HeldTasks {
 
   /**
-   * After this a command starts whatever the limit says: Linux gives up after 30 s. It can happen
+   * After this a command starts whatever the limit says: Linux times out after 30 s. It can happen
    * because an open window can't be taken back, as when a low limit is set under a deep queue.
    */
   static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
@@ -33,7 +30,7 @@ final class HeldTasks {
   private final Throttle throttle;
   private final Deque<Task> queue = new ArrayDeque<>();
 
-  /** The last command's size, and how much of it came unasked; the next ones are likely alike. */
+  /** The last command's size, and how much of it was unsolicited; the next ones are likely alike. */
   private long lastBytes;
 
   private long lastUnasked;
@@ -85,7 +82,7 @@ final class HeldTasks {
     return (kind == CommandKind.READ || kind == CommandKind.WRITE) && !isHeartbeat(task);
   }
 
-  /** VMFS locks and beats with COMPARE AND WRITE of one block, and gives that only 8 s. */
+  /** VMFS uses a one-block COMPARE AND WRITE for locks and heartbeats, and allows it only 8 s. */
   private static boolean isHeartbeat(Task task) {
     return task.command.operationCode() == COMPARE_AND_WRITE && task.command.cdb()[13] == 1;
   }

@@ -11,17 +11,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time until which a host can't have given up its connection. Hosts wait at least 15 s for a
- * silent server before they send their writes another way.
+ * Tracks the time until which a host is certain not to have abandoned its connection. Writes may begin only before then, so that a delayed write can't overwrite what the host has since written through another path. Hosts wait at least 15 s for a silent server before they fail over.
  *
- * <p>While the host is heard at least every {@link #TERM}, what arrives is at most that old, and
- * extends the lease by another term. After a longer silence, what arrives may have waited for any
- * time, in the network or in this server's socket. It extends nothing, and the host is pinged
- * before the next write.
+ * <p>While data arrive from the host at least every {@link #TERM}, they are at most that old, and extend the lease by another term. After a longer silence, arriving data may have waited for any time, in the network or in this server's socket. They don't extend the lease, and the host is pinged before the next write.
  *
- * <p>A ping breaks some simple initiators. They have one path, and log in again under the same
- * ISID, which fences their old session. So unless a host has several paths or sends pings itself,
- * it is enough that its connection stays open for a moment.
+ * <p>A ping breaks some simple initiators. They have one path, and log in again under the same ISID, which fences their old session. So unless a host has several paths or sends pings itself, it is enough that its connection stays open for a moment.
  *
  * <p>Confined to the connection's event loop, except where a method says otherwise.
  */
@@ -92,7 +86,7 @@ public final class HostLease {
     return hasEnded;
   }
 
-  /** Begins a renewal, unless one is under way. From any thread. */
+  /** Begins a renewal, unless one is in progress. From any thread. */
   public void renew() {
     if (isRenewing.compareAndSet(false, true)) {
       try {
@@ -152,7 +146,7 @@ public final class HostLease {
     }
   }
 
-  /** The answer may have waited too, so the term counts from the question. */
+  /** The answer may have waited too, so the term counts from the start of the renewal. */
   private void confirm(Renewal begun) {
     long expiry = begun.beganNanos() + TERM.toNanos();
     if (expiry - expiryNanos > 0) {

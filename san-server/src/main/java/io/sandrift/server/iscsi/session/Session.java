@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A session in its full feature phase, with its one connection (MaxConnections is 1). All but the
+ * An iSCSI session in its full feature phase, with its one connection (MaxConnections is 1). It orders the initiator's PDUs, runs its SCSI commands as tasks, and sends the responses. All but the
  * methods that say otherwise are confined to the connection's event loop.
  *
  * <pre>
@@ -88,7 +88,7 @@ public final class Session {
   private final TextPhase text;
   private final TaskSet tasks = new TaskSet();
 
-  /** Aborted tasks, as long as I/O of them is under way. */
+  /** Aborted tasks, as long as they have I/O in flight. */
   private final Set<Task> aborted = new HashSet<>();
 
   private final TaskManagement management = new TaskManagement(this, tasks);
@@ -160,7 +160,7 @@ public final class Session {
     }
   }
 
-  /** Has reads and writes wait for a throttle from now on, or for none; from any thread. */
+  /** Sets the throttle for reads and writes, or removes it if null. From any thread. */
   public void limitBy(@Nullable Throttle throttle) {
     if (!eventLoop().inEventLoop()) {
       eventLoop().execute(() -> limitBy(throttle));
@@ -240,12 +240,12 @@ public final class Session {
     return channel;
   }
 
-  /** Says that another server carries the connection, and where its client is. */
+  /** Records the real client address of a connection that another server relays. */
   public void carriedFor(InetAddress itsClient) {
     client = itsClient;
   }
 
-  /** Where the client is, with its port unless another server carries the connection. */
+  /** Where the client is, with its port unless another server relays the connection. */
   public String client() {
     InetAddress carried = client;
     return carried == null
@@ -270,14 +270,14 @@ public final class Session {
   }
 
   /**
-   * Completes when the session is closed and none of its I/O is under way: nothing of it can reach
+   * Completes when the session is closed and none of its I/O is in flight: nothing of it can reach
    * a volume any more.
    */
   public CompletableFuture<Void> whenEnded() {
     return ended;
   }
 
-  /** Ends the session without a word, from any thread. */
+  /** Ends the session without notifying the initiator, from any thread. */
   public CompletableFuture<Void> drop(String reason) {
     eventLoop().execute(() -> close(reason));
     return ended;
@@ -333,7 +333,7 @@ public final class Session {
     transmitter.endTurn();
     long backlog = transmitter.backlog();
     if (backlog > MAX_BACKLOG_BYTES) {
-      close("the initiator asks, and does not read the answers");
+      close("the initiator sends requests, and does not read the responses");
     } else if (backlog > LARGE_BACKLOG_BYTES) {
       flow.setCongested(true);
     }
@@ -381,7 +381,7 @@ public final class Session {
     flow.setCongested(false);
   }
 
-  /** Looks whether the initiator is still there; to be called now and then. */
+  /** Pings an idle initiator, and closes the session if it doesn't answer. Call this periodically. */
   public void checkAlive() {
     long silence = clock.nanoTime() - lastHeardNanos;
     if (state != State.OPEN) {
@@ -417,7 +417,7 @@ public final class Session {
     return tag;
   }
 
-  /** Ends the session; what is under way is aborted. May be called twice. */
+  /** Ends the session; its tasks in flight are aborted. May be called twice. */
   public void close(String reason) {
     if (state == State.CLOSED) {
       return;
@@ -556,7 +556,7 @@ public final class Session {
     }
   }
 
-  /** Starts a task that has waited for its limit. That wait is no load, and no latency of ours. */
+  /** Starts a task that has waited for its limit. That wait doesn't count as this server's load or latency. */
   void startHeld(Task task) {
     task.beganNanos = clock.nanoTime();
     updateWindow();
@@ -620,14 +620,14 @@ public final class Session {
       case HELD -> {
         flow.park(pdu.data().readableBytes());
         if (flow.isFull()) {
-          close("commands that came before their turn bring more data than there is room for");
+          close("out-of-order commands hold more data than the session's memory limit allows");
         }
       }
       case IGNORE -> pdu.release();
     }
   }
 
-  /** The next PDU of those that came before their turn, if that has come. */
+  /** The next PDU that arrived out of order, if its CmdSN is now due. */
   private @Nullable InitiatorPdu nextHeldBack() {
     InitiatorPdu next = window.next();
     if (next != null) {
@@ -644,7 +644,7 @@ public final class Session {
   private void deliver(InitiatorPdu pdu) {
     if (!(pdu instanceof ScsiCommand || pdu instanceof DataOut)) {
       // The answer announces the command window. The request holds no place there, and there
-      // may be room for more data than when the last command ended.
+      // may be memory for more data than when the last command ended.
       updateWindow();
     }
     if (state != State.OPEN) {
@@ -832,7 +832,7 @@ public final class Session {
     whenQuiet(List.copyOf(aborted), rest);
   }
 
-  /** An aborted task that still has I/O under way; null when there is none with this tag. */
+  /** An aborted task that still has I/O in flight; null when there is none with this tag. */
   @Nullable Task aborted(int initiatorTaskTag) {
     return aborted.stream()
         .filter(task -> task.initiatorTaskTag == initiatorTaskTag)

@@ -4,7 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A session's counters. Written by its event loop, read by any thread. */
+/**
+ * A session's I/O statistics: commands, bytes, latency and queue depth. Written by its event loop, read by any thread.
+ */
 public final class SessionCounters {
 
   private final CommandMeter meter;
@@ -37,14 +39,13 @@ public final class SessionCounters {
   }
 
   /**
-   * The time that the answered commands were under way, all together, in nanoseconds. By Little's
-   * law its growth in a while, divided by that while, is the mean number of commands under way.
+   * The total time that the answered commands were in flight, in nanoseconds. By Little's law, its growth over an interval, divided by that interval, is the mean number of commands in flight.
    */
   public long busyNanos() {
     return busyNanos.sum();
   }
 
-  /** Commands that are under way now. */
+  /** Commands that are in flight now. */
   public int underWay() {
     return underWay.get();
   }
@@ -64,7 +65,7 @@ public final class SessionCounters {
     return heldNanos.get();
   }
 
-  /** The sum, over all commands, of how many the host had under way when it sent each. */
+  /** The sum, over all commands, of how many the host had in flight when it sent each. */
   public long hostDepths() {
     return hostDepths.get();
   }

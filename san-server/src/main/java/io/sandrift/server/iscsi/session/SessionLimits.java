@@ -3,9 +3,9 @@ package io.sandrift.server.iscsi.session;
 import java.time.Duration;
 
 /**
- * What one session may take of the server.
+ * The queue depth limits and keepalive timeouts of one session.
  *
- * @param commands how many commands may be under way at once, 1 to 65535
+ * @param commands how many commands may be in flight at once, 1 to 65535
  * @param immediateCommands how many more when they are immediate, which the command window doesn't
  *     hold back
  * @param nopInterval idle time before a NOP-In is sent
@@ -15,7 +15,7 @@ public record SessionLimits(
     int commands, int immediateCommands, Duration nopInterval, Duration nopTimeout) {
 
   /**
-   * Heap for each place in a window. A command takes about 400 bytes, and earlier sessions keep
+   * Heap for each slot in a command window. A command takes about 400 bytes, and earlier sessions keep
    * their larger windows.
    */
   private static final int HEAP_BYTES_PER_COMMAND = 8192;

@@ -6,7 +6,7 @@ public interface SessionOwner {
   /** A normal session is about to take its first command. */
   default void attached(Session session) {}
 
-  /** The session is closed and none of its I/O is under way any more. Called once. */
+  /** The session is closed and none of its I/O is in flight any more. Called once. */
   void ended(Session session);
 
   /**

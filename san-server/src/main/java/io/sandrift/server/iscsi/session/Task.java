@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *      └──────abort──────┴───────abort───────▶ OVER
  * </pre>
  *
- * A task that is over may still have I/O under way, whose buffers it holds until that ends; then it
+ * A task that is over may still have I/O in flight, whose buffers it holds until that ends; then it
  * is <em>quiet</em>.
  */
 final class Task {
@@ -177,7 +177,7 @@ final class Task {
     }
   }
 
-  /** The channel takes data again, or there is room for more in flight. */
+  /** Resumes the transfer, when the channel is writable again or memory has become free. */
   void goOn() {
     if (dataIn != null) {
       dataIn.pump();
@@ -223,7 +223,7 @@ final class Task {
   }
 
   /**
-   * Runs the action when the task is over and none of its I/O is under way any more; at once if
+   * Runs the action when the task is over and none of its I/O is in flight any more; at once if
    * that is so.
    */
   void whenQuiet(Runnable action) {

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Carries out a session's task management requests (RFC 7143 clause 11.5). A function is complete,
- * and answered, when none of the I/O that it ended is under way any more. Confined to the session's
+ * and answered, when none of the I/O that it ended is in flight any more. Confined to the session's
  * event loop.
  */
 final class TaskManagement {

@@ -11,30 +11,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a connection's PDUs, several in one buffer and all buffers of a turn in one system call.
- * Confined to the connection's event loop.
+ * Sends a connection's PDUs in batches: several PDUs share one buffer, and all responses to one batch of received PDUs go out in one system call. Confined to the connection's event loop.
  *
- * <p>A task that has data to send asks for {@linkplain #room room} in the batch and has the store
- * read straight into it. Usually the data are there when the read returns, and {@link #commit}
- * makes them part of the batch. When they are not, {@link #detach} leaves the room to the task,
- * which hands it back with {@link #sendDetached} or {@link #dropDetached}, and the batch goes on
- * behind it:
+ * <p>A task that has data to send {@linkplain #room reserves a region} of the batch buffer, and the store reads straight into it. Usually the data are there when the read returns, and {@link #commit} makes them part of the batch. Otherwise {@link #detach} leaves the region to the task, which hands it back with {@link #sendDetached} or {@link #dropDetached}, and the batch continues behind it:
  *
  * <pre>
  *   batch  | PDU | PDU | PDU | header ? | data .............. | trailer ? | free ....
- *                            ^ writer index = start of the room
+ *                            ^ writer index = start of the region
  * </pre>
  *
- * <p>What waits, and what the initiator leaves unread, is counted in the connection's {@linkplain
- * DataShare share} of the server's memory. A {@link Slab} of memory counts whole for as long as one
- * detached room in it does.
+ * <p>Data that wait, and data that the initiator hasn't read yet, count against the connection's {@linkplain DataShare share} of the server's memory. A {@link Slab} of memory counts in full as long as it has a detached region.
  */
 final class Transmitter {
 
   /** A batch's size: enough for a dozen 4 KiB reads, small enough to be pooled cheaply. */
   private static final int BATCH_BYTES = 64 * 1024;
 
-  /** The memory of a batch, which rooms detached from it share. */
+  /** The memory of a batch, which the regions detached from it share. */
   private static final class Slab {
 
     private final int bytes;
@@ -45,7 +38,7 @@ final class Transmitter {
     }
   }
 
-  /** A room that was left to a task; the reference to the buffer is the task's. */
+  /** A region of a batch buffer that was left to a task; the reference to the buffer is the task's. */
   static final class Room {
 
     private final ByteBuf buffer;
@@ -68,7 +61,7 @@ final class Transmitter {
   private final PduEncoder encoder = new PduEncoder();
   private @Nullable ByteBuf batch;
 
-  /** The batch's memory, once a room has been detached from it. */
+  /** The batch's memory, once a region has been detached from it. */
   private @Nullable Slab slab;
 
   private boolean isRoomTaken;
@@ -77,7 +70,7 @@ final class Transmitter {
   private boolean isFlushScheduled;
 
   /**
-   * @param onRoom told when there may be more room in the share
+   * @param onRoom called when the share may have more free memory
    */
   Transmitter(Channel channel, Digests digests, DataShare share, Runnable onRoom) {
     this.channel = channel;
@@ -109,7 +102,7 @@ final class Transmitter {
   }
 
   /**
-   * Makes room in the batch for a PDU with {@code dataLength} bytes of data. It begins at the
+   * Reserves a region of the batch for a PDU with {@code dataLength} bytes of data. It begins at the
    * buffer's writer index; the data belong {@link #headerSize} bytes further on. To be followed by
    * {@link #commit}, {@link #detach}, or nothing at all.
    */
@@ -134,14 +127,14 @@ final class Transmitter {
   }
 
   /**
-   * Marks the room that {@link #room} gave as being filled, or as no longer: nothing else may go
+   * Sets whether the region from {@link #room} is being filled: nothing else may go
    * into the batch meanwhile.
    */
   void takeRoom(boolean isTaken) {
     isRoomTaken = isTaken;
   }
 
-  /** Whether somebody is filling a room in the batch now. */
+  /** Whether somebody is filling a region of the batch now. */
   boolean isRoomTaken() {
     return isRoomTaken;
   }
@@ -151,7 +144,7 @@ final class Transmitter {
   }
 
   /**
-   * Completes the PDU in the room that {@link #room} gave, its {@code dataLength} bytes of data
+   * Completes the PDU in the region that {@link #room} gave, its {@code dataLength} bytes of data
    * being there.
    */
   void commit(TargetPdu pdu, int dataLength) {
@@ -162,7 +155,7 @@ final class Transmitter {
   }
 
   /**
-   * Hands the caller the room that {@link #room} gave for {@code dataLength} bytes. The batch keeps
+   * Hands the caller the region that {@link #room} gave for {@code dataLength} bytes. The batch keeps
    * the rest of the buffer, because reads that wait for other servers are mostly short and
    * numerous.
    */
@@ -185,7 +178,7 @@ final class Transmitter {
     return room;
   }
 
-  /** Sends a PDU whose data came late into a detached room. */
+  /** Sends a PDU whose data came late into a detached region. */
   void sendDetached(Room room, TargetPdu pdu) {
     int start = room.start;
     int dataLength = room.dataLength;
@@ -198,7 +191,7 @@ final class Transmitter {
     flushSoon();
   }
 
-  /** Gives a detached room back: its data are not to be sent. */
+  /** Releases a detached region without sending its data. */
   void dropDetached(Room room) {
     room.buffer.release();
     handedBack(room);
@@ -215,7 +208,7 @@ final class Transmitter {
     }
   }
 
-  /** Data that rooms were detached for and that have not been handed back. */
+  /** The data bytes of the detached regions that haven't been handed back. */
   long detachedBytes() {
     return detachedBytes;
   }
@@ -238,7 +231,7 @@ final class Transmitter {
     isFlushScheduled = false;
     ship();
     if (batch != null && !isRoomTaken && (slab == null || slab.rooms == 0)) {
-      // An idle session would hold the buffer indefinitely. Detached rooms keep their own
+      // An idle session would hold the buffer indefinitely. Detached regions keep their own
       // references.
       batch.release();
       batch = null;

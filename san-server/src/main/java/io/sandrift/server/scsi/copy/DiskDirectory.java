@@ -7,7 +7,7 @@ import io.sandrift.server.scsi.task.NexusListener;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the disks that one host's copies may read and write. Safe to call from any thread. */
+/** Finds the disks that one host's EXTENDED COPY commands may read and write. Safe to call from any thread. */
 @FunctionalInterface
 public interface DiskDirectory {
 
@@ -20,7 +20,7 @@ public interface DiskDirectory {
    */
   Optional<CopyDisk> find(int type, byte[] designator);
 
-  /** Has a disk opened that {@link #find} didn't give; false if there is none. */
+  /** Starts opening a closed disk that {@link #find} didn't return; false if there is no such disk. */
   default boolean beginOpening(int type, byte[] designator) {
     return false;
   }
@@ -32,7 +32,7 @@ public interface DiskDirectory {
     BlockUnit blockUnit();
 
     /**
-     * Opens a way to write to it that is fenced together with the nexus that copies.
+     * Opens a write path to the disk that is fenced together with the nexus that copies.
      *
      * @param aborts told when a reset or a preemption at this disk aborts the tasks of that nexus
      */
@@ -45,7 +45,7 @@ public interface DiskDirectory {
   /**
    * A disk that a copy writes to.
    *
-   * @param close to be run once, when none of the copy's writes is under way any more
+   * @param close to be run once, when none of the copy's writes is in flight any more
    */
   record Destination(BlockUnit unit, Runnable close) {}
 }

@@ -24,8 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One EXTENDED COPY at work: segment by segment, in steps of at most {@link #STEP_BYTES}. Ranges
- * that take no space at the source take none at the destination.
+ * Executes one SCSI EXTENDED COPY command, segment by segment, in steps of at most {@link #STEP_BYTES}. Ranges that are unallocated at the source are deallocated at the destination.
  */
 public final class ExtendedCopy extends SteppedWork {
 
@@ -35,7 +34,7 @@ public final class ExtendedCopy extends SteppedWork {
   private final CopyRequest request;
   private final List<CopyDisk> disks;
 
-  /** Their blocks as of the beginning: a copy doesn't go on across a rollback. */
+  /** Their blocks as of the beginning: a copy doesn't continue across a rollback. */
   private final List<BlockUnit> units;
 
   /** Opened before the first write to them, by their place among the disks. */
@@ -45,7 +44,7 @@ public final class ExtendedCopy extends SteppedWork {
   private @Nullable ByteBuf buffer;
   private int segmentsDone;
   private long bytesDone;
-  // The segment under way: where it reads, where it writes, and how much is left.
+  // The current segment: where it reads, where it writes, and how much is left.
   private long from;
   private long to;
   private long left;
@@ -79,7 +78,7 @@ public final class ExtendedCopy extends SteppedWork {
   /**
    * Reads a parameter list.
    *
-   * @param asked the unit that the command was sent to; words the sense data, and has the executor
+   * @param asked the unit that the command was sent to; it formats the sense data, and has the executor
    */
   public static Begun of(
       BlockUnit asked,

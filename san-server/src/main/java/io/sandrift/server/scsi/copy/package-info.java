@@ -4,7 +4,7 @@
  *
  * <p>A parameter list is parsed into segments, and these are copied step by step between disks that
  * the {@link io.sandrift.server.scsi.copy.DiskDirectory} finds. Called by the disk's nexuses;
- * copies go on the block units' executor. Imports the block commands' unit and the SPC formats.
+ * copies run on the block units' executor. Imports the block commands' unit and the SPC formats.
  */
 @NullMarked
 package io.sandrift.server.scsi.copy;

@@ -6,7 +6,9 @@ import io.sandrift.server.scsi.task.SenseData;
 import io.sandrift.server.scsi.unit.UnitChange;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the state that all servers share, as a parameter list requests. Used for one command. */
+/**
+ * The base class for SCSI commands whose parameter list changes the logical unit's shared state: MODE SELECT and PERSISTENT RESERVE OUT. Used for one command.
+ */
 abstract class ChangeByList<R> implements ParameterList.Action {
 
   private final DiskNexus nexus;

@@ -37,8 +37,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * A volume as a SCSI disk at LUN 0. Any thread may call; what nexuses share is small and either
- * immutable or guards itself.
+ * The SCSI device server that presents a volume as a disk at LUN 0. It attaches the sessions' nexuses, and holds what they share at this server. Any thread may call; the shared state is small, and either immutable or thread-safe.
  */
 public final class DiskDeviceServer implements DeviceServer {
 
@@ -93,9 +92,9 @@ public final class DiskDeviceServer implements DeviceServer {
   }
 
   /**
-   * This disk for one nexus, whose I/O takes a way of its own.
+   * Returns a view of this disk for one nexus, which has its own I/O path.
    *
-   * @param device that way to the same bytes
+   * @param device the nexus's path to the disk's data
    * @param others the other disks that its copies may name
    * @param attentions the unit attentions that the nexus begins with
    * @param onClose run when the nexus has ended
@@ -187,7 +186,7 @@ public final class DiskDeviceServer implements DeviceServer {
     return shared.latest().reserved().filter(held -> held.nexus().equals(nexus)).isPresent();
   }
 
-  /** Gives up a nexus's way to the bytes, unless others share it. */
+  /** Abandons a nexus's I/O path, unless others share it. */
   void abandon(BlockUnit its) {
     if (!its.equals(unit)) {
       its.device().abandon();
@@ -205,7 +204,7 @@ public final class DiskDeviceServer implements DeviceServer {
   @Override
   public CompletableFuture<Boolean> reset(Nexus cause) {
     if (cause instanceof DiskNexus nexus && nexus.isGuest()) {
-      // Its own tasks are aborted; those of others, and their reservation, aren't its to end.
+      // A read-only nexus aborts only its own tasks. It must not end others' tasks or their reservation.
       nexus.establish(AdditionalSense.POWER_ON_RESET_OR_BUS_DEVICE_RESET_OCCURRED);
       return CompletableFuture.completedFuture(true);
     }
@@ -218,7 +217,7 @@ public final class DiskDeviceServer implements DeviceServer {
   /**
    * This disk as the destination of a copy that was sent to another one.
    *
-   * @param device the copy's own way to the bytes
+   * @param device the copy's own I/O path
    * @param aborts told when the tasks of that nexus are aborted here
    * @param onClose run when the copy has ended
    */
@@ -234,7 +233,7 @@ public final class DiskDeviceServer implements DeviceServer {
         });
   }
 
-  /** Copies from this disk that begin from now on take another way to its bytes. */
+  /** Sets the I/O path for later copies that read from this disk. */
   public void copyBy(StripedDevice device) {
     unit = unit.by(device, () -> false);
   }
@@ -254,7 +253,7 @@ public final class DiskDeviceServer implements DeviceServer {
     return shared.verdict(nexus, access) == SharedUnit.Verdict.ALLOWED;
   }
 
-  /** The block commands by the server's own way, which no login fences: not for writing. */
+  /** The block commands on the server's own I/O path. No login fences that path, so it must not be used for writing. */
   public BlockUnit blockUnit() {
     return unit;
   }
@@ -292,7 +291,7 @@ public final class DiskDeviceServer implements DeviceServer {
     shared.change(UnitRules.end(shared.simpleReservation(nexus)), outcome -> done.run());
   }
 
-  /** How what other servers' nexuses bring about reaches those that are logged in here. */
+  /** Delivers the unit attentions and aborts of state changes to the nexuses that are logged in here. */
   private final class Attached implements SharedUnit.Nexuses {
 
     @Override

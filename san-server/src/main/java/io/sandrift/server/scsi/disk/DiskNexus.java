@@ -26,10 +26,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One nexus of a disk. Commands come on the session's thread; attentions and aborts come from any.
+ * Checks and dispatches the SCSI commands of one I_T nexus to a disk, and holds that nexus's unit attentions. Commands come on the session's thread; unit attentions and aborts come from any thread.
  *
- * <p>A command is looked at in this order: is there such a logical unit, such a command; is a unit
- * attention owed; does a reservation forbid it; and then by the command itself.
+ * <p>A command is checked in this order: whether the logical unit exists, whether the command is supported, whether a unit attention is pending, and whether a reservation forbids it. The command's own checks follow.
  */
 final class DiskNexus implements Nexus {
 
@@ -62,7 +61,7 @@ final class DiskNexus implements Nexus {
   private volatile boolean hasSavedToReport;
 
   /**
-   * @param unit the disk's block commands by this nexus's own way to the bytes
+   * @param unit the disk's block commands on this nexus's own I/O path
    * @param others the other disks that its copies may name
    * @param onClose run when it has ended
    */
@@ -203,7 +202,7 @@ final class DiskNexus implements Nexus {
     return BUSY;
   }
 
-  /** The nexus asks for RESERVE's reservation; when it ends, that does too. */
+  /** Notes that the nexus has sent RESERVE, so that the reservation is released when the nexus ends. */
   void reserves() {
     hasReserved = true;
   }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The disks that the copies of one nexus may name: its own disk by its own way, and the others.
+ * Finds the disks that one nexus's EXTENDED COPY commands may name: its own disk, through its own I/O path, and other disks.
  *
- * @param unit the nexus's way to its disk
+ * @param unit the nexus's I/O path to its own disk
  */
 record NexusDisks(DiskDeviceServer disk, BlockUnit unit, DiskDirectory others)
     implements DiskDirectory, DiskDirectory.CopyDisk {

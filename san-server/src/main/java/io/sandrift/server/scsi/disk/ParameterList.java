@@ -8,7 +8,9 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 import io.sandrift.server.scsi.task.SenseData;
 
-/** A parameter list: collected whole, then acted upon. Used on the session's thread. */
+/**
+ * A data sink that collects a SCSI command's whole parameter list, and then passes it to an action. Used on the session's thread.
+ */
 final class ParameterList implements Execution.DataSink {
 
   /** Bounds the memory that one command can make the server hold. */

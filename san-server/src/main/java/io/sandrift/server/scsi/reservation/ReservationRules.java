@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules of PERSISTENT RESERVE OUT (SPC-4): state and request to outcome, nothing else.
+ * Implements PERSISTENT RESERVE OUT (SPC-4) as a pure function from a state and a request to an outcome.
  *
  * <pre>
  *   REGISTER         adds, changes or (key 0) removes a key; removing the holder's releases

@@ -21,11 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The block commands of one logical unit, on the bytes of a striped device. Any thread may call; it
- * keeps no state of its own.
+ * Implements the SCSI block commands (SBC-3) of one logical unit on top of a {@link StripedDevice}: it validates each command, and returns the execution that performs it. Any thread may call; it keeps no state of its own.
  *
- * <p>The order of checks is: protection (there is none, so RDPROTECT and its like must be 0), the
- * range, the command's limit, write protection.
+ * <p>The order of checks is: protection information (there is none, so RDPROTECT and similar fields must be 0), the range, the command's limit, write protection.
  */
 public final class BlockUnit {
 
@@ -48,7 +46,7 @@ public final class BlockUnit {
    * A unit over a device.
    *
    * @param mode the mode parameters in force
-   * @param executor does what would hold up an event loop; the caller's to stop
+   * @param executor runs work that would hold up an event loop; the caller shuts it down
    */
   public BlockUnit(
       StripedDevice device, BlockLimits limits, Supplier<ModeParameters> mode, Executor executor) {
@@ -93,7 +91,7 @@ public final class BlockUnit {
     return device.length() >> blockShift;
   }
 
-  /** Where long work goes on. */
+  /** The executor that runs long work. */
   public Executor executor() {
     return executor;
   }
@@ -108,7 +106,7 @@ public final class BlockUnit {
   }
 
   /**
-   * The same unit by another nexus's way to its bytes; memory and limits are shared.
+   * Returns the same logical unit with another nexus's I/O path; memory and limits are shared.
    *
    * @param isWriteThrough whether that nexus has no write cache now, whatever MODE SELECT has said
    */
@@ -127,7 +125,7 @@ public final class BlockUnit {
 
   /**
    * The same unit for one command that changes blocks. No power cut during the command goes
-   * unnoticed: it is cached only if one mark stands from its start to its end, and otherwise its
+   * unnoticed: it is cached only if the same cache mark is set from its start to its end, and otherwise its
    * flush is checked.
    */
   public BlockUnit forChange(boolean forceUnitAccess) {
@@ -394,7 +392,7 @@ public final class BlockUnit {
   }
 
   /**
-   * How the end of an I/O is told. UNAVAILABLE becomes status BUSY: Linux, Windows and ESXi all try
+   * Converts the status of an I/O to a SCSI response. UNAVAILABLE becomes status BUSY: Linux, Windows and ESXi all try
    * such a command again, after a while, and count no error against the disk.
    */
   public Response response(IoStatus status, boolean writing) {

@@ -7,7 +7,9 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
-/** VERIFY's data, BYTCHK 01b: each piece is compared with the device's bytes as it arrives. */
+/**
+ * The data sink for VERIFY with BYTCHK 01b. It compares each piece with the device's bytes as it arrives.
+ */
 final class CompareBlocks implements Execution.DataSink {
 
   private final BlockUnit unit;

@@ -1,6 +1,8 @@
 package io.sandrift.server.scsi.sbc;
 
-/** Work that changes blocks and then, without a write cache, makes the change durable. */
+/**
+ * Runs a multi-step change of blocks, such as WRITE SAME or UNMAP, and then flushes if the change must not stay in the write cache.
+ */
 final class DurableWork extends WriteThenFlush {
 
   private final SteppedWork change;

@@ -5,7 +5,9 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
-/** ORWRITE's data: each byte is ORed into the device's, as it arrives (SBC-3). */
+/**
+ * The data sink for ORWRITE (SBC-3). It ORs each piece into the device's bytes as it arrives.
+ */
 final class OrBlocks implements Execution.DataSink {
 
   private final BlockUnit unit;

@@ -6,8 +6,7 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
 /**
- * A refused transfer of known length. The length lets the transport report the residual (RFC 7143
- * clause 11.4.5) along with the refusal.
+ * A data sink that fails its command with a given response. Unlike an immediate refusal, it has a transfer length, which lets the transport report the residual (RFC 7143 clause 11.4.5).
  */
 record RefusedData(Response refusal) implements Execution.DataSink {
 

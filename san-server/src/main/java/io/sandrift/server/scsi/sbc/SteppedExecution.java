@@ -3,7 +3,9 @@ package io.sandrift.server.scsi.sbc;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.scsi.task.Execution;
 
-/** Stepped work as an execution without data. */
+/**
+ * Adapts {@link SteppedWork} to an {@link Execution} for a command that transfers no data.
+ */
 public record SteppedExecution(SteppedWork work) implements Execution.Later {
 
   @Override

@@ -6,8 +6,7 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.ResponseListener;
 
 /**
- * WRITE AND VERIFY's data: each piece is written and, with BYTCHK 01b, read back and compared; the
- * command ends when all of it is durable.
+ * The data sink for WRITE AND VERIFY. It writes each piece and, with BYTCHK 01b, reads it back and compares it. The command ends when all data are durable.
  */
 final class WriteAndVerify implements Execution.DataSink {
 

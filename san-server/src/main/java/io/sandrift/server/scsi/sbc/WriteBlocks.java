@@ -7,7 +7,9 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
-/** WRITE's data: from the transport's buffers straight to the device, as they arrive. */
+/**
+ * The data sink for WRITE. It writes from the transport's buffers straight to the device as the data arrive, and makes them durable if they must not stay in the write cache.
+ */
 final class WriteBlocks implements Execution.DataSink {
 
   private final BlockUnit unit;
@@ -37,7 +39,7 @@ final class WriteBlocks implements Execution.DataSink {
 
   @Override
   public void finish(long received, ResponseListener listener) {
-    // The cache may have been turned off and flushed while this write was under way.
+    // The cache may have been turned off and flushed while this write was in flight.
     if (!isWrittenDurably && unit.isUncached()) {
       unit.device()
           .flush(

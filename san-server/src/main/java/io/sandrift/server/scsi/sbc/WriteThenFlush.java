@@ -2,7 +2,9 @@ package io.sandrift.server.scsi.sbc;
 
 import io.sandrift.server.block.IoCompletion;
 
-/** One write of some kind and then, if the command asks for durable data, a flush. */
+/**
+ * The base class for commands that perform one write operation, and then a flush if the data must be durable.
+ */
 abstract class WriteThenFlush extends SteppedWork {
 
   private final BlockUnit unit;
@@ -26,7 +28,7 @@ abstract class WriteThenFlush extends SteppedWork {
 
   @Override
   protected final boolean hasNext() {
-    // The cache may have been turned off and flushed while the write was under way.
+    // The cache may have been turned off and flushed while the write was in flight.
     return stepsBegun == 0 || (stepsBegun == 1 && unit.isUncached());
   }
 

@@ -70,7 +70,7 @@ public sealed interface Execution {
 
     /**
      * The command was aborted or failed; nothing more comes. Frees what the sink holds. When {@link
-     * #finish} is under way, long work stops at its next step, and the listener is still called.
+     * #finish} is in progress, long work stops at its next step, and the listener is still called.
      */
     default void discard() {}
   }

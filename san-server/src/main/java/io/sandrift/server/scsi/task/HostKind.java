@@ -2,7 +2,9 @@ package io.sandrift.server.scsi.task;
 
 import java.util.Locale;
 
-/** The hosts that need answers of their own, known by the initiator names that they choose. */
+/**
+ * The kind of a host's operating system, recognised by its initiator name. ESXi and Windows need some responses that differ from those for other hosts.
+ */
 public enum HostKind {
   ESXI,
   WINDOWS,

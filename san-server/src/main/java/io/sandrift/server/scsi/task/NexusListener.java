@@ -2,7 +2,7 @@ package io.sandrift.server.scsi.task;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Receives a device server's notifications for the transport of a nexus, on any thread. */
+/** The callback through which a SCSI device server makes a session abort its tasks. Called on any thread. */
 public interface NexusListener {
 
   /**

@@ -1,7 +1,7 @@
 package io.sandrift.server.scsi.task;
 
 /**
- * The end of a command: its status and, with CHECK CONDITION, its sense data.
+ * The result of a SCSI command: its status and, with CHECK CONDITION, its sense data.
  *
  * @param sense sense data in fixed or descriptor format (SPC-4 clause 4.5), not to be changed;
  *     empty unless the status is CHECK CONDITION

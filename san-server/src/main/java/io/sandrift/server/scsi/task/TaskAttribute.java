@@ -1,6 +1,6 @@
 package io.sandrift.server.scsi.task;
 
-/** A task's place in its task set (SAM-5 clause 8.6). */
+/** A SCSI task attribute, which says how a task is ordered in its task set (SAM-5 clause 8.6). */
 public enum TaskAttribute {
   SIMPLE,
   ORDERED,

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * One server's copy of a logical unit's state. Any thread may call.
+ * One server's copy of the SCSI state that all servers of a logical unit share, such as its reservations. It decides whether a command may begin. Any thread may call.
  *
  * <p>A change reaches a server in two steps, so that one server never admits a command that another
  * server's state excludes:
@@ -28,6 +28,8 @@ import java.util.function.LongSupplier;
  * read. That holds even while this server can't be sure that its copy is current, because it may be
  * cut off from the others. A unit with a registration or a RESERVE is BUSY in that case: see {@link
  * Verdict#UNSURE}.
+ *
+ * <p>See docs/decisions/0013-one-logical-unit.md.
  */
 public final class SharedUnit {
 

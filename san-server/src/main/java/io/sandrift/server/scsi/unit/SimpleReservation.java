@@ -3,7 +3,7 @@ package io.sandrift.server.scsi.unit;
 import io.sandrift.server.scsi.task.NexusId;
 
 /**
- * RESERVE's reservation of the whole logical unit (SPC-2). It ends with its nexus, so it records
+ * A non-persistent reservation of the whole logical unit, made with the RESERVE command (SPC-2). It ends with its nexus, so it records
  * where that nexus is.
  *
  * @param server the server that the nexus is logged in at

@@ -3,7 +3,7 @@ package io.sandrift.server.scsi.unit;
 import java.util.Optional;
 
 /**
- * Computes a command's effect on the state. Must be pure, because it is applied again when another
+ * Computes a SCSI command's effect on a logical unit's shared state. Must be pure, because it is applied again when another
  * server's change came first.
  *
  * @param <R> the command's result

@@ -1,6 +1,8 @@
 package io.sandrift.server.scsi.unit;
 
-/** How changes of a unit's state are made on all of its servers. Safe to call from any thread. */
+/**
+ * Applies changes of a logical unit's shared SCSI state at all of its servers. Safe to call from any thread.
+ */
 public interface UnitChanges {
 
   /**

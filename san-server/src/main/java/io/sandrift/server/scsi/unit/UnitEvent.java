@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The effect of a state change on nexuses, wherever they are logged in.
+ * A unit attention or an abort of tasks that a change of a logical unit's state causes for some nexuses, wherever they are logged in.
  *
  * @param revision the revision that caused the event
  * @param attention the unit attention to establish, if any
  * @param to the affected registrants; empty for every nexus
  * @param aborts whether their tasks are aborted
- * @param by the nexus that caused the event, whose own tasks go on; empty if no nexus did
+ * @param by the nexus that caused the event, whose own tasks continue; empty if no nexus did
  * @param tellsBy whether {@code by} gets the unit attention too
  */
 public record UnitEvent(

@@ -23,7 +23,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The possible changes of a unit's state. Pure. */
+/**
+ * The state transitions of a logical unit's shared SCSI state, for reservations, resets, MODE SELECT and saved unit attentions. All are pure functions.
+ */
 public final class UnitRules {
 
   /**

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A logical unit's state, which all of its servers share. Immutable, so any thread can read it.
+ * The SCSI state that all servers of a logical unit share: its reservations, mode parameters and saved unit attentions. Immutable, so any thread can read it.
  *
  * @param revision counts the changes; 0 is the state of a unit that was never changed
  * @param stamp distinguishes competing changes that were meant to become the same revision
@@ -128,7 +128,7 @@ public record UnitState(
         revision + 1, 0, newReservations, newReserved, newMode, all, complete, owed);
   }
 
-  /** The next state, with other owed attentions. */
+  /** The next state, with other saved unit attentions. */
   UnitState withOwed(Map<NexusId, Set<AdditionalSense>> newOwed) {
     return new UnitState(
         revision + 1, 0, reservations, reserved, mode, events, completeAfter, newOwed);

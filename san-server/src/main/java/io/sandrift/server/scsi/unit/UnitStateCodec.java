@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The saved form of a {@link UnitState}, big-endian:
+ * Encodes and decodes a {@link UnitState} for ZooKeeper and for other servers. The format is big-endian, with lengths in bytes:
  *
  * <pre>
  *   1 format version (1) | 8 revision | 8 stamp | 8 complete after
@@ -35,7 +35,7 @@ import java.util.Set;
  *   2 registrations, each: registrant | 8 key
  *   2 events, each: 8 revision | 2 attention | 1 flags: bit 0 aborts, 1 tells its cause, 2 has one
  *                   [nexus] | 2 registrants, each: registrant
- *   2 nexuses that are owed attentions, each: nexus | 1 attentions, each: 2
+ *   2 nexuses with saved attentions, each: nexus | 1 attentions, each: 2
  *
  *   text: 2 length | UTF-8      nexus, registrant: text initiator port | 2 relative target port
  *   attention: additional sense code and qualifier; 0 none

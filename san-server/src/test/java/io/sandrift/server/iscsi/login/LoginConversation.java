@@ -10,7 +10,9 @@ import io.sandrift.iscsi.text.TextPairs;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/** An initiator that says exactly what a test tells it to, to a login phase. */
+/**
+ * A scripted test initiator that sends a {@link LoginPhase} exactly the requests that a test specifies.
+ */
 final class LoginConversation {
 
   static final LoginStage SECURITY = LoginStage.SECURITY_NEGOTIATION;
@@ -51,7 +53,7 @@ final class LoginConversation {
     return phase.receive(request(false, false, stage, stage, lines));
   }
 
-  /** Sends text that goes on in the next request. */
+  /** Sends text that continues in the next request. */
   LoginStep more(LoginStage stage, String lines) {
     return phase.receive(request(false, true, stage, stage, lines));
   }

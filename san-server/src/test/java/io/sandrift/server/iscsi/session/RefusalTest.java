@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a session refuses, and how: the initiator learns which PDU was wrong, and the rest goes on.
+ * What a session refuses, and how: the initiator learns which PDU was wrong, and the session continues.
  */
 @Tag("S11")
 class RefusalTest extends SessionOnAWire {

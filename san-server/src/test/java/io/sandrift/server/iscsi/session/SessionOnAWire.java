@@ -55,8 +55,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 
 /**
- * A session at the end of a wire, with a device behind it that does what the test says. Time stands
- * still until the test moves it on.
+ * A test harness that runs a real {@link Session} on an in-memory channel, with a fake SCSI device that the test controls. Time stands still until the test advances it.
  */
 abstract class SessionOnAWire {
 

@@ -458,7 +458,7 @@ class SessionTest extends SessionOnAWire {
     LateSource late = lateRead(512);
     CompletableFuture<Void> quiet = device.listener.abortTasks();
     channel.runPendingTasks();
-    assertThat(quiet).as("the read is still under way").isNotDone();
+    assertThat(quiet).as("the read is still in flight").isNotDone();
     assertThat(sent()).isEmpty();
     late.complete(Response.GOOD);
     channel.runPendingTasks();

@@ -131,7 +131,7 @@ class TaskTest extends SessionOnAWire {
     assertThat(only(ScsiResponse.class).status()).isEqualTo(ScsiStatus.BUSY.wireValue());
     receive(write(2, 500, true, 0, 500));
     store.end(Response.GOOD);
-    assertThat(sent()).as("its flush is under way").isEmpty();
+    assertThat(sent()).as("its flush is in flight").isEmpty();
     store.end(Response.GOOD);
     assertThat(only(ScsiResponse.class).status()).isZero();
   }
@@ -216,7 +216,7 @@ class TaskTest extends SessionOnAWire {
     LateSource late = lateRead(512);
     receive(new TaskManagementRequest(true, function, lun, 9, 1, 1, 0, 0, 0));
     if (aborts) {
-      assertThat(sent()).as("the read's I/O is under way").isEmpty();
+      assertThat(sent()).as("the read's I/O is in flight").isEmpty();
       late.complete(Response.GOOD);
       assertThat(only(TaskManagementResponse.class).response()).isEqualTo(response);
     } else {

@@ -16,8 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An initiator port and the transport to it in one, for tests: performs a command's execution as a
- * transport does, in pieces of a size that is no multiple of anything.
+ * A test double for an initiator port and its transport. It performs a command's execution as a transport does, in deliberately unaligned pieces.
  */
 public final class Initiator implements AutoCloseable {
 
@@ -60,7 +59,7 @@ public final class Initiator implements AutoCloseable {
     return aborts;
   }
 
-  /** Its tasks have I/O under way until the future completes. */
+  /** Its tasks have I/O in flight until the future completes. */
   public void abortsUntil(CompletableFuture<Void> quiet) {
     aborting = quiet;
   }

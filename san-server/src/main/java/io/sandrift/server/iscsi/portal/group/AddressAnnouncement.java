@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** A packet that tells all neighbours on an Ethernet where an IP address is now. */
+/**
+ * A gratuitous ARP packet or an unsolicited IPv6 neighbour advertisement, which tells all machines on an Ethernet that an IP address has moved to this machine.
+ */
 final class AddressAnnouncement {
 
   static final int MAC_BYTES = 6;

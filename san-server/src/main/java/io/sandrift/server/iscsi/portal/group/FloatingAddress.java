@@ -2,7 +2,9 @@ package io.sandrift.server.iscsi.portal.group;
 
 import java.io.IOException;
 
-/** An IP address that is at one machine at a time. Used by one thread; its methods may block. */
+/**
+ * A floating (virtual) IP address, which is assigned to one machine at a time. Used by one thread; its methods may block.
+ */
 public interface FloatingAddress {
 
   /** An address that is always local, such as the loopback address. */

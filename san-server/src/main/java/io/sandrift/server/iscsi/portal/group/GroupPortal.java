@@ -20,20 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's part in keeping one group portal answered.
+ * Runs this server's part of the failover for a group portal: a floating IP address at which one live server answers logins and redirects them. The elected holder takes the address and listens on it.
  *
  * <pre>
- * stands by ──wins the {@link HolderElection}──▶ holds: has the address, and listens
+ * standby ────wins the {@link HolderElection}──▶ holder: has the address, and listens
  *     ▲  ▲                                   │ │
- *     │  └──replaced, or no longer sure──────┘ │ the address or the socket fails
- *     └──────── rests, so that another wins ◀──┘
+ *     │  └──replaced, or unconfirmed─────────┘ │ the address or the socket fails
+ *     └──── backs off, so that another wins ◀──┘
  * </pre>
  *
- * <p>It is sure while ZooKeeper confirms it, or else its {@link GroupPortalCalls} do. Two holders
- * for a moment harm no data: both only redirect.
+ * <p>The holder keeps the portal while ZooKeeper confirms it, or else the other servers do; see {@link GroupPortalCalls}. Two holders for a moment harm no data: both only redirect.
  *
- * <p>The thread {@code group-election} waits for ZooKeeper, and {@code group-portal} owns address
- * and socket, so that neither a lost ZooKeeper nor a slow hook holds up the other.
+ * <p>The thread {@code group-election} waits for ZooKeeper, and {@code group-portal} owns the address and the socket, so that neither a lost ZooKeeper nor a slow hook holds up the other.
  */
 public final class GroupPortal implements AutoCloseable {
 
@@ -59,7 +57,7 @@ public final class GroupPortal implements AutoCloseable {
   /**
    * Why this server may have to leave the portal to others.
    *
-   * @param isCutOff whether it has stepped aside
+   * @param isCutOff whether it has stopped serving because it is isolated
    * @param hasBetterHolder whether more hosts reach another server
    */
   public record Obstacles(BooleanSupplier isCutOff, BooleanSupplier hasBetterHolder) {}
@@ -105,7 +103,7 @@ public final class GroupPortal implements AutoCloseable {
         new HolderElection(zookeeper, name, self, witnesses::isUnreachable, BootClock.SYSTEM);
   }
 
-  /** Takes part from now on. Waits a moment, so that a vacant portal answers when this returns. */
+  /** Joins the election. Waits a moment, so that a vacant portal answers when this returns. */
   public void start() {
     witnesses.answer(election::holder, this::stand);
     await(stand(), HolderElection.SILENCE);

@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The calls between servers about one group portal. Safe for all threads; calls block. */
+/**
+ * The calls between servers that back up a group portal's election: they confirm the holder while ZooKeeper is unreachable, detect a dead holder, and announce a vacancy. Safe for all threads; calls block.
+ */
 final class GroupPortalCalls {
 
   private static final Duration ANSWER_LIMIT = Duration.ofMillis(800);

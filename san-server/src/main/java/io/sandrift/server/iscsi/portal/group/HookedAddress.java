@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An address that the administrator's program moves: {@code HOOK take ADDRESS} and {@code HOOK
+ * A floating IP address that is moved by running the administrator's hook program, as {@code HOOK take ADDRESS} and {@code HOOK
  * release ADDRESS}. The program's standard error goes to the server's.
  *
  * @param limit the time after which the program is killed, and counts as failed

@@ -8,8 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * Adds and removes an interface's addresses, by rtnetlink(7). Each is a network of one and
- * deprecated from the start, so that no connection of this machine's own takes it as its source.
+ * Adds and removes a network interface's IP addresses through rtnetlink(7). Each is added as a host address (/32 or /128) and marked deprecated, so that this machine's own connections never use it as their source.
  */
 final class Netlink {
 
