@@ -101,7 +101,7 @@ def cuts(leader, count):
         rooms = ["east", "west"] if leader == "west" else ["east"]
         go_on(f"a cut, with the leader in the {leader}", *map(hosts_in, rooms))
         # Under another leader, one room has no ZooKeeper, and the other takes it for lost.
-        words = "goes on with zone east (a, b), and without zone west (c, d)"
+        words = "keeps serving with zone east (a, b), and without zone west (c, d)"
         if leader == "office" and not m.until(lambda: words in m.told("a"), 60):
             m.wrong("the status doesn't name the link: " + m.told("a"))
         if "volume recover" in (told := m.told("a")):

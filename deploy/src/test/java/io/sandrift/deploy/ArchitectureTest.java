@@ -284,7 +284,7 @@ class ArchitectureTest {
                   "AdminForwarder",
                   "ServiceListener",
                   "RequestThreads",
-                  "PeerQuestions",
+                  "PeerQueries",
                   "PeerAddressResolver",
                   "VolumeTargets",
                   "IoThreads"))

@@ -44,7 +44,7 @@ class UnequalServersIT {
     a.volume("db").write(1, 0, 32 * MIB);
 
     server("c", "new", 16).start();
-    a.eventually("cluster status", "db; zone new lacks room");
+    a.eventually("cluster status", "db; zone new lacks free space");
     assertThat(TestDisks.usedBytes(a, "c", "data-dir")).isLessThan(14 * MIB);
 
     server("d", "new", 100).start();

@@ -123,7 +123,7 @@ class HostAttachIT {
   @Test
   void attachExplainsTheHostsName() {
     assertThat(one.sandrift(0, "attach"))
-        .containsPattern("Known as +\\S*[0-9a-f]{6}: its name, and a random end");
+        .containsPattern("Known as +\\S*[0-9a-f]{6}: its name, and a random suffix");
   }
 
   @Test

@@ -171,7 +171,7 @@ class QosIT {
   void aHostThatSendsLittleIsNamed() throws Exception {
     read("db", 1, 1, 100);
 
-    awaitSaid("volume why db --seconds 1", "% host", "too few commands under way: 1.0");
+    awaitSaid("volume why db --seconds 1", "% host", "too few commands in flight: 1.0");
   }
 
   @Test
