@@ -44,7 +44,7 @@ class UnequalServersIT {
     a.volume("db").write(1, 0, 32 * MIB);
 
     server("c", "new", 16).start();
-    a.eventually("cluster status", "db; zone new lacks room");
+    a.eventually("cluster status", "db; zone new lacks free space");
     assertThat(TestDisks.usedBytes(a, "c", "data-dir")).isLessThan(14 * MIB);
 
     server("d", "new", 100).start();
@@ -67,7 +67,7 @@ class UnequalServersIT {
     assertThat(a.run(3, "cluster capacity --without e")).contains("no server or zone 'e'");
 
     c.stop();
-    a.eventually("cluster status", "no room for them");
+    a.eventually("cluster status", "no free space for them");
     assertThat(TestDisks.usedBytes(a, "a", "data-dir")).isLessThanOrEqualTo(45 * MIB);
     assertThat(TestDisks.usedBytes(a, "b", "data-dir")).isLessThanOrEqualTo(45 * MIB);
   }

@@ -25,7 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells users how this server's disks are. Safe for all threads; doesn't wait for added disks. */
+/**
+ * Builds the status of this server's disks for users, with advice on what to do. Safe for all threads; doesn't wait for added disks.
+ */
 final class DiskReports {
   private record Condition(State state, String advice) {}
 
@@ -40,7 +42,7 @@ final class DiskReports {
   private volatile IntFunction<Activity> activity = disk -> Activity.NONE;
   private volatile Supplier<BalanceState> balance = () -> BalanceState.EMPTY;
 
-  /** As of the last look at the drives. */
+  /** Whether the cluster encrypts its disks, as of the last check of the drives. */
   volatile boolean encrypts;
 
   DiskReports(
@@ -81,7 +83,7 @@ final class DiskReports {
     return shares;
   }
 
-  /** What a disk keeps for good, in words. */
+  /** A message about the orphaned copies that a disk preserves, if it has any. */
   Optional<String> preserved(int disk) {
     List<VolumeName> names =
         mover.work(disk).preserved.stream()
@@ -91,7 +93,7 @@ final class DiskReports {
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "it keeps copies of %s that 'sandrift volume recover' hasn't seen, and that may be newer than the data in use; to give them up, drain the disk, unmount it and remove it, or delete the volume"
+            "it keeps copies of %s that 'sandrift volume recover' hasn't seen, and that may be newer than the data in use; to discard them, drain the disk, unmount it and remove it, or delete the volume"
                 .formatted(Words.listed(names)));
   }
 
@@ -167,8 +169,8 @@ final class DiskReports {
       return new Condition(
           State.FAILED,
           disk.isFirst()
-              ? "see dmesg; mend it, and restart the server"
-              : "see dmesg; if it was pulled and put back, run 'sandrift disk mount'. Or else remove it, or run 'umount -l %s', mend it, and mount it"
+              ? "see dmesg; repair it, and restart the server"
+              : "see dmesg; if it was pulled and put back, run 'sandrift disk mount'. Or else remove it, or run 'umount -l %s', repair it, and mount it"
                   .formatted(path));
     }
     if (entry.use() == DiskList.Use.DRAINING) {

@@ -19,9 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a partition at its location before its leftover on another disk is erased, and takes the
- * blocks that are damaged there from the leftover, if they provably have the same version. Used by
- * one thread; blocks.
+ * Verifies a moved partition on its new disk before the orphaned copy on the old disk is erased. It repairs damaged blocks from the orphaned copy, if that provably has the same version of them. Used by one thread; blocks.
  */
 final class LeftoverRepair {
   private static final int GRAIN_BYTES = PartitionLedger.GRAIN_BYTES;
@@ -33,7 +31,7 @@ final class LeftoverRepair {
   private final LongFunction<Recency> recency;
 
   /**
-   * @param recency of the leftover's block at an offset in the volume
+   * @param recency of the orphaned copy's block at an offset in the volume
    */
   LeftoverRepair(
       Location location,
@@ -50,7 +48,7 @@ final class LeftoverRepair {
 
   /**
    * @param beforeUnit throws to stop
-   * @throws StoreException if the leftover must stay
+   * @throws StoreException if the orphaned copy must stay
    */
   void run(StripeLayout layout, int partition, PartitionCopier.Step beforeUnit)
       throws StoreException {
@@ -87,7 +85,7 @@ final class LeftoverRepair {
         BlockingReads.await(
             oldDisk, then -> leftover.salvage(view, unit, offset, GRAIN_BYTES, then));
     ReadableSectors both = here.withOutdated(old, at -> known.get(at / BlockMasks.BYTES));
-    // A doubted block stays as it is: hosts may be writing a part of it.
+    // An unverified block stays as it is: hosts may be writing a part of it.
     ReadableSectors good = new ReadableSectors(both.bytes(), both.lost(), here.doubted());
     if (!both.lost().equals(here.lost())) {
       IoStatus status =

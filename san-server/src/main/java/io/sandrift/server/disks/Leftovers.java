@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the verdicts on what moves have left on a disk. Used by the mover's thread; blocks.
+ * Erases the orphaned copies that moves have left on a disk, once {@code LocationChoice} finds that this is safe. Used by the mover's thread; blocks.
  */
 record Leftovers(
     MovableCopies copies,
@@ -41,7 +41,7 @@ record Leftovers(
     work.swept = isDone ? disk : null;
   }
 
-  /** Returns whether the lineage has no leftover there that must be looked at again. */
+  /** Returns whether the lineage has no orphaned copy there that must be looked at again. */
   boolean sweep(DiskWork work, Disk disk, VolumeId id, Relocation.Arrival arrival) {
     KnownLineage known = copies.volumes().known().find(id).orElse(null);
     if (known == null) {
@@ -53,7 +53,7 @@ record Leftovers(
       if (FaultHandler.reportIfBug("Freeing orphaned data", e)) {
         work.fail(kept(known.spec(), "see the server's log: " + e), clock.getAsLong());
       }
-      LOG.debug("Leftovers of volume {} are freed later: {}", id, e.toString());
+      LOG.debug("Orphaned copies of volume {} are freed later: {}", id, e.toString());
       return false;
     }
   }
@@ -81,7 +81,7 @@ record Leftovers(
     if (strays.isEmpty()) {
       return true;
     }
-    // A spare catalog must not name a location whose data are gone.
+    // A backup of the catalog on an added disk must not name a location whose data are gone.
     saveSpares.run();
 
     HostedLineage volume = copies.volumes().open(spec.id()).join();

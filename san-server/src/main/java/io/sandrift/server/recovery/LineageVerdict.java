@@ -6,7 +6,7 @@ import io.sandrift.volume.text.Words;
 import java.nio.file.Path;
 import java.util.List;
 
-/** How ZooKeeper's state of a lineage relates to the one that a server has kept. Pure. */
+/** The result of comparing ZooKeeper's state of a lineage with the state that version 0.2.0 saved on a server's disk. Pure. */
 enum LineageVerdict {
   /** ZooKeeper has the same or a later one. */
   CURRENT,
@@ -49,7 +49,7 @@ enum LineageVerdict {
         yield "the snapshots of "
             + names
             + " were changed in a restored ZooKeeper that lacked changes known to this server. To keep this server's,"
-            + " restore that copy again and start this server first. To give up its snapshots, clones and rollbacks, "
+            + " restore that copy again and start this server first. To discard its snapshots, clones and rollbacks, "
             + (wrong.isEmpty()
                 ? ""
                 : "delete " + Words.listed(wrong) + " (they would show wrong data), ")

@@ -19,8 +19,7 @@ import java.util.function.ToLongFunction;
 import org.rocksdb.RocksDBException;
 
 /**
- * The damage that reads and scrubs have found in a store, and the lineages that it affects. Safe
- * for all threads.
+ * Reports the damaged and the unverified blocks that reads and scrubs have found in a store, and the stripe units that they belong to. Safe for all threads.
  */
 public final class StoreDamage {
 
@@ -60,17 +59,17 @@ public final class StoreDamage {
     return units(lineage, CheckedFile::damage, SlotPool::isDamaged);
   }
 
-  /** How many blocks a power cut has left in doubt. */
+  /** How many blocks a power cut has left unverified. */
   public long doubtedBlocks() {
     return sum(file -> file.doubts().count());
   }
 
-  /** Whether the scrubber has yet to read regions that a power cut has left in doubt. */
+  /** Whether the scrubber has yet to read regions that a power cut has left unverified. */
   public boolean hasUnchecked() {
     return sum(file -> file.upkeep().hasUnchecked() ? 1 : 0) > 0;
   }
 
-  /** As {@link #units}, for doubted blocks. */
+  /** As {@link #units}, for unverified blocks. */
   public SortedSet<Long> doubtedUnits(VolumeId lineage) throws StoreException {
     return units(lineage, CheckedFile::doubts, SlotPool::isDoubted);
   }
@@ -89,7 +88,7 @@ public final class StoreDamage {
         .map(its -> ranges);
   }
 
-  /** Believes the doubted blocks of a unit. Blocks. */
+  /** Accepts the unverified blocks of a stripe unit as good. Blocks. */
   public void believe(VolumeId lineage, long unit) {
     store
         .find(lineage)

@@ -7,24 +7,20 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
- * What is known of one block of an extent file, as a long. Pure.
+ * Encodes the checksum and the state of one 4 KiB block of an extent file in a long. Pure.
  *
  * <pre>
- *   kind      low 32 bits
- *   none      0                                            the block is believed
- *   whole     its CRC32C xor its CRC32
- *   old       its CRC32C                                   as versions up to 0.6 write it
- *   damaged   a bit for each lost sector (8), a sum (24)   a power cut doesn't make it good
- *   doubted   the sum from before a power cut              the block may have been written since
+ *   kind         low 32 bits
+ *   none         0                                                 the block is assumed to be good
+ *   whole        its CRC32C xor its CRC32
+ *   old          its CRC32C                                        as versions up to 0.6 write it
+ *   damaged      a bit for each lost sector (8), a checksum (24)   a power cut doesn't make it good
+ *   unverified   the checksum from before a power cut              the block may have been written since
  * </pre>
  *
- * <p>One CRC isn't enough: a block in which each changed record is followed by its own CRC32C has
- * the same CRC32C in all its versions. ext4's superblock and PostgreSQL's pg_control are such
- * blocks. A damaged or doubted sum may have been of either kind, and matches if either does.
+ * <p>One CRC isn't enough: a block in which each changed record is followed by its own CRC32C has the same CRC32C in all its versions. ext4's superblock and PostgreSQL's pg_control are such blocks. A damaged or unverified checksum may have been of either kind, and matches if either does.
  *
- * <p>On disk a seal stands for the kind: a hash of kind, low bits and the block's number. So a sum
- * that has rotted itself counts as none, and casts no doubt on good data. Versions before 0.5 take
- * a doubted sum for none, and versions before 0.7 a whole one.
+ * <p>On disk, the kind is stored as a <em>seal</em>: a hash of the kind, the low bits and the block's number. So a checksum that is itself corrupt counts as none, and doesn't make good data look damaged. Versions before 0.5 read an unverified checksum as none, and versions before 0.7 do the same with the kind "whole".
  */
 public final class BlockChecksum {
 
@@ -51,7 +47,7 @@ public final class BlockChecksum {
   private BlockChecksum() {}
 
   /**
-   * Both sums of the block at an index: the old one in the high half, and the present one in the
+   * Both checksums of the block at an index: the old one in the high half, and the present one in the
    * low half. The buffer is left as it was.
    */
   public static long crc(ByteBuffer bytes, int index) {
@@ -63,14 +59,14 @@ public final class BlockChecksum {
     return castagnoli.getValue() << Integer.SIZE | (castagnoli.getValue() ^ ieee.getValue());
   }
 
-  /** A partly lost block gets the old sum, since it may be sent to a server of version 0.6. */
+  /** A partly lost block gets the old checksum, since it may be sent to a server of version 0.6. */
   static long of(long crc, int lostSectors) {
     return lostSectors == 0
         ? WHOLE | (crc & LOW_BITS)
         : DAMAGED | ((long) lostSectors << 24) | (oldOf(crc) & SHORT_CRC);
   }
 
-  /** The sum that version 0.6 gives a good block. */
+  /** The checksum that version 0.6 gives a good block. */
   static long oldOf(long crc) {
     return OLD | crc >>> Integer.SIZE;
   }
@@ -79,7 +75,7 @@ public final class BlockChecksum {
     return (sum & ~LOW_BITS) == OLD;
   }
 
-  /** Whether the sum is that of a good block with this CRC. */
+  /** Whether the checksum is that of a good block with this CRC. */
   static boolean verifies(long sum, long crc) {
     return sum == of(crc, 0) || sum == oldOf(crc);
   }
@@ -91,7 +87,7 @@ public final class BlockChecksum {
     return isDamaged(sum) ? sum : DAMAGED | (sum & SHORT_CRC);
   }
 
-  /** The sum of a damaged block, from the low bits that another store has sent. */
+  /** The checksum of a damaged block, from the low bits that another store has sent. */
   public static long damaged(int lowBits) {
     return DAMAGED | (lowBits & LOW_BITS);
   }
@@ -100,7 +96,7 @@ public final class BlockChecksum {
     return (sum & ~LOW_BITS) == DAMAGED;
   }
 
-  /** What a power cut leaves of a sum. A damaged block stays damaged. */
+  /** What a power cut leaves of a checksum. A damaged block stays damaged. */
   static long doubted(long sum) {
     return sum == NONE || isDamaged(sum) ? sum : DOUBTED | (sum & LOW_BITS);
   }
@@ -118,7 +114,7 @@ public final class BlockChecksum {
     return sum == doubted(OF_ZEROS) || sum == doubted(OLD_OF_ZEROS);
   }
 
-  /** Whether a block with this CRC has all that the sum was made of. */
+  /** Whether a block with this CRC has all that the checksum was made of. */
   static boolean matches(long sum, long crc) {
     if (isDoubted(sum)) {
       return matchesEither(sum, crc, LOW_BITS);
@@ -130,7 +126,7 @@ public final class BlockChecksum {
     return ((sum ^ crc) & bits) == 0 || ((sum ^ oldOf(crc)) & bits) == 0;
   }
 
-  /** Whether the sum comes with a block that is neither known to be good, nor believed. */
+  /** Whether the checksum comes with a block that is damaged or unverified. */
   public static boolean isFlawed(long sum) {
     return isDamaged(sum) || isDoubted(sum);
   }

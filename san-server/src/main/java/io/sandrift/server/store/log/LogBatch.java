@@ -7,8 +7,7 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
- * What one access writes to the ring. It begins on a new page, so that a torn batch harms no
- * earlier one. Used by one thread at a time.
+ * A batch of write log entries, which one disk write puts into the ring. It begins on a new page, so that a torn batch harms no earlier one. Used by one thread at a time.
  *
  * <pre>
  *   checksum of the rest (4)  length (4)  salt (8)  position (8),  then any of these:
@@ -16,16 +15,14 @@ import java.util.zip.CRC32C;
  *     negated number (8)                       the revocation of that write
  * </pre>
  *
- * <p>The checksum is a CRC32C xor a CRC32, since hosts' data may contain their own CRC32C. A log of
- * version 0.5 or 0.6 has only the CRC32C.
+ * <p>The checksum is a CRC32C xor a CRC32, since hosts' data may contain their own CRC32C. A log of version 0.5 or 0.6 has only the CRC32C.
  *
- * <p>The first entry tells the {@link #sumOfPage} of what lay behind the batch when it was written.
- * It has the form of a revocation of a write that doesn't exist, so that version 0.5 ignores it.
+ * <p>The first entry holds the {@link #sumOfPage} of the page that followed the batch when it was written. It has the form of a revocation of a write that doesn't exist, so that version 0.5 ignores it.
  */
 final class LogBatch {
   static final int MOST_BYTES = 512 << 10;
 
-  /** No page has it, since their sums are odd. */
+  /** No page has it, since their checksums are odd. */
   static final int SUM_OF_NO_PAGE = 2;
 
   private static final int LENGTH = 4;
@@ -90,7 +87,7 @@ final class LogBatch {
   /**
    * Completes the batch for a position, and returns its pages.
    *
-   * @param pageSums the sum of each page of the ring
+   * @param pageSums the checksum of each page of the ring
    */
   ByteBuffer seal(LogHeader header, long position, int[] pageSums) {
     bytes.putInt(LENGTH, length()).putLong(SALT, header.salt()).putLong(POSITION, position);
@@ -101,7 +98,7 @@ final class LogBatch {
     return bytes.slice(0, LogHeader.inPages(length()));
   }
 
-  /** Gives this batch's pages their sums, which are unknown unless it was written. */
+  /** Gives this batch's pages their checksums, which are unknown unless it was written. */
   void notePages(LogHeader header, long position, int[] pageSums, boolean isWritten) {
     int stored = LogHeader.inPages(length());
     int first = header.pageOf(position);
@@ -135,12 +132,12 @@ final class LogBatch {
     return begins(header, position) && bytes.getInt(0) == crc(header);
   }
 
-  /** Whether what was read has that sum, or the sum is unknown. */
+  /** Whether what was read has that checksum, or the checksum is unknown. */
   boolean hasSum(int sum) {
     return sum == 0 || sum == sumOfPage(bytes, 0);
   }
 
-  /** The sum of the page behind the batch that was read; 0 if it is unknown. */
+  /** The checksum of the page behind the batch that was read; 0 if it is unknown. */
   int nextSum() {
     return bytes.getInt(CONTENT) == NEXT_SUM_MARK ? bytes.getInt(CONTENT + Integer.BYTES) : 0;
   }

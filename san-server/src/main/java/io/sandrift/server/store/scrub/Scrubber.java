@@ -29,9 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that reads all extent files at a steady pace, to find damage before a user does and to
- * give sums to the blocks that have none. Its place is kept in a file. Its methods are safe for all
- * threads.
+ * The thread that reads all extent files of a store at a steady rate and verifies their checksums. It finds damage before a host does, and computes checksums for the blocks that have none. It saves its position in a file. Its methods are safe for all threads.
  */
 public final class Scrubber {
 
@@ -69,7 +67,7 @@ public final class Scrubber {
   private volatile boolean isClosed;
 
   /**
-   * Whether regions still lack the sums that a power cut took. Only this run knows which, so the
+   * Whether regions that a power cut has left unverified still wait to be checked. Only this run knows which, so the
    * record meanwhile asks the next run for a whole pass.
    */
   private volatile boolean owesSums;
@@ -88,7 +86,7 @@ public final class Scrubber {
   }
 
   /**
-   * Goes on where the last run stopped. Called once.
+   * Resumes where the last run stopped. Called once.
    *
    * @param interval from the beginning of one pass to the next; zero for none but those asked for
    */
@@ -107,7 +105,7 @@ public final class Scrubber {
   }
 
   /**
-   * Has every block checked from now on, also those that a pass under way has seen. Waits for a
+   * Has every block checked from now on, also those that a pass in progress has seen. Waits for a
    * sync.
    *
    * @param bytesPerSecond 0 for the usual pace
@@ -120,7 +118,7 @@ public final class Scrubber {
     LockSupport.unpark(thread);
   }
 
-  /** Tells one listener of the pass under way, and of each that begins; it must not block. */
+  /** Tells one listener of the pass in progress, and of each that begins; it must not block. */
   public void watch(Runnable listener) {
     onBegin = listener;
     if (pass().isRunning()) {
@@ -165,7 +163,7 @@ public final class Scrubber {
           scrubNextFile(scratch);
         } else if (pass().isDue(interval, clock.millis())) {
           begin(0);
-        } else if (!isClosed) { // a rest between steps may have used up the wake-up
+        } else if (!isClosed) { // a pause between steps may have used up the wake-up
           long millis =
               Math.min(LONGEST_SLEEP_MILLIS, pass().millisUntilDue(interval, clock.millis()));
           LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
@@ -176,7 +174,7 @@ public final class Scrubber {
           begin(0); // the failed region isn't named again
         }
         FaultHandler.reportIfBug("The scrub", e);
-        LOG.error("the scrub has failed, and goes on in a minute; check the disk", e);
+        LOG.error("the scrub has failed, and continues in a minute; check the disk", e);
         if (!isClosed) {
           LockSupport.parkNanos(RETRY_NANOS);
         }
@@ -187,7 +185,7 @@ public final class Scrubber {
     }
   }
 
-  /** Regions whose sums a power cut has left in doubt come first. */
+  /** Regions whose checksums a power cut has left unverified come first. */
   private void checkAfterPowerCut(CheckedFile file, ByteBuffer scratch) throws IOException {
     for (int region = file.upkeep().takeUnchecked();
         region >= 0;
@@ -260,7 +258,7 @@ public final class Scrubber {
     return asked > 0 ? asked : usualRate;
   }
 
-  /** All that lack sums are among them. */
+  /** All that lack checksums are among them. */
   private List<CheckedFile> openFiles() {
     return families.get().stream().flatMap(family -> family.openFiles().values().stream()).toList();
   }
@@ -298,7 +296,7 @@ public final class Scrubber {
         pass.set(ScrubPass.read(saved));
       }
     } catch (IOException e) {
-      LOG.warn("{} can't be read, so the scrub has lost its place", record, e);
+      LOG.warn("{} can't be read, so the scrub has lost its position", record, e);
     }
   }
 
@@ -308,7 +306,7 @@ public final class Scrubber {
       ScrubPass saved = owesSums ? pass().begun(0, clock.millis()) : pass();
       SealedSector.write(file, saved.writeTo(SealedSector.empty()));
     } catch (IOException e) {
-      LOG.warn("the scrub's place can't be kept in {}: {}", record, e.getMessage());
+      LOG.warn("the scrub's position can't be saved in {}: {}", record, e.getMessage());
     }
   }
 }
