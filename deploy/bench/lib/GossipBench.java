@@ -1,7 +1,7 @@
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.gossip.GossipPace;
 import io.sandrift.load.gossip.GossipTraffic;
-import io.sandrift.load.gossip.WritingRule;
+import io.sandrift.load.gossip.SamplePublishRule;
 import io.sandrift.load.gossip.ZooKeeperGossip;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.PressureFormula;
@@ -140,7 +140,7 @@ final class GossipBench implements AutoCloseable {
     private final ServerId id;
     private final GossipPace pace;
     private final boolean isRestless;
-    private final WritingRule rule = new WritingRule();
+    private final SamplePublishRule rule = new SamplePublishRule();
     private final Random random;
     private long sequence;
 
@@ -158,7 +158,7 @@ final class GossipBench implements AutoCloseable {
     void window() {
       Sample sample = sample();
       if (rule.isDue(sample, PressureFormula.DEFAULT.of(sample), pace, clock.instant())) {
-        gossip.say(sample);
+        gossip.publish(sample);
       }
     }
 

@@ -13,8 +13,8 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.FirstPlacement;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.InitialPlacement;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.space.ClusterSpace;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -154,12 +154,12 @@ public final class LargeClusterBench {
   private void create(int number) {
     ZooKeeperVolumeCatalog catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());
     Volume volume = catalog.create(VolumeSpec.of(new VolumeName("v" + number), 1L << 30)).volume();
-    Map<ServerId, Topology.Site> sites = new HashMap<>();
-    servers.forEach(server -> sites.put(server.id, new Topology.Site(server.id.value(), 1)));
+    Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
+    servers.forEach(server -> sites.put(server.id, new PlacementTopology.Site(server.id.value(), 1)));
     LineageSpec spec = LineageSpec.of(volume);
     // As after the volume's first use.
     List<PartitionEntry> entries =
-        FirstPlacement.of(spec, 2, sites, ClusterSpace.UNKNOWN).stream()
+        InitialPlacement.of(spec, 2, sites, ClusterSpace.UNKNOWN).stream()
             .map(entry -> entry.next(entry.inSync()))
             .toList();
     volumes.add(new Placed(volume, new PartitionMaps(zookeeper).findOrPlace(spec, () -> entries)));

@@ -14,7 +14,7 @@ import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.task.ServerRuntime;
-import io.sandrift.load.view.Availability;
+import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.LineageGates;
@@ -111,7 +111,7 @@ final class SimulatedServer {
             id,
             this::sample,
             PressureFormula.DEFAULT,
-            Availability.EVERYTHING,
+            ServerAvailability.EVERYTHING,
             Clock.systemUTC());
     heaviest =
         Collections.nCopies(
@@ -306,7 +306,7 @@ final class SimulatedServer {
       return LineageSpec.of(volume);
     }
     @Override
-    public LineageGates owned() {
+    public LineageGates gates() {
       throw new UnsupportedOperationException();
     }
 

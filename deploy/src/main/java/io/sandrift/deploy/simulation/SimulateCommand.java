@@ -8,7 +8,7 @@ import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.server.distribution.policy.PolicyCatalog;
 import io.sandrift.server.distribution.policy.PolicyKind;
 import io.sandrift.server.distribution.policy.PolicySpec;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputOption;
@@ -217,7 +217,7 @@ public final class SimulateCommand implements Runnable {
 
   private void compareModes(Scenario scenario, double share) {
     List<SlowDiskOutcome> outcomes =
-        Stream.of(Mode.OFF, Mode.ROLES, Mode.FULL)
+        Stream.of(BalanceMode.OFF, BalanceMode.ROLES, BalanceMode.FULL)
             .map(
                 mode ->
                     SlowDiskOutcome.of(mode, servers, share, utilisation, scenario.time(), seed))

@@ -3,18 +3,18 @@ package io.sandrift.deploy.simulation;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.DataPlanner;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.NeighbourLimit;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.Speed;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
-import io.sandrift.volume.balance.Survey;
+import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class SimulatedDisks {
   private static final double STEP_SECONDS = DataPlanner.INTERVAL.toSeconds();
 
   static final class Disk {
-    final Part part;
+    final DiskOrServer part;
     double speed = SPEED;
     private Standing standing = Standing.NORMAL;
     private double offered;
@@ -58,7 +58,7 @@ final class SimulatedDisks {
     private double tested;
     private double testedAt = Double.NaN;
 
-    private Disk(Part part) {
+    private Disk(DiskOrServer part) {
       this.part = part;
     }
 
@@ -97,20 +97,20 @@ final class SimulatedDisks {
 
   final List<Disk> disks = new ArrayList<>();
   final List<Volume> volumes = new ArrayList<>();
-  Mode mode;
+  BalanceMode mode;
   int shifts;
   boolean lacksCopies;
 
-  private final Map<Part, Disk> byPart = new HashMap<>();
-  private final Map<ServerId, Survey.Site> sites = new LinkedHashMap<>();
-  private final Map<Shift, Double> bytesLeft = new LinkedHashMap<>();
+  private final Map<DiskOrServer, Disk> byPart = new HashMap<>();
+  private final Map<ServerId, PlannerInput.Site> sites = new LinkedHashMap<>();
+  private final Map<ReplicaMove, Double> bytesLeft = new LinkedHashMap<>();
   private final Random random;
   private DataPlanner planner = new DataPlanner();
   private DataPlanner.Outcome outcome =
       new DataPlanner.Outcome(BalanceState.EMPTY, Set.of(), List.of(), List.of(), false);
   private double now;
 
-  SimulatedDisks(Mode mode, long seed) {
+  SimulatedDisks(BalanceMode mode, long seed) {
     this.mode = mode;
     this.random = new Random(seed);
   }
@@ -120,8 +120,8 @@ final class SimulatedDisks {
     int first = sites.size();
     for (int i = 0; i < count * disksEach; i++) {
       ServerId server = new ServerId("s" + (first + i % count));
-      Disk disk = new Disk(new Part(server, 1 + i / count, "d" + (1 + i / count)));
-      sites.put(server, new Survey.Site("", 1, false));
+      Disk disk = new Disk(new DiskOrServer(server, 1 + i / count, "d" + (1 + i / count)));
+      sites.put(server, new PlannerInput.Site("", 1, false));
       byPart.put(disk.part, disk);
       disks.add(disk);
     }
@@ -160,8 +160,8 @@ final class SimulatedDisks {
     for (double end = now + seconds; now < end; now += STEP_SECONDS) {
       copy();
       serve();
-      Survey survey = survey();
-      for (Part part : outcome.tests()) {
+      PlannerInput survey = survey();
+      for (DiskOrServer part : outcome.tests()) {
         disk(part).tested = noisy(disk(part).speed);
         disk(part).testedAt = now;
       }
@@ -178,9 +178,9 @@ final class SimulatedDisks {
     }
   }
 
-  private void begin(Shift shift) {
+  private void begin(ReplicaMove shift) {
     shifts++;
-    if (shift.goal() == Shift.Goal.LEAD) {
+    if (shift.goal() == ReplicaMove.Goal.LEAD) {
       Collections.reverse(holders(shift));
     } else {
       bytesLeft.put(shift, (double) shift.copy().bytes());
@@ -209,7 +209,7 @@ final class SimulatedDisks {
                         .orElseThrow());
   }
 
-  private Stream<Disk> ends(Shift shift) {
+  private Stream<Disk> ends(ReplicaMove shift) {
     return Stream.of(
         shift.changesServer() ? primary(holders(shift)) : disk(shift.from()), disk(shift.to()));
   }
@@ -255,7 +255,7 @@ final class SimulatedDisks {
     return holders.get(holders.get(1).standing.compareTo(holders.get(0).standing) < 0 ? 1 : 0);
   }
 
-  private Survey survey() {
+  private PlannerInput survey() {
     Map<Disk, List<CopyLoad>> copies = new HashMap<>();
     forEachCopy(
         (volume, p, disk, reads, writes) -> {
@@ -304,7 +304,7 @@ final class SimulatedDisks {
                     reports.isEmpty() ? used : List.of(),
                     lacksCopies,
                     null)));
-    return new Survey(reports, sites, Set.of(), !bytesLeft.isEmpty());
+    return new PlannerInput(reports, sites, Set.of(), !bytesLeft.isEmpty());
   }
 
   /** Like a disk with a quota, it looks nearly idle until it is nearly saturated. */
@@ -330,11 +330,11 @@ final class SimulatedDisks {
     return value * (1 + NOISE * (2 * random.nextDouble() - 1));
   }
 
-  private Disk disk(Part part) {
+  private Disk disk(DiskOrServer part) {
     return Objects.requireNonNull(byPart.get(part));
   }
 
-  private List<Disk> holders(Shift shift) {
+  private List<Disk> holders(ReplicaMove shift) {
     return volumes
         .get((int) shift.copy().lineage().value().getLeastSignificantBits())
         .partitions

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.simulation;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.pressure.Impairments;
+import io.sandrift.load.pressure.ImpairmentDetector;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.pressure.TypicalServer;
 import io.sandrift.load.sample.Bottleneck;
@@ -42,7 +42,7 @@ final class SimulatedServer {
   private final double[] last = new double[AVERAGED];
   private int windows;
   private @Nullable Bottleneck fault;
-  private Impairments impairments = new Impairments(PressureFormula.DEFAULT, 0);
+  private ImpairmentDetector impairments = new ImpairmentDetector(PressureFormula.DEFAULT, 0);
 
   SimulatedServer(int index, double relative, double capacity) {
     this.index = index;
@@ -65,7 +65,7 @@ final class SimulatedServer {
     generation++;
     busyUntil = now;
     windows = 0;
-    impairments = new Impairments(PressureFormula.DEFAULT, 0);
+    impairments = new ImpairmentDetector(PressureFormula.DEFAULT, 0);
   }
 
   void fallSick(Bottleneck cause) {
@@ -82,7 +82,7 @@ final class SimulatedServer {
 
   /** Returns the sample with the server's diagnosis of itself, computed as on a real server. */
   Sample judged(Sample sample, TypicalServer typical) {
-    return impairments.judge(sample, typical);
+    return impairments.evaluate(sample, typical);
   }
 
   /** Kills the server, and returns the clients that it served. */

@@ -1,6 +1,6 @@
 package io.sandrift.deploy.simulation;
 
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ import java.util.Random;
  * @param namedDisks those that the planner has found slow
  */
 record SlowDiskOutcome(
-    Mode mode, double got, double slowest, int slowDisks, int namedDisks, int moves) {
+    BalanceMode mode, double got, double slowest, int slowDisks, int namedDisks, int moves) {
 
   private static final int DISKS_OF_A_SERVER = 2;
   private static final int DISKS_OF_A_VOLUME = 6;
@@ -25,7 +25,7 @@ record SlowDiskOutcome(
 
   /** Simulates one volume and host for each server. */
   static SlowDiskOutcome of(
-      Mode mode, int servers, double slowShare, double utilisation, Duration time, long seed) {
+      BalanceMode mode, int servers, double slowShare, double utilisation, Duration time, long seed) {
     if (servers < 3 || !(slowShare >= 0 && slowShare <= 1)) {
       throw new IllegalArgumentException(
           "--slow-disks needs a share from 0 to 1, and 3 servers or more");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.ModelPartition.Copy;
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class AsideTest {
 
   private static final double SPEED = 1000;
 
-  private final ModelCluster cluster = new ModelCluster(Mode.FULL, 1);
+  private final ModelCluster cluster = new ModelCluster(BalanceMode.FULL, 1);
   private final ModelVolume written;
 
   AsideTest() {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.deploy.simulation.SimulatedDisks.Disk;
 import io.sandrift.deploy.simulation.SimulatedDisks.Volume;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
-import io.sandrift.volume.balance.Decision;
-import io.sandrift.volume.balance.Decision.Lever;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.PlannerDecision;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.Standing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ class DataPlannerTest {
   private static final double HALF = SimulatedDisks.iopsOf(3);
   private static final double GREEDY = SimulatedDisks.iopsOf(100);
 
-  private final SimulatedDisks cluster = new SimulatedDisks(Mode.FULL, 1);
+  private final SimulatedDisks cluster = new SimulatedDisks(BalanceMode.FULL, 1);
 
   DataPlannerTest() {
     cluster.addServers(3, 2);
@@ -40,7 +40,7 @@ class DataPlannerTest {
     cluster.run(60);
 
     assertThat(cluster.state().slow()).extracting(SlowPart::part).containsExactly(slow.part);
-    assertThat(levers()).startsWith(Lever.AVOID, Lever.MOVE);
+    assertThat(levers()).startsWith(ActionKind.AVOID, ActionKind.MOVE);
     assertThat(volume.share()).isGreaterThan(0.9);
   }
 
@@ -52,9 +52,9 @@ class DataPlannerTest {
 
     cluster.run(300);
 
-    assertThat(levers()).containsExactly(Lever.AVOID);
+    assertThat(levers()).containsExactly(ActionKind.AVOID);
     assertThat(volume.share()).isOne();
-    Decision decision = cluster.state().decisions().get(0);
+    PlannerDecision decision = cluster.state().decisions().get(0);
     assertThat(decision.after().iops()).isGreaterThan(decision.before().iops());
   }
 
@@ -67,7 +67,7 @@ class DataPlannerTest {
 
     cluster.run(90);
 
-    assertThat(levers()).contains(Lever.MOVE);
+    assertThat(levers()).contains(ActionKind.MOVE);
     assertThat(volume.share()).isGreaterThan(0.9);
   }
 
@@ -86,7 +86,7 @@ class DataPlannerTest {
   @Test
   @Tag("D2")
   void aDiskThatIsSlowNowAndThenStaysOutLongerEachTime() {
-    cluster.mode = Mode.ROLES;
+    cluster.mode = BalanceMode.ROLES;
     cluster.addVolume(HALF, SMALL, 0, 6);
 
     for (int minute = 0; minute < 60; minute++) {
@@ -94,7 +94,7 @@ class DataPlannerTest {
       cluster.run(60);
     }
 
-    assertThat(Collections.frequency(levers(), Lever.AVOID)).isBetween(2, 7);
+    assertThat(Collections.frequency(levers(), ActionKind.AVOID)).isBetween(2, 7);
   }
 
   @Test
@@ -116,7 +116,7 @@ class DataPlannerTest {
   @Test
   @Tag("D2")
   void advisingNamesASlowDiskAndChangesNothing() {
-    cluster.mode = Mode.ADVISE;
+    cluster.mode = BalanceMode.ADVISE;
     cluster.addVolume(HALF, SMALL, 0, 6);
     slowDown(0);
 
@@ -124,7 +124,7 @@ class DataPlannerTest {
 
     assertThat(standings()).containsExactly(Standing.NORMAL);
     assertThat(cluster.shifts).isZero();
-    assertThat(cluster.state().decisions()).hasSizeBetween(1, 3).allMatch(Decision::advice);
+    assertThat(cluster.state().decisions()).hasSizeBetween(1, 3).allMatch(PlannerDecision::advice);
   }
 
   /**
@@ -136,8 +136,8 @@ class DataPlannerTest {
   @Tag("D2")
   @Tag("long")
   void amongAThousandServersTheSlowestHostsGetNearlyTheMedian(int seed, int seconds) {
-    assertThat(amongAThousand(Mode.OFF, 4, seed).slowest()).isLessThan(0.3);
-    assertThat(amongAThousand(Mode.FULL, seconds, seed).slowest()).isGreaterThan(0.95);
+    assertThat(amongAThousand(BalanceMode.OFF, 4, seed).slowest()).isLessThan(0.3);
+    assertThat(amongAThousand(BalanceMode.FULL, seconds, seed).slowest()).isGreaterThan(0.95);
   }
 
   @Test
@@ -152,7 +152,7 @@ class DataPlannerTest {
         .containsExactly(83, 85);
   }
 
-  private static SlowDiskOutcome amongAThousand(Mode mode, int seconds, int seed) {
+  private static SlowDiskOutcome amongAThousand(BalanceMode mode, int seconds, int seed) {
     return SlowDiskOutcome.of(mode, 1000, 0.02, 0.5, Duration.ofSeconds(seconds), seed);
   }
 
@@ -178,7 +178,7 @@ class DataPlannerTest {
     cluster.run(3 * 3600);
 
     assertThat(volume.iops).isGreaterThan(0.7 * SimulatedDisks.iopsOf(6));
-    assertThat(levers()).doesNotContain(Lever.AVOID);
+    assertThat(levers()).doesNotContain(ActionKind.AVOID);
     assertThat(cluster.shifts).as("once it has spread").isEqualTo(shifts);
   }
 
@@ -192,7 +192,7 @@ class DataPlannerTest {
 
     cluster.run(120);
 
-    assertThat(levers()).containsOnly(Lever.LEAD);
+    assertThat(levers()).containsOnly(ActionKind.LEAD);
     assertThat(volume.share()).isOne();
   }
 
@@ -259,7 +259,7 @@ class DataPlannerTest {
     quiet.demand = 0;
     cluster.run(120);
 
-    assertThat(levers()).containsExactly(Lever.LIMIT, Lever.RETURN);
+    assertThat(levers()).containsExactly(ActionKind.LIMIT, ActionKind.RETURN);
   }
 
   private Disk slowDown(int number) {
@@ -273,8 +273,8 @@ class DataPlannerTest {
   }
 
   /** The oldest first. */
-  private List<Lever> levers() {
-    List<Lever> levers = new ArrayList<>();
+  private List<ActionKind> levers() {
+    List<ActionKind> levers = new ArrayList<>();
     cluster.state().decisions().forEach(decision -> levers.add(0, decision.lever()));
     return levers;
   }

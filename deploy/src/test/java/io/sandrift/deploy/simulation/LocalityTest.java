@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.balance.Mode;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.placement.HomeServer;
 import java.util.List;
@@ -25,7 +25,7 @@ class LocalityTest {
   private static final ServerId A = new ServerId("s0");
   private static final ServerId B = new ServerId("s1");
 
-  private ModelCluster cluster = cluster(Mode.FULL, "ssd");
+  private ModelCluster cluster = cluster(BalanceMode.FULL, "ssd");
 
   @Test
   void aLocalVolumeGathersSoonAndItsOtherCopiesStayStriped() {
@@ -34,7 +34,7 @@ class LocalityTest {
     assertThat(volume.entries()).allMatch(entry -> entry.primary().equals(A));
     assertThat(volume.entries().stream().map(entry -> entry.replicas().get(1)).distinct())
         .hasSize(3);
-    assertThat(cluster.shifts).filteredOn(Shift::changesServer).hasSize(PARTITIONS / 2);
+    assertThat(cluster.shifts).filteredOn(ReplicaMove::changesServer).hasSize(PARTITIONS / 2);
   }
 
   @Test
@@ -70,7 +70,7 @@ class LocalityTest {
 
   @Test
   void aVolumeOnHardDisksStays() {
-    cluster = cluster(Mode.FULL, "hdd");
+    cluster = cluster(BalanceMode.FULL, "hdd");
     volume(Locality.LOCAL, SMALL);
     assertNothingMoves();
   }
@@ -83,7 +83,7 @@ class LocalityTest {
 
   @Test
   void theModeRolesKeepsAPlacement() {
-    cluster = cluster(Mode.ROLES, "ssd");
+    cluster = cluster(BalanceMode.ROLES, "ssd");
     volume(Locality.LOCAL, SMALL);
     assertNothingMoves();
   }
@@ -138,7 +138,7 @@ class LocalityTest {
     cluster.replaceMaster();
     volume.sessions = List.of(A, B);
     cluster.run(35 * MINUTE);
-    assertThat(HomeServer.leads(volume.entries()).values()).hasSize(4).allMatch(led -> led <= 8);
+    assertThat(HomeServer.primaryCounts(volume.entries()).values()).hasSize(4).allMatch(led -> led <= 8);
   }
 
   @Test
@@ -276,7 +276,7 @@ class LocalityTest {
     return HomeServer.of(volume.entries());
   }
 
-  private static ModelCluster cluster(Mode mode, String diskClass) {
+  private static ModelCluster cluster(BalanceMode mode, String diskClass) {
     ModelCluster cluster = new ModelCluster(mode, 1);
     for (int s = 0; s < 4; s++) {
       ModelServer server = cluster.addServer(20 * SPEED);

@@ -5,20 +5,20 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.DataPlanner;
-import io.sandrift.volume.balance.Decision;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.PlannerDecision;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.NeighbourLimit;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.LatePeer;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
-import io.sandrift.volume.balance.Survey;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.balance.PlannerInput;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,18 +52,18 @@ final class ModelCluster {
   final List<ModelPartition> partitions = new ArrayList<>();
 
   /** All so far, the oldest first. */
-  final List<Decision> decisions = new ArrayList<>();
+  final List<PlannerDecision> decisions = new ArrayList<>();
 
-  final List<Shift> shifts = new ArrayList<>();
+  final List<ReplicaMove> shifts = new ArrayList<>();
 
   /** How many surveys were to list all copies of a lineage. */
   int lineagesListed;
 
-  private final Mode mode;
+  private final BalanceMode mode;
   private final Random random;
-  private final List<Shift> underWay = new ArrayList<>();
+  private final List<ReplicaMove> underWay = new ArrayList<>();
   private final Map<ServerId, ModelServer> servers = new LinkedHashMap<>();
-  private Topology topology = new Topology(Map.of(), Set.of(), Set.of(), Set.of());
+  private PlacementTopology topology = new PlacementTopology(Map.of(), Set.of(), Set.of(), Set.of());
   private DataPlanner planner = new DataPlanner();
   private DataPlanner.Outcome outcome =
       new DataPlanner.Outcome(BalanceState.EMPTY, Set.of(), List.of(), List.of(), false);
@@ -77,7 +77,7 @@ final class ModelCluster {
     void visit(ModelPartition partition, Copy copy, double reads, double writes);
   }
 
-  ModelCluster(Mode mode, long seed) {
+  ModelCluster(BalanceMode mode, long seed) {
     this.mode = mode;
     this.random = new Random(seed);
   }
@@ -150,7 +150,7 @@ final class ModelCluster {
     return Objects.requireNonNull(servers.get(id));
   }
 
-  Topology topology() {
+  PlacementTopology topology() {
     return topology;
   }
 
@@ -191,7 +191,7 @@ final class ModelCluster {
       disks.forEach(disk -> disk.transfers = 0);
       partitions.forEach(ModelPartition::countTransfers);
       partitions.forEach(partition -> partition.pass(STEP_SECONDS));
-      if (mode != Mode.OFF) {
+      if (mode != BalanceMode.OFF) {
         serve();
         plan();
       }
@@ -204,16 +204,16 @@ final class ModelCluster {
       return;
     }
     version++;
-    Map<ServerId, Topology.Site> present = new HashMap<>();
+    Map<ServerId, PlacementTopology.Site> present = new HashMap<>();
     Set<ServerId> away = new HashSet<>();
     for (ModelServer server : servers.values()) {
       if (server.runs) {
-        present.put(server.id, new Topology.Site(server.zone, 1));
+        present.put(server.id, new PlacementTopology.Site(server.zone, 1));
       } else {
         away.add(server.id);
       }
     }
-    topology = new Topology(present, away, Set.of(), Set.of());
+    topology = new PlacementTopology(present, away, Set.of(), Set.of());
     volumes.forEach(ModelVolume::forgetShares);
   }
 
@@ -271,10 +271,10 @@ final class ModelCluster {
 
   private void plan() {
     underWay.removeIf(shift -> !partition(shift).isMoving());
-    Survey survey = survey();
+    PlannerInput survey = survey();
     lineagesListed += planner.wantedLineage() == null ? 0 : 1;
     for (ModelServer server : servers.values()) {
-      probe(Part.of(server.id), server.link);
+      probe(DiskOrServer.of(server.id), server.link);
       server.disks.forEach(disk -> probe(disk.part, disk.gauge));
     }
     BalanceState before = state;
@@ -294,28 +294,28 @@ final class ModelCluster {
 
   private List<SlowPart> slowPartsOf(ModelDisk disk) {
     return state.slow().stream()
-        .filter(slow -> Set.of(disk.part, Part.of(disk.server.id)).contains(slow.part()))
+        .filter(slow -> Set.of(disk.part, DiskOrServer.of(disk.server.id)).contains(slow.part()))
         .toList();
   }
 
-  private static List<Part> slowParts(BalanceState of) {
+  private static List<DiskOrServer> slowParts(BalanceState of) {
     return of.slow().stream().map(SlowPart::part).toList();
   }
 
-  private void probe(Part part, ModelGauge gauge) {
+  private void probe(DiskOrServer part, ModelGauge gauge) {
     if (outcome.tests().contains(part)) {
       gauge.probe(noisy(gauge.speed), now);
     }
   }
 
-  private void begin(Shift shift) {
+  private void begin(ReplicaMove shift) {
     shifts.add(shift);
     underWay.add(shift);
     CopyLoad copy = shift.copy();
     ModelPartition partition = partition(shift);
     ServerId from = shift.from().server();
     ServerId to = shift.to().server();
-    if (shift.goal() == Shift.Goal.LEAD) {
+    if (shift.goal() == ReplicaMove.Goal.LEAD) {
       partition.prefer(to);
     } else if (shift.changesServer()) {
       partition.move =
@@ -326,16 +326,16 @@ final class ModelCluster {
     }
   }
 
-  private ModelPartition partition(Shift shift) {
+  private ModelPartition partition(ReplicaMove shift) {
     int volume = (int) shift.copy().lineage().value().getLeastSignificantBits();
     return volumes.get(volume).partitions.get(shift.copy().partition());
   }
 
-  private ModelDisk disk(Part part) {
+  private ModelDisk disk(DiskOrServer part) {
     return server(part.server()).disks.get(part.disk() - 1);
   }
 
-  private Survey survey() {
+  private PlannerInput survey() {
     Map<ModelDisk, List<CopyLoad>> copies = new HashMap<>();
     if (outcome.wantsCopies()) {
       forEachServingCopy(
@@ -344,11 +344,11 @@ final class ModelCluster {
                   .computeIfAbsent(copy.disk, first -> new ArrayList<>())
                   .add(load(partition, reads, writes)));
     }
-    Map<ServerId, Survey.Site> sites = new HashMap<>();
+    Map<ServerId, PlannerInput.Site> sites = new HashMap<>();
     List<ServerReport> reports = new ArrayList<>();
     for (ModelServer server : servers.values()) {
       if (server.runs) {
-        sites.put(server.id, new Survey.Site(server.zone, server.weight, false));
+        sites.put(server.id, new PlannerInput.Site(server.zone, server.weight, false));
         reports.add(
             new ServerReport(
                 server.id,
@@ -362,7 +362,7 @@ final class ModelCluster {
                 server.knowsLocality ? planner.wantedLineage() : null));
       }
     }
-    return new Survey(
+    return new PlannerInput(
         reports,
         sites,
         topology.away(),

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.simulation;
 
 import io.sandrift.volume.balance.BalanceState.SlowPart;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.DiskOrServer;
 import java.util.List;
 
 /** A disk of a {@link ModelCluster}. */
@@ -11,7 +11,7 @@ final class ModelDisk {
   static final double COPYING = 1.0 / 3;
 
   final ModelServer server;
-  final Part part;
+  final DiskOrServer part;
   final String diskClass;
   final long capacity;
   final ModelGauge gauge;
@@ -27,7 +27,7 @@ final class ModelDisk {
   ModelDisk(ModelServer server, String diskClass, double speed, long capacity) {
     int number = server.disks.size() + 1;
     this.server = server;
-    this.part = new Part(server.id, number, "d" + number);
+    this.part = new DiskOrServer(server.id, number, "d" + number);
     this.diskClass = diskClass;
     this.gauge = new ModelGauge(speed);
     this.capacity = capacity;

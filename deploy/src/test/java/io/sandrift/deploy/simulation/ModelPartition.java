@@ -6,8 +6,8 @@ import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.ReplicaPolicy;
-import io.sandrift.volume.placement.Situation;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PartitionPlacementState;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.ClusterSpace;
@@ -216,7 +216,7 @@ final class ModelPartition {
   private boolean isAside(Copy copy) {
     return standing(copy) == Standing.ASIDE
         && standing(source()) == Standing.NORMAL
-        && cluster.state().canSpareACopyBeside(inSync.size() - (isInSync(copy) ? 1 : 0));
+        && cluster.state().allowsAsideWith(inSync.size() - (isInSync(copy) ? 1 : 0));
   }
 
   private Standing standing(Copy copy) {
@@ -324,7 +324,7 @@ final class ModelPartition {
     if (move != null && !move.isPending(entry)) {
       move = null;
     }
-    Topology servers = cluster.topology();
+    PlacementTopology servers = cluster.topology();
     Set<ServerId> overdue = new HashSet<>();
     Set<ServerId> slow = new HashSet<>(cluster.slowServers());
     for (Copy copy : copies.values()) {
@@ -342,7 +342,7 @@ final class ModelPartition {
     boolean isSteady = cluster.now() - changedAt >= STEADY_SECONDS;
     PlacementStep step =
         ReplicaPolicy.next(
-            new Situation(
+            new PartitionPlacementState(
                 number,
                 entry,
                 volume.copies,

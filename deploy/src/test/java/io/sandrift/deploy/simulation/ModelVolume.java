@@ -6,8 +6,8 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.placement.Shares;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.ReplicaShares;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ final class ModelVolume {
   /** Its size, if that is more than it will grow to. */
   long sizeBytes;
 
-  private @Nullable Shares shares;
+  private @Nullable ReplicaShares shares;
 
   ModelVolume(int number, int copies, Mix mix, double demand) {
     this.id = new VolumeId(new UUID(0, number));
@@ -88,10 +88,10 @@ final class ModelVolume {
     return partitions.stream().map(each -> each.entry).toList();
   }
 
-  Shares shares(Topology servers) {
+  ReplicaShares shares(PlacementTopology servers) {
     if (shares == null) {
       shares =
-          new Shares(new PartitionMap(id, 0, entries()), copies, servers, ClusterSpace.UNKNOWN);
+          new ReplicaShares(new PartitionMap(id, 0, entries()), copies, servers, ClusterSpace.UNKNOWN);
     }
     return shares;
   }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
 import io.sandrift.load.Seeded;
-import io.sandrift.volume.balance.Decision;
-import io.sandrift.volume.balance.Decision.Lever;
-import io.sandrift.volume.balance.Mode;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.PlannerDecision;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
+import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.ReplicaMove;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -23,7 +23,7 @@ class NeedlessWorkTest {
   @Seeded(4)
   @Tag("D3")
   void heatAndSpaceMoveNoCopyBackToWhereItWas(long seed) {
-    ModelCluster cluster = equalDisks(Mode.FULL, seed);
+    ModelCluster cluster = equalDisks(BalanceMode.FULL, seed);
     Random random = new Random(new Random(seed).nextLong());
     cluster.spread(
         cluster.addVolume(2, Mix.ALL_KINDS, 20 * SPEED),
@@ -35,7 +35,7 @@ class NeedlessWorkTest {
 
     Set<List<Object>> left = new HashSet<>();
     assertThat(moves(cluster)).isNotEmpty();
-    for (Shift move : moves(cluster)) {
+    for (ReplicaMove move : moves(cluster)) {
       left.add(List.of(move.copy().volume(), move.copy().partition(), move.from()));
       assertThat(left)
           .doesNotContain(List.of(move.copy().volume(), move.copy().partition(), move.to()));
@@ -45,11 +45,11 @@ class NeedlessWorkTest {
   @Seeded(4)
   @Tag("D2")
   void whenAllDisksAreSlowHostsGetAsMuchAsWithoutThePlanner(long seed) {
-    assertThat(serviceOfSlowDisks(Mode.FULL, seed))
-        .isGreaterThan(0.9 * serviceOfSlowDisks(Mode.OFF, seed));
+    assertThat(serviceOfSlowDisks(BalanceMode.FULL, seed))
+        .isGreaterThan(0.9 * serviceOfSlowDisks(BalanceMode.OFF, seed));
   }
 
-  private static double serviceOfSlowDisks(Mode mode, long seed) {
+  private static double serviceOfSlowDisks(BalanceMode mode, long seed) {
     ModelCluster cluster = equalDisks(mode, seed);
     Random random = new Random(new Random(seed).nextLong());
     addMixedLoad(cluster, 0.5, 0.5);
@@ -68,17 +68,17 @@ class NeedlessWorkTest {
   @Seeded(4)
   @Tag("D2")
   void aDiskAtTwoFifthsOfTheSpeedIsNeitherSetAsideNorEmptied(long seed) {
-    ModelCluster cluster = equalDisks(Mode.FULL, seed);
+    ModelCluster cluster = equalDisks(BalanceMode.FULL, seed);
     addMixedLoad(cluster, 0.8, 0.5);
     cluster.disks.get(0).gauge.speed *= 0.4;
 
     cluster.run(300);
 
-    assertThat(cluster.decisions).extracting(Decision::lever).doesNotContain(Lever.ASIDE);
-    assertThat(cluster.shifts).extracting(Shift::goal).doesNotContain(Shift.Goal.SLOW);
+    assertThat(cluster.decisions).extracting(PlannerDecision::lever).doesNotContain(ActionKind.ASIDE);
+    assertThat(cluster.shifts).extracting(ReplicaMove::goal).doesNotContain(ReplicaMove.Goal.SLOW);
   }
 
-  private static ModelCluster equalDisks(Mode mode, long seed) {
+  private static ModelCluster equalDisks(BalanceMode mode, long seed) {
     ModelCluster cluster = new ModelCluster(mode, seed);
     for (int s = 0; s < 3; s++) {
       ModelServer server = cluster.addServer(20 * SPEED);
@@ -100,7 +100,7 @@ class NeedlessWorkTest {
     }
   }
 
-  private static List<Shift> moves(ModelCluster cluster) {
-    return cluster.shifts.stream().filter(shift -> shift.goal() != Shift.Goal.LEAD).toList();
+  private static List<ReplicaMove> moves(ModelCluster cluster) {
+    return cluster.shifts.stream().filter(shift -> shift.goal() != ReplicaMove.Goal.LEAD).toList();
   }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.Trial.Fault;
 import io.sandrift.load.Seeds;
-import io.sandrift.volume.balance.Decision.Lever;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
+import io.sandrift.volume.balance.ReplicaMove;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -103,7 +103,7 @@ class PlannerHarmTest {
 
   @Test
   void theSeedsMeetEachLeverWithEachFault() {
-    for (Lever lever : Lever.values()) {
+    for (ActionKind lever : ActionKind.values()) {
       assertThat(trials)
           .filteredOn(trial -> trial.trouble.lever == lever && trial.hasMetTheLever)
           .extracting(trial -> trial.fault)
@@ -115,8 +115,8 @@ class PlannerHarmTest {
   @Test
   void theSeedsMoveCopiesForEachGoal() {
     assertThat(
-            trials.stream().flatMap(trial -> trial.on.shifts.stream()).map(Shift::goal).distinct())
-        .contains(Shift.Goal.values());
+            trials.stream().flatMap(trial -> trial.on.shifts.stream()).map(ReplicaMove::goal).distinct())
+        .contains(ReplicaMove.Goal.values());
   }
 
   @Test

@@ -3,9 +3,9 @@ package io.sandrift.deploy.simulation;
 import io.sandrift.deploy.simulation.ModelPartition.Copy;
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
 import io.sandrift.load.Seeds;
-import io.sandrift.volume.balance.Decision;
-import io.sandrift.volume.balance.Decision.Lever;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.PlannerDecision;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.Locality;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,22 +29,22 @@ final class Trial {
   private static final int SECONDS = 360;
 
   enum Trouble {
-    SLOW_DISK(Lever.AVOID),
-    SLOW_DISK_UNDER_WRITES(Lever.ASIDE),
-    SLOW_DISK_BEING_LEFT(Lever.MOVE),
-    SLOW_DISK_THAT_RECOVERS(Lever.RETURN),
-    SLOW_SERVER(Lever.AVOID),
-    SLOW_SERVER_UNDER_WRITES(Lever.ASIDE),
-    HOT_VOLUME(Lever.MOVE),
-    ONE_DISK_LEADS(Lever.LEAD),
-    NEW_SERVER(Lever.MOVE),
-    NEW_CLASS(Lever.MOVE),
-    GREEDY_NEIGHBOUR(Lever.LIMIT),
-    LOCAL_VOLUMES(Lever.MOVE);
+    SLOW_DISK(ActionKind.AVOID),
+    SLOW_DISK_UNDER_WRITES(ActionKind.ASIDE),
+    SLOW_DISK_BEING_LEFT(ActionKind.MOVE),
+    SLOW_DISK_THAT_RECOVERS(ActionKind.RETURN),
+    SLOW_SERVER(ActionKind.AVOID),
+    SLOW_SERVER_UNDER_WRITES(ActionKind.ASIDE),
+    HOT_VOLUME(ActionKind.MOVE),
+    ONE_DISK_LEADS(ActionKind.LEAD),
+    NEW_SERVER(ActionKind.MOVE),
+    NEW_CLASS(ActionKind.MOVE),
+    GREEDY_NEIGHBOUR(ActionKind.LIMIT),
+    LOCAL_VOLUMES(ActionKind.MOVE);
 
-    final Lever lever;
+    final ActionKind lever;
 
-    Trouble(Lever lever) {
+    Trouble(ActionKind lever) {
       this.lever = lever;
     }
   }
@@ -94,17 +94,17 @@ final class Trial {
     // Neighbouring seeds would begin with nearly the same numbers.
     this.random = new Random(new Random(seed).nextLong());
     long layout = random.nextLong();
-    this.on = draw(Mode.FULL, new Random(layout));
-    this.off = draw(Mode.OFF, new Random(layout));
+    this.on = draw(BalanceMode.FULL, new Random(layout));
+    this.off = draw(BalanceMode.OFF, new Random(layout));
     run();
   }
 
   // ---- The cluster.
 
-  private ModelCluster draw(Mode mode, Random random) {
+  private ModelCluster draw(BalanceMode mode, Random random) {
     ModelCluster cluster = new ModelCluster(mode, seed);
     // A copy is set aside only if two others remain, and another server has room for it.
-    boolean needsAside = trouble.lever == Lever.ASIDE;
+    boolean needsAside = trouble.lever == ActionKind.ASIDE;
     int servers = needsAside ? 4 + random.nextInt(2) : 3 + random.nextInt(3);
     boolean hasHardDisks = random.nextInt(4) == 0 || trouble == Trouble.NEW_CLASS;
     for (int s = 0; s < servers; s++) {
@@ -306,7 +306,7 @@ final class Trial {
   /** A finding, and the decisions that have led to it. */
   String explain(Object finding) {
     StringBuilder text = new StringBuilder("%s: %s%n".formatted(this, finding));
-    for (Decision step : on.decisions) {
+    for (PlannerDecision step : on.decisions) {
       text.append(
           "  %d s: %s: %s%n".formatted(step.at().getEpochSecond(), step.action(), step.reason()));
     }

@@ -24,7 +24,7 @@ public final class ConnectionGate {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionGate.class);
 
   /** The pause after a failed check. It replaces the pause that the client makes between attempts. */
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   /** Decides whether the client may connect. */
   public interface Check {
@@ -55,12 +55,12 @@ public final class ConnectionGate {
           return host;
         }
         // An interrupt means that the pause is to be skipped; see PacedAttempts.
-        boolean isHurried = Thread.interrupted();
+        boolean skipsPause = Thread.interrupted();
         if (!passes(now, probes, new OneAttempt(host, hosts.size()))) {
-          LockSupport.parkNanos(isHurried ? 0 : PAUSE.toNanos());
+          LockSupport.parkNanos(skipsPause ? 0 : RETRY_DELAY.toNanos());
           throw failedAttempt("ZooKeeper at " + host + " hasn't passed the check");
         }
-        if (isHurried) {
+        if (skipsPause) {
           Thread.currentThread().interrupt();
         }
         return host;

@@ -54,15 +54,15 @@ public record Ensemble(
 
   private static final Logger log = LoggerFactory.getLogger(Ensemble.class);
 
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(15);
-  private static final Duration ANSWERS_LIMIT = Duration.ofSeconds(60);
-  private static final int QUESTIONS = 5;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
+  private static final int WHO_AM_I_ATTEMPTS = 5;
 
   /** The maximum size of a response. The client's default is 1 MiB, which the names of 26,000 znodes exceed; ZooKeeper's server sends responses of any length. */
   private static final int MAX_ANSWER_BYTES = 256 << 20;
 
   /** Maximum number of concurrent access list requests. */
-  private static final int AT_ONCE = 1000;
+  private static final int MAX_CONCURRENT_REQUESTS = 1000;
 
   private static final int LONG_LIST = 200;
 
@@ -99,12 +99,12 @@ public record Ensemble(
         CuratorFrameworkFactory.builder()
             .connectString(address)
             .sessionTimeoutMs((int) sessionTimeout.toMillis())
-            .connectionTimeoutMs((int) CONNECT_LIMIT.toMillis())
+            .connectionTimeoutMs((int) CONNECT_TIMEOUT.toMillis())
             .retryPolicy(new BoundedExponentialBackoffRetry(50, 1000, 10))
-            .zookeeperFactory(new OrderlyExpiry(fallback, gate, this::authenticate))
+            .zookeeperFactory(new OrderedEventsZooKeeperFactory(fallback, gate, this::authenticate))
             .ensembleTracker(fallback == null)
             .zkClientConfig(configuration)
-            .aclProvider(new SameForAll(accessList()));
+            .aclProvider(new FixedAclProvider(accessList()));
     if (tls != null) {
       tls.applyTo(configuration);
     }
@@ -114,7 +114,7 @@ public record Ensemble(
       if (isSasl) {
         useSasl(configuration, identity);
       } else {
-        builder.authorization(identity.scheme().wireName(), identity.proof());
+        builder.authorization(identity.scheme().wireName(), identity.authData());
       }
     }
     configuration.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, Boolean.toString(isSasl));
@@ -123,7 +123,7 @@ public record Ensemble(
 
   private void authenticate(ZooKeeper handle) {
     if (identity != null && identity.scheme() == Identity.Scheme.DIGEST) {
-      handle.addAuthInfo(identity.scheme().wireName(), identity.proof());
+      handle.addAuthInfo(identity.scheme().wireName(), identity.authData());
     }
   }
 
@@ -138,7 +138,7 @@ public record Ensemble(
 
   /** The access list of the cluster's znodes. */
   public List<ACL> accessList() {
-    return identity == null || isOpen ? Ids.OPEN_ACL_UNSAFE : identity.alone();
+    return identity == null || isOpen ? Ids.OPEN_ACL_UNSAFE : identity.exclusiveAcl();
   }
 
   /**
@@ -148,16 +148,16 @@ public record Ensemble(
    * @throws EnsembleException if ZooKeeper authenticates this process as another user, or denies
    *     access to znodes
    */
-  public void settle(CuratorFramework client) throws EnsembleException {
-    settle(client, Integer.MAX_VALUE);
+  public void prepareAccess(CuratorFramework client) throws EnsembleException {
+    prepareAccess(client, Integer.MAX_VALUE);
   }
 
-  /** Like {@link #settle}, for a process that has called that with these settings before, and has used no others since. Unless an access list turns out wrong, it skips long lists of znodes, such as thousands of volumes. */
-  public void settleAgain(CuratorFramework client) throws EnsembleException {
-    settle(client, LONG_LIST);
+  /** Like {@link #prepareAccess}, for a process that has called that with these settings before, and has used no others since. Unless an access list turns out wrong, it skips long lists of znodes, such as thousands of volumes. */
+  public void recheckAccess(CuratorFramework client) throws EnsembleException {
+    prepareAccess(client, LONG_LIST);
   }
 
-  private void settle(CuratorFramework client, int mostChildren) throws EnsembleException {
+  private void prepareAccess(CuratorFramework client, int mostChildren) throws EnsembleException {
     try {
       if (client.checkExists().forPath("/") == null) {
         makePath();
@@ -209,7 +209,7 @@ public record Ensemble(
   /** A client below the path can't make the path itself. */
   private void makePath() throws Exception {
     int slash = connectString.indexOf('/');
-    try (CuratorFramework above = client(connectString.substring(0, slash), CONNECT_LIMIT, null)) {
+    try (CuratorFramework above = client(connectString.substring(0, slash), CONNECT_TIMEOUT, null)) {
       above.start();
       above.create().creatingParentsIfNeeded().forPath(connectString.substring(slash));
     } catch (KeeperException.NodeExistsException e) {
@@ -226,7 +226,7 @@ public record Ensemble(
   }
 
   private void requireKnown(CuratorFramework client, Identity identity) throws Exception {
-    for (int i = 0; i < QUESTIONS; i++) {
+    for (int i = 0; i < WHO_AM_I_ATTEMPTS; i++) {
       // Waits for a connection, and fails if ZooKeeper has refused us.
       client.checkExists().forPath("/");
       @Nullable List<ClientInfo> known = client.getZookeeperClient().getZooKeeper().whoAmI();
@@ -263,7 +263,7 @@ public record Ensemble(
     Deque<String> left = new ArrayDeque<>(List.of(ROOT));
     while (!left.isEmpty()) {
       List<String> paths = new ArrayList<>();
-      while (!left.isEmpty() && paths.size() < AT_ONCE) {
+      while (!left.isEmpty() && paths.size() < MAX_CONCURRENT_REQUESTS) {
         paths.add(left.pop());
       }
       List<String> others = new ArrayList<>();
@@ -299,16 +299,16 @@ public record Ensemble(
    * @return the answers, without those of znodes that are gone
    */
   private static List<CuratorEvent> ask(
-      List<String> paths, Function<BackgroundCallback, Pathable<?>> question) throws Exception {
+      List<String> paths, Function<BackgroundCallback, Pathable<?>> request) throws Exception {
     List<CompletableFuture<CuratorEvent>> asked = new ArrayList<>();
     for (String path : paths) {
       CompletableFuture<CuratorEvent> answer = new CompletableFuture<>();
       asked.add(answer);
-      question.apply((client, event) -> answer.complete(event)).forPath(path);
+      request.apply((client, event) -> answer.complete(event)).forPath(path);
     }
     List<CuratorEvent> answers = new ArrayList<>();
     for (CompletableFuture<CuratorEvent> answer : asked) {
-      CuratorEvent event = answer.get(ANSWERS_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      CuratorEvent event = answer.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       Code code = Code.get(event.getResultCode());
       if (code == Code.OK) {
         answers.add(event);
@@ -319,7 +319,7 @@ public record Ensemble(
     return answers;
   }
 
-  private record SameForAll(List<ACL> accessList) implements ACLProvider {
+  private record FixedAclProvider(List<ACL> accessList) implements ACLProvider {
 
     @Override
     public List<ACL> getDefaultAcl() {

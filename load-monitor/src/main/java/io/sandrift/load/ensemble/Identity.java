@@ -47,7 +47,7 @@ public record Identity(Scheme scheme, String user, String password) {
   /**
    * Returns an access list that gives this user all permissions on a znode, and other users none.
    */
-  public List<ACL> alone() {
+  public List<ACL> exclusiveAcl() {
     // Not List.of, which throws when ZooKeeper calls contains(null).
     return Collections.singletonList(new ACL(Perms.ALL, new Id(scheme.wireName(), id())));
   }
@@ -64,7 +64,7 @@ public record Identity(Scheme scheme, String user, String password) {
   }
 
   /** The authentication data for the "digest" scheme. */
-  byte[] proof() {
+  byte[] authData() {
     return (user + ":" + password).getBytes(StandardCharsets.UTF_8);
   }
 

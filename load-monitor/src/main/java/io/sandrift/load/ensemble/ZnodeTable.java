@@ -85,7 +85,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
   /**
    * Keys whose own write has had no event yet. Earlier events must not undo it. Guarded by this.
    */
-  private final Set<String> ahead = new HashSet<>();
+  private final Set<String> awaitingEvent = new HashSet<>();
 
   private final CountDownLatch loaded = new CountDownLatch(1);
   private volatile boolean isStarted;
@@ -120,7 +120,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
   /** Begins to keep the copy in memory. ZooKeeper need not answer yet. */
   public void start() {
     isStarted = true;
-    cache.listenable().addListener((type, before, now) -> heard(before, now));
+    cache.listenable().addListener((type, before, now) -> onCacheEvent(before, now));
     cache
         .listenable()
         .addListener(CuratorCacheListener.builder().forInitialized(loaded::countDown).build());
@@ -128,13 +128,13 @@ public final class ZnodeTable<T> implements AutoCloseable {
   }
 
   /** Waits until the copy has all that ZooKeeper had at {@link #start}. */
-  public void awaitLoaded(Duration limit) {
-    asking(
+  public void awaitLoaded(Duration timeout) {
+    callZooKeeper(
         "read",
         "",
         () -> {
-          if (!loaded.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new TimeoutException("no answer in " + limit.toSeconds() + " s");
+          if (!loaded.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new TimeoutException("no answer in " + timeout.toSeconds() + " s");
           }
           return true;
         });
@@ -151,7 +151,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
 
   /** Reads a value from ZooKeeper, bypassing the cached copy. */
   public Optional<T> read(String key) {
-    return asking("read", key, () -> decoded(fetch(key)));
+    return callZooKeeper("read", key, () -> decoded(fetch(key)));
   }
 
   /**
@@ -162,10 +162,10 @@ public final class ZnodeTable<T> implements AutoCloseable {
    */
   public Optional<T> update(String key, UnaryOperator<Optional<T>> change) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      ChildData znode = asking("read", key, () -> Optional.ofNullable(fetch(key))).orElse(null);
-      Optional<T> before = asking("read", key, () -> decoded(znode));
+      ChildData znode = callZooKeeper("read", key, () -> Optional.ofNullable(fetch(key))).orElse(null);
+      Optional<T> before = callZooKeeper("read", key, () -> decoded(znode));
       Optional<T> after = change.apply(before);
-      if (after.equals(before) || asking("change", key, () -> write(key, znode, after))) {
+      if (after.equals(before) || callZooKeeper("change", key, () -> write(key, znode, after))) {
         return after;
       }
     }
@@ -178,12 +178,12 @@ public final class ZnodeTable<T> implements AutoCloseable {
 
   /** Adds a value; false if the key has a znode already. */
   public boolean create(String key, T value) {
-    return asking("create", key, () -> write(key, null, Optional.of(value)));
+    return callZooKeeper("create", key, () -> write(key, null, Optional.of(value)));
   }
 
   /** Sets a value, whatever the znode held. */
   public void put(String key, T value) {
-    asking(
+    callZooKeeper(
         "change",
         key,
         () -> {
@@ -202,7 +202,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
 
   /** Deletes a znode, whatever it held; false if there was none. */
   public boolean delete(String key) {
-    return asking("delete", key, () -> delete(key, -1));
+    return callZooKeeper("delete", key, () -> delete(key, -1));
   }
 
   @Override
@@ -263,10 +263,10 @@ public final class ZnodeTable<T> implements AutoCloseable {
       if (!isStarted || (shown != null && isAtLeast(shown, stat))) {
         return;
       }
-      ahead.add(key);
-      take(key, new ChildData(path(key), stat, data));
+      awaitingEvent.add(key);
+      store(key, new ChildData(path(key), stat, data));
     }
-    tell(key);
+    notifyListeners(key);
     if (stat.getVersion() == 0) {
       watchForDeletion(key, stat);
     }
@@ -301,40 +301,40 @@ public final class ZnodeTable<T> implements AutoCloseable {
       }
       forget(key);
     }
-    tell(key);
+    notifyListeners(key);
   }
 
   private synchronized @Nullable Stat shown(String key) {
     return versions.get(key);
   }
 
-  private void heard(@Nullable ChildData before, @Nullable ChildData now) {
+  private void onCacheEvent(@Nullable ChildData before, @Nullable ChildData now) {
     ChildData znode = Objects.requireNonNull(now == null ? before : now);
     ZKPaths.PathAndNode place = ZKPaths.getPathAndNode(znode.getPath());
     if (!place.getPath().equals(parent)) {
       return;
     }
     String key = place.getNode();
-    if (now == null ? forget(key) : takeIfNews(key, now)) {
-      tell(key);
+    if (now == null ? forget(key) : storeIfNewer(key, now)) {
+      notifyListeners(key);
     }
   }
 
-  private synchronized boolean takeIfNews(String key, ChildData znode) {
+  private synchronized boolean storeIfNewer(String key, ChildData znode) {
     Stat shown = versions.get(key);
-    if (shown != null && ahead.contains(key) && isAtLeast(shown, znode.getStat())) {
+    if (shown != null && awaitingEvent.contains(key) && isAtLeast(shown, znode.getStat())) {
       if (isAtLeast(znode.getStat(), shown)) {
-        ahead.remove(key);
+        awaitingEvent.remove(key);
       }
       return false;
     }
-    ahead.remove(key);
-    take(key, znode);
+    awaitingEvent.remove(key);
+    store(key, znode);
     return true;
   }
 
   private synchronized boolean forget(String key) {
-    ahead.remove(key);
+    awaitingEvent.remove(key);
     values.remove(key);
     return versions.remove(key) != null;
   }
@@ -343,7 +343,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
     return stat.getMzxid() >= other.getMzxid();
   }
 
-  private void take(String key, ChildData znode) {
+  private void store(String key, ChildData znode) {
     versions.put(key, znode.getStat());
     try {
       decoded(znode).ifPresentOrElse(value -> values.put(key, value), () -> values.remove(key));
@@ -360,11 +360,11 @@ public final class ZnodeTable<T> implements AutoCloseable {
     }
   }
 
-  private void tell(String key) {
+  private void notifyListeners(String key) {
     listeners.forEach(listener -> listener.accept(key));
   }
 
-  private <R> R asking(String verb, String key, Callable<R> request) {
+  private <R> R callZooKeeper(String verb, String key, Callable<R> request) {
     try {
       return request.call();
     } catch (IOException e) {

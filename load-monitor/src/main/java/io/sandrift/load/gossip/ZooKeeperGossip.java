@@ -7,7 +7,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SampleFormatException;
 import io.sandrift.load.sample.SampleJson;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   private final LongAdder notifications = new LongAdder();
   private final LongAdder failures = new LongAdder();
 
-  private final Rounds reading;
+  private final OnDemandTask reading;
 
   private volatile boolean isListDue = true;
   private volatile boolean isStarted;
@@ -100,7 +100,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     this.self = self;
     this.pace = pace;
     this.listener = listener;
-    this.reading = thread.whileNeeded(() -> pace.get().shortest(), this::round);
+    this.reading = thread.whileNeeded(() -> pace.get().shortest(), this::readBatch);
     this.watcher = new PersistentWatcher(zookeeper, LOADS, true);
   }
 
@@ -119,7 +119,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
             failed("could not make " + LOADS, e);
           }
           watcher.start();
-          if (round()) {
+          if (readBatch()) {
             reading.wake();
           }
         });
@@ -127,7 +127,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   }
 
   /** Writes a sample as soon as possible. An earlier sample that is still waiting is dropped. */
-  public void say(Sample sample) {
+  public void publish(Sample sample) {
     if (outgoing.getAndSet(sample) == null) {
       thread.execute(this::write);
     }
@@ -205,7 +205,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   }
 
   /** Reads the changed samples once, and returns whether a retry is needed. */
-  private boolean round() {
+  private boolean readBatch() {
     try {
       if (isListDue) {
         list();
@@ -244,13 +244,13 @@ public final class ZooKeeperGossip implements AutoCloseable {
       List<OpResult> results = session().multi(some.stream().map(Op::getData).toList());
       for (OpResult result : results) {
         if (result instanceof OpResult.GetDataResult data) {
-          hear(data.getData());
+          deliver(data.getData());
         }
       }
     }
   }
 
-  private void hear(byte @Nullable [] bytes) {
+  private void deliver(byte @Nullable [] bytes) {
     if (bytes == null || bytes.length == 0) {
       return;
     }

@@ -159,8 +159,8 @@ public final class Membership implements AutoCloseable {
    * @return false if one is still registered after the timeout
    */
   public static boolean awaitUnregistered(
-      CuratorFramework zookeeper, ServerId server, Duration limit) {
-    long end = System.nanoTime() + limit.toNanos();
+      CuratorFramework zookeeper, ServerId server, Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
     try {
       while (true) {
         CountDownLatch changed = new CountDownLatch(1);
@@ -239,7 +239,7 @@ public final class Membership implements AutoCloseable {
           if (isOurs(stat())) {
             return;
           }
-          removeLeftover();
+          removeStaleRegistration();
         }
       }
     } catch (MembershipException e) {
@@ -259,7 +259,7 @@ public final class Membership implements AutoCloseable {
    * Deletes the znode left by an earlier process with this data directory; throws if the znode
    * belongs to another server.
    */
-  private void removeLeftover() throws Exception {
+  private void removeStaleRegistration() throws Exception {
     Stat stat = new Stat();
     String path = path();
     Member self = self();

@@ -2,7 +2,7 @@ package io.sandrift.load.monitor;
 
 import io.sandrift.load.gossip.GossipPace;
 import io.sandrift.load.gossip.GossipTraffic;
-import io.sandrift.load.gossip.WritingRule;
+import io.sandrift.load.gossip.SamplePublishRule;
 import io.sandrift.load.gossip.ZooKeeperGossip;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
@@ -11,8 +11,8 @@ import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.task.Deferral;
 import io.sandrift.load.task.Worker;
-import io.sandrift.load.view.Availability;
-import io.sandrift.load.view.Expected;
+import io.sandrift.load.view.ServerAvailability;
+import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.LoadTrend;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.load.view.SystemLoadTracker;
@@ -53,7 +53,7 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
    * A longer gap between windows is not an ordinary delay: this server was paused, or its clock was
    * set.
    */
-  private static final Duration STANDSTILL = WINDOW.multipliedBy(3);
+  private static final Duration MAX_WINDOW_GAP = WINDOW.multipliedBy(3);
 
   private final ServerId self;
   private final Clock clock;
@@ -62,7 +62,7 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
   private final Membership membership;
   private final SystemLoadTracker tracker;
   private final LoadTrend trend = new LoadTrend(TREND_POINTS);
-  private final WritingRule rule = new WritingRule();
+  private final SamplePublishRule rule = new SamplePublishRule();
   private final ZooKeeperGossip gossip;
   private final List<Consumer<Sample>> listeners = new CopyOnWriteArrayList<>();
   private final Worker thread = new Worker("load-monitor");
@@ -83,15 +83,15 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
       ServerId self,
       Sampler sampler,
       PressureFormula formula,
-      Availability availability,
+      ServerAvailability availability,
       Clock clock) {
     this.self = self;
     this.clock = clock;
     this.sampler = sampler;
     this.formula = formula;
     this.membership = membership;
-    this.tracker = new SystemLoadTracker(clock, formula, availability, () -> pace().patience());
-    this.gossip = new ZooKeeperGossip(zookeeper, self, this::pace, tracker::heard);
+    this.tracker = new SystemLoadTracker(clock, formula, availability, () -> pace().suspectTimeout());
+    this.gossip = new ZooKeeperGossip(zookeeper, self, this::pace, tracker::recordSample);
     membership.addListener(
         new Membership.Listener() {
           @Override
@@ -108,9 +108,9 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
 
   /** Starts to measure and to gossip. */
   public void start() {
-    tracker.listenAnew();
+    tracker.restartSilenceTimeouts();
     gossip.start();
-    thread.atRate(WINDOW, this::window);
+    thread.atRate(WINDOW, this::sampleWindow);
   }
 
   /** Returns this server's current view of the system's load. */
@@ -125,13 +125,13 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
   }
 
   /** Counts a session's load at the server to which it was sent, before it arrives. */
-  public void expect(Expected session) {
+  public void expect(ReservedLoad session) {
     tracker.expect(session);
   }
 
   /** Stops counting a session that is no longer expected. */
-  public void expectNoMore(String session) {
-    tracker.expectNoMore(session);
+  public void cancelExpected(String session) {
+    tracker.cancelExpected(session);
   }
 
   /** Returns the gossip's traffic so far. */
@@ -151,10 +151,10 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
     gossip.close();
   }
 
-  private void window() {
+  private void sampleWindow() {
     Instant now = clock.instant();
-    if (lastWindow != null && now.isAfter(lastWindow.plus(STANDSTILL))) {
-      tracker.listenAnew();
+    if (lastWindow != null && now.isAfter(lastWindow.plus(MAX_WINDOW_GAP))) {
+      tracker.restartSilenceTimeouts();
     }
     lastWindow = now;
     if (!deferral.isDue()) {
@@ -167,11 +167,11 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
     Set<ServerId> members = new HashSet<>();
     membership.members().forEach(member -> members.add(member.id()));
     tracker.members(members);
-    tracker.heard(sample);
+    tracker.recordSample(sample);
     boolean isAlone = members.equals(Set.of(self));
     if (rule.isDue(
-        sample, formula.of(sample), isAlone ? pace().unheard() : pace(), clock.instant())) {
-      gossip.say(isAlone ? sample.totals() : sample);
+        sample, formula.of(sample), isAlone ? pace().withoutPeers() : pace(), clock.instant())) {
+      gossip.publish(isAlone ? sample.totals() : sample);
     }
     trend.add(tracker.get());
     listeners.forEach(listener -> listener.accept(sample));

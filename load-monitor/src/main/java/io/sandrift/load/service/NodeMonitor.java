@@ -9,7 +9,7 @@ import org.apache.curator.framework.CuratorFramework;
 /** The control process of a machine (node) that runs several server instances. It receives their service messages, rates them, and publishes the node's load and its list of instances in ZooKeeper. */
 public final class NodeMonitor implements AutoCloseable {
 
-  private final NodeBook book;
+  private final InstanceRatings ratings;
   private final ServiceListener listener;
   private final NodePublisher publisher;
 
@@ -24,9 +24,9 @@ public final class NodeMonitor implements AutoCloseable {
   public NodeMonitor(
       String node, InetSocketAddress address, CuratorFramework zookeeper, Clock clock)
       throws IOException {
-    this.book = new NodeBook(node, PressureFormula.DEFAULT);
-    this.listener = new ServiceListener(address, book, clock);
-    this.publisher = new NodePublisher(zookeeper, book, clock);
+    this.ratings = new InstanceRatings(node, PressureFormula.DEFAULT);
+    this.listener = new ServiceListener(address, ratings, clock);
+    this.publisher = new NodePublisher(zookeeper, ratings, clock);
     publisher.start();
   }
 

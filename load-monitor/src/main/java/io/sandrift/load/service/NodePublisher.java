@@ -19,12 +19,12 @@ public final class NodePublisher implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodePublisher.class);
 
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration HEARTBEAT = Duration.ofSeconds(10);
-  private static final double ENOUGH = 0.05;
+  private static final double MIN_CHANGE = 0.05;
 
   private final CuratorFramework zookeeper;
-  private final NodeBook book;
+  private final InstanceRatings ratings;
   private final Clock clock;
   private final Worker thread = new Worker("node-publish");
 
@@ -34,15 +34,15 @@ public final class NodePublisher implements AutoCloseable {
   /**
    * @param zookeeper the caller starts it, and closes it after this object
    */
-  public NodePublisher(CuratorFramework zookeeper, NodeBook book, Clock clock) {
+  public NodePublisher(CuratorFramework zookeeper, InstanceRatings ratings, Clock clock) {
     this.zookeeper = zookeeper;
-    this.book = book;
+    this.ratings = ratings;
     this.clock = clock;
   }
 
   /** Begins to publish. */
   public void start() {
-    thread.every(Duration.ZERO, LOOK, this::publish);
+    thread.every(Duration.ZERO, CHECK_INTERVAL, this::publish);
   }
 
   /** Stops publishing; the znode vanishes with the session. May be called twice. */
@@ -52,7 +52,7 @@ public final class NodePublisher implements AutoCloseable {
   }
 
   private void publish() {
-    NodeReport report = book.report(clock.instant());
+    NodeReport report = ratings.report(clock.instant());
     if (!differs(published, report)) {
       return;
     }
@@ -71,7 +71,7 @@ public final class NodePublisher implements AutoCloseable {
     if (before == null
         || before.instances().size() != now.instances().size()
         || !before.intakes().equals(now.intakes())
-        || Math.abs(before.load() - now.load()) > ENOUGH
+        || Math.abs(before.load() - now.load()) > MIN_CHANGE
         || !before.at().plus(HEARTBEAT).isAfter(now.at())) {
       return true;
     }
@@ -80,7 +80,7 @@ public final class NodePublisher implements AutoCloseable {
       if (earlier == null
           || earlier.status() != instance.status()
           || !earlier.services().equals(instance.services())
-          || Math.abs(earlier.rating() - instance.rating()) > ENOUGH) {
+          || Math.abs(earlier.rating() - instance.rating()) > MIN_CHANGE) {
         return true;
       }
     }

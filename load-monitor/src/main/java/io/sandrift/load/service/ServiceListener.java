@@ -25,24 +25,24 @@ import org.slf4j.LoggerFactory;
  * answered with one line, the node's report. Listens on a loopback address only, because the
  * instances are on the same machine.
  *
- * <p>Each connection has its own thread, up to {@link NodeBook#MAX_INSTANCES}. A connection is
+ * <p>Each connection has its own thread, up to {@link InstanceRatings#MAX_INSTANCES}. A connection is
  * closed after an instance's silence timeout.
  */
 public final class ServiceListener implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ServiceListener.class);
 
-  private static final Duration READ_LIMIT = NodeBook.SILENCE;
+  private static final Duration READ_TIMEOUT = InstanceRatings.SILENCE_TIMEOUT;
   private static final int BACKLOG = 64;
 
-  private final NodeBook book;
+  private final InstanceRatings ratings;
   private final Clock clock;
   private final ServerSocket socket;
   private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
           0,
-          NodeBook.MAX_INSTANCES,
+          InstanceRatings.MAX_INSTANCES,
           10,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
@@ -54,8 +54,8 @@ public final class ServiceListener implements AutoCloseable {
    * @param address on the loopback interface; port 0 picks a free port
    * @throws IOException if listening fails, with a message that says what to do
    */
-  public ServiceListener(InetSocketAddress address, NodeBook book, Clock clock) throws IOException {
-    this.book = book;
+  public ServiceListener(InetSocketAddress address, InstanceRatings ratings, Clock clock) throws IOException {
+    this.ratings = ratings;
     this.clock = clock;
     InetAddress host = address.getAddress();
     if (host == null || !host.isLoopbackAddress()) {
@@ -104,7 +104,7 @@ public final class ServiceListener implements AutoCloseable {
           threads.execute(() -> serve(connection));
         } catch (RejectedExecutionException e) {
           LOG.warn(
-              "Closing a connection: more than {} instances are connected", NodeBook.MAX_INSTANCES);
+              "Closing a connection: more than {} instances are connected", InstanceRatings.MAX_INSTANCES);
           end(connection);
         }
       } catch (IOException e) {
@@ -117,7 +117,7 @@ public final class ServiceListener implements AutoCloseable {
 
   private void serve(Socket connection) {
     try {
-      connection.setSoTimeout((int) READ_LIMIT.toMillis());
+      connection.setSoTimeout((int) READ_TIMEOUT.toMillis());
       connection.setTcpNoDelay(true);
       LineReader lines =
           new LineReader(
@@ -125,10 +125,10 @@ public final class ServiceListener implements AutoCloseable {
       OutputStream out = connection.getOutputStream();
       while (true) {
         ServiceMessage message = ServiceJson.message(lines.next());
-        if (!book.heard(message, clock.instant())) {
-          throw new IOException("the node has " + NodeBook.MAX_INSTANCES + " instances already");
+        if (!ratings.heard(message, clock.instant())) {
+          throw new IOException("the node has " + InstanceRatings.MAX_INSTANCES + " instances already");
         }
-        byte[] report = ServiceJson.encode(book.report(clock.instant()));
+        byte[] report = ServiceJson.encode(ratings.report(clock.instant()));
         byte[] line = new byte[report.length + 1];
         System.arraycopy(report, 0, line, 0, report.length);
         line[report.length] = '\n';

@@ -34,7 +34,7 @@ public record ServiceMessage(
   }
 
   /** A copy of this message with a claim added. */
-  ServiceMessage asking(IntakeClaim asked) {
+  ServiceMessage withClaim(IntakeClaim asked) {
     return new ServiceMessage(instance, status, services, sample, intakes, asked);
   }
 }

@@ -27,7 +27,7 @@ public final class ServiceReporter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceReporter.class);
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   private final InetSocketAddress monitor;
   private final Supplier<Optional<ServiceMessage>> messages;
@@ -40,7 +40,7 @@ public final class ServiceReporter implements AutoCloseable {
   /** Confined to {@code node-report}. */
   private @Nullable LineReader answers;
 
-  private boolean isTroubleTold;
+  private boolean isFailureLogged;
 
   /**
    * @param monitor the control process's address
@@ -75,7 +75,7 @@ public final class ServiceReporter implements AutoCloseable {
               return report();
             })
         .exceptionally(closed -> Optional.empty())
-        .completeOnTimeout(Optional.empty(), ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(Optional.empty(), RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Stops sending. May be called twice. */
@@ -93,15 +93,15 @@ public final class ServiceReporter implements AutoCloseable {
   private void send(@Nullable IntakeClaim claim) {
     try {
       Optional<ServiceMessage> message =
-          messages.get().map(plain -> claim == null ? plain : plain.asking(claim));
+          messages.get().map(plain -> claim == null ? plain : plain.withClaim(claim));
       if (message.isPresent() && !closed) {
         exchange(message.get());
       }
     } catch (IOException | ServiceFormatException e) {
       report = null;
       disconnect();
-      if (!isTroubleTold && !closed) {
-        isTroubleTold = true;
+      if (!isFailureLogged && !closed) {
+        isFailureLogged = true;
         LOG.warn(
             "No control process answers at {} ({}); retrying, and 'sandrift monitor'"
                 + " starts one",
@@ -128,8 +128,8 @@ public final class ServiceReporter implements AutoCloseable {
     line[bytes.length] = '\n';
     connected.getOutputStream().write(line);
     report = ServiceJson.report(reader.next());
-    if (isTroubleTold) {
-      isTroubleTold = false;
+    if (isFailureLogged) {
+      isFailureLogged = false;
       LOG.info("The control process at {} answers", monitor);
     }
   }
@@ -142,8 +142,8 @@ public final class ServiceReporter implements AutoCloseable {
     connected = new Socket();
     socket = connected;
     answers = null;
-    connected.connect(monitor, (int) ANSWER_LIMIT.toMillis());
-    connected.setSoTimeout((int) ANSWER_LIMIT.toMillis());
+    connected.connect(monitor, (int) RESPONSE_TIMEOUT.toMillis());
+    connected.setSoTimeout((int) RESPONSE_TIMEOUT.toMillis());
     connected.setTcpNoDelay(true);
     return connected;
   }

@@ -32,7 +32,7 @@ public final class BootClock implements LongSupplier {
   private static final long TOLERANCE = TimeUnit.MILLISECONDS.toNanos(25);
 
   /** A sample that takes longer was interrupted, and is taken again. */
-  private static final long SAMPLE_LIMIT = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long MAX_SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final int SAMPLES = 20;
 
@@ -98,7 +98,7 @@ public final class BootClock implements LongSupplier {
       long before = monotonicNanos.getAsLong();
       long wallLead = wallLead(before);
       OptionalLong uptime = uptimeNanos.get();
-      if (monotonicNanos.getAsLong() - before < SAMPLE_LIMIT || attempt == SAMPLES) {
+      if (monotonicNanos.getAsLong() - before < MAX_SAMPLE_NANOS || attempt == SAMPLES) {
         return new Sample(
             wallLead, uptime.isEmpty() ? uptime : OptionalLong.of(uptime.getAsLong() - before));
       }

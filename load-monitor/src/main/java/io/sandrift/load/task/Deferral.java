@@ -25,7 +25,7 @@ public final class Deferral {
 
   /** Returns whether the scheduled run should take place, or else be skipped. */
   public boolean isDue() {
-    int maxSkipped = (stretch.getAsInt() - 1) * (MAX_FACTOR - 1) / (Stretch.MAX - 1);
+    int maxSkipped = (stretch.getAsInt() - 1) * (MAX_FACTOR - 1) / (StretchLevels.MAX - 1);
     skipped = skipped < maxSkipped ? skipped + 1 : 0;
     return skipped == 0;
   }

@@ -47,7 +47,7 @@ public final class ProcessorLag {
 
   /** Whether this process is short of processor time. */
   public boolean isLagging() {
-    return Stretch.isLagging(stretch);
+    return StretchLevels.isLagging(stretch);
   }
 
   /** Measures the calling thread until it ends. Does nothing on systems without such figures. */

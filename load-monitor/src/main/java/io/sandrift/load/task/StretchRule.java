@@ -22,7 +22,7 @@ final class StretchRule {
   private double stretch = 1;
 
   /**
-   * Ends an interval, and returns the factor, from 1 to {@link Stretch#MAX}.
+   * Ends an interval, and returns the factor, from 1 to {@link StretchLevels#MAX}.
    *
    * @param waitedNanos the longest total wait of any one thread
    */
@@ -33,7 +33,7 @@ final class StretchRule {
     share = Math.min(1, share + weight * (waitedNanos / interval - share));
     double wanted = share <= TOLERATED_SHARE ? 1 : 1 / Math.max(1 - share, 0.01) - 1;
     double faded = stretch * Math.pow(0.5, interval / (double) HALF_LIFE.toNanos());
-    stretch = Math.min(Stretch.MAX, Math.max(1, Math.max(wanted, faded)));
+    stretch = Math.min(StretchLevels.MAX, Math.max(1, Math.max(wanted, faded)));
     return (int) Math.round(stretch);
   }
 }

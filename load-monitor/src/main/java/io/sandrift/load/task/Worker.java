@@ -224,19 +224,19 @@ public final class Worker implements Executor, AutoCloseable {
   }
 
   /**
-   * Repeats a task only while there is work, from each {@link Rounds#wake} on.
+   * Repeats a task only while there is work, from each {@link OnDemandTask#wake} on.
    *
    * @param pause before each run
    * @param round returns whether another run is needed; a run that throws is repeated
    */
-  public Rounds whileNeeded(Duration pause, BooleanSupplier round) {
+  public OnDemandTask whileNeeded(Duration pause, BooleanSupplier round) {
     return whileNeeded(() -> pause, round);
   }
 
   /** Repeats a task only while there is work, with a pause that may change. */
-  public Rounds whileNeeded(Supplier<Duration> pause, BooleanSupplier round) {
+  public OnDemandTask whileNeeded(Supplier<Duration> pause, BooleanSupplier round) {
     Deferral deferral = new Deferral(stretch);
-    return new Rounds(this, pause, () -> !deferral.isDue() || round.getAsBoolean());
+    return new OnDemandTask(this, pause, () -> !deferral.isDue() || round.getAsBoolean());
   }
 
   /** Whether the worker takes no more tasks. Long tasks ask this between their steps. */
@@ -257,9 +257,9 @@ public final class Worker implements Executor, AutoCloseable {
   }
 
   /** Waits for the thread's end after {@link #close} or {@link #finish}; false if it is still running. */
-  public boolean awaitEnd(Duration limit) {
+  public boolean awaitEnd(Duration timeout) {
     try {
-      return executor.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS);
+      return executor.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

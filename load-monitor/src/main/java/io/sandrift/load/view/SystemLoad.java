@@ -21,7 +21,7 @@ public record SystemLoad(Instant at, SortedMap<ServerId, ServerLoad> servers) {
    * A pressure below this is negligible: moving such load would not help. The adaptive policy
    * starts no moves below it either.
    */
-  public static final double LITTLE = 0.15;
+  public static final double NEGLIGIBLE_PRESSURE = 0.15;
 
   /** A view without servers. */
   public static final SystemLoad EMPTY = new SystemLoad(Instant.EPOCH, new TreeMap<>());
@@ -66,10 +66,10 @@ public record SystemLoad(Instant at, SortedMap<ServerId, ServerLoad> servers) {
   }
 
   /**
-   * The largest pressure divided by the mean. Values below {@link #LITTLE} count as {@code LITTLE},
+   * The largest pressure divided by the mean. Values below {@link #NEGLIGIBLE_PRESSURE} count as {@code LITTLE},
    * so that a nearly idle cluster is balanced.
    */
   public static double imbalance(double max, double mean) {
-    return Math.max(max, LITTLE) / Math.max(mean, LITTLE);
+    return Math.max(max, NEGLIGIBLE_PRESSURE) / Math.max(mean, NEGLIGIBLE_PRESSURE);
   }
 }

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 public final class SystemLoadTracker implements Supplier<SystemLoad> {
 
   /** How long a dead server is still shown. */
-  private static final Duration REMEMBERED = Duration.ofMinutes(5);
+  private static final Duration DEAD_SERVER_RETENTION = Duration.ofMinutes(5);
 
   /** A sample that is older than the last one by more than this wasn't reordered in transit: a clock was set back. */
-  private static final Duration OVERTAKEN = Duration.ofSeconds(10);
+  private static final Duration MAX_REORDERING = Duration.ofSeconds(10);
 
   /** Maximum number of expected sessions; beyond it the oldest is dropped. */
   private static final int MAX_EXPECTED = 10_000;
@@ -46,20 +46,20 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
 
   private final Clock clock;
   private final PressureFormula formula;
-  private final Availability availability;
+  private final ServerAvailability availability;
   private final Supplier<Duration> suspectAfter;
 
   /** Guarded by this. */
-  private final Map<ServerId, Known> known = new HashMap<>();
+  private final Map<ServerId, TrackedServer> known = new HashMap<>();
 
   /** Since when this server has been receiving samples without a pause. Guarded by this. */
   private Instant listeningSince = Instant.EPOCH;
 
   /** By session, oldest first. Guarded by this. */
-  private final Map<String, Expected> expected = new LinkedHashMap<>();
+  private final Map<String, ReservedLoad> expected = new LinkedHashMap<>();
 
   /** One server; mutable, guarded by the tracker. */
-  private static final class Known {
+  private static final class TrackedServer {
     @Nullable Sample sample;
     Pressure pressure = Pressure.NONE;
     Instant heardAt = Instant.EPOCH;
@@ -76,7 +76,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   public SystemLoadTracker(
       Clock clock,
       PressureFormula formula,
-      Availability availability,
+      ServerAvailability availability,
       Supplier<Duration> suspectAfter) {
     this.clock = clock;
     this.formula = formula;
@@ -85,20 +85,20 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   }
 
   /** Records a sample, unless it is a repeat or older than the server's last sample. */
-  public synchronized void heard(Sample sample) {
-    Known server = known.get(sample.server());
+  public synchronized void recordSample(Sample sample) {
+    TrackedServer server = known.get(sample.server());
     if (server == null) {
       if (known.size() >= MAX_UNKNOWN + registered()) {
         return;
       }
-      server = new Known();
+      server = new TrackedServer();
       server.since = clock.instant();
       known.put(sample.server(), server);
     }
     Sample last = server.sample;
     if (last != null
         && ((last.takenAt().isAfter(sample.takenAt())
-                && last.takenAt().isBefore(sample.takenAt().plus(OVERTAKEN)))
+                && last.takenAt().isBefore(sample.takenAt().plus(MAX_REORDERING)))
             || (last.takenAt().equals(sample.takenAt()) && last.sequence() == sample.sequence()))) {
       return;
     }
@@ -109,7 +109,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
         .clients()
         .forEach(
             client -> {
-              Expected arrived = expected.get(client.session());
+              ReservedLoad arrived = expected.get(client.session());
               if (arrived != null && arrived.server().equals(sample.server())) {
                 expected.remove(client.session());
               }
@@ -119,13 +119,13 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /**
    * Restarts every server's silence timeout, after this server was paused and received no samples.
    */
-  public synchronized void listenAnew() {
+  public synchronized void restartSilenceTimeouts() {
     listeningSince = clock.instant();
   }
 
   /** A server has registered, or its record has changed. */
   public synchronized void registered(ServerId id) {
-    Known server = known.computeIfAbsent(id, any -> new Known());
+    TrackedServer server = known.computeIfAbsent(id, any -> new TrackedServer());
     if (!server.isRegistered) {
       server.isRegistered = true;
       server.wasEverRegistered = true;
@@ -135,7 +135,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
 
   /** A server's registration has ended. */
   public synchronized void gone(ServerId id) {
-    Known server = known.get(id);
+    TrackedServer server = known.get(id);
     if (server != null && server.isRegistered) {
       server.isRegistered = false;
       server.since = clock.instant();
@@ -156,7 +156,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /**
    * Records that a session was sent to a server. Replaces any earlier expectation for the session.
    */
-  public synchronized void expect(Expected session) {
+  public synchronized void expect(ReservedLoad session) {
     expected.remove(session.session());
     if (session.pressure() == 0) {
       // Only sessions that a sample has listed add pressure. Skipping the rest keeps a storm
@@ -172,12 +172,12 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   }
 
   /** Stops expecting a session. */
-  public synchronized void expectNoMore(String session) {
+  public synchronized void cancelExpected(String session) {
     expected.remove(session);
   }
 
   /** Returns the expected sessions that add pressure, oldest first. */
-  public synchronized List<Expected> expected() {
+  public synchronized List<ReservedLoad> expected() {
     Instant now = clock.instant();
     expected.values().removeIf(session -> !session.expires().isAfter(now));
     return List.copyOf(expected.values());
@@ -189,28 +189,28 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     Instant now = clock.instant();
     known
         .values()
-        .removeIf(server -> !server.isRegistered && server.since.plus(REMEMBERED).isBefore(now));
+        .removeIf(server -> !server.isRegistered && server.since.plus(DEAD_SERVER_RETENTION).isBefore(now));
     Map<ServerId, Double> reserved = new HashMap<>();
-    for (Expected session : expected()) {
+    for (ReservedLoad session : expected()) {
       reserved.merge(session.server(), session.pressure(), Double::sum);
     }
-    Duration patience = suspectAfter.get();
+    Duration timeout = suspectAfter.get();
     List<ServerLoad> servers = new ArrayList<>(known.size());
     known.forEach(
         (id, server) -> {
           if (server.wasEverRegistered) {
-            servers.add(load(id, server, reserved.getOrDefault(id, 0.0), now, patience));
+            servers.add(load(id, server, reserved.getOrDefault(id, 0.0), now, timeout));
           }
         });
     return SystemLoad.of(now, servers);
   }
 
   private ServerLoad load(
-      ServerId id, Known server, double reserved, Instant now, Duration patience) {
+      ServerId id, TrackedServer server, double reserved, Instant now, Duration timeout) {
     Set<String> services = availability.services(id);
     return new ServerLoad(
         id,
-        liveness(server, now, patience),
+        liveness(server, now, timeout),
         availability.isDraining(id),
         services,
         server.sample,
@@ -219,14 +219,14 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
         server.heardAt);
   }
 
-  private Liveness liveness(Known server, Instant now, Duration patience) {
+  private Liveness liveness(TrackedServer server, Instant now, Duration timeout) {
     if (!server.isRegistered) {
       return Liveness.DEAD;
     }
     // A server that has just registered gets the full timeout for its first sample.
     Instant lastSign = server.heardAt.isAfter(server.since) ? server.heardAt : server.since;
     Instant from = lastSign.isAfter(listeningSince) ? lastSign : listeningSince;
-    return from.plus(patience).isBefore(now) ? Liveness.SUSPECT : Liveness.ALIVE;
+    return from.plus(timeout).isBefore(now) ? Liveness.SUSPECT : Liveness.ALIVE;
   }
 
   private int registered() {

@@ -57,7 +57,7 @@ class EnsembleTest {
         CuratorFramework stranger = started(ensemble(null, false))) {
       fill(ours);
       for (String path : PATHS) {
-        assertThat(ours.getACL().forPath(path)).isEqualTo(US.alone());
+        assertThat(ours.getACL().forPath(path)).isEqualTo(US.exclusiveAcl());
         assertThatThrownBy(() -> stranger.getData().forPath(path))
             .isInstanceOf(KeeperException.NoAuthException.class);
       }
@@ -76,7 +76,7 @@ class EnsembleTest {
       try (CuratorFramework ours = settled(ensemble(US, false));
           CuratorFramework again = settled(ensemble(US, false))) {
         for (String path : PATHS) {
-          assertThat(ours.getACL().forPath(path)).isEqualTo(US.alone());
+          assertThat(ours.getACL().forPath(path)).isEqualTo(US.exclusiveAcl());
         }
         assertThat(again.getData().forPath("/sandrift/volumes/a")).containsExactly(7);
       }
@@ -103,9 +103,9 @@ class EnsembleTest {
       }
       open.transaction().forOperations(many);
 
-      ensemble(US, false).settleAgain(ours);
+      ensemble(US, false).recheckAccess(ours);
 
-      assertThat(ours.getACL().forPath("/sandrift/volumes/v7")).isEqualTo(US.alone());
+      assertThat(ours.getACL().forPath("/sandrift/volumes/v7")).isEqualTo(US.exclusiveAcl());
     }
   }
 
@@ -124,7 +124,7 @@ class EnsembleTest {
   void anonymousClientIsToldToSetZooKeeperUser() throws Exception {
     settled(ensemble(US, false)).create().forPath("/sandrift");
     try (CuratorFramework nobody = started(ensemble(null, false))) {
-      assertThatThrownBy(() -> ensemble(null, false).settle(nobody))
+      assertThatThrownBy(() -> ensemble(null, false).prepareAccess(nobody))
           .isInstanceOf(EnsembleException.class)
           .hasMessageContaining("zookeeper.user");
     }
@@ -135,7 +135,7 @@ class EnsembleTest {
     settled(ensemble(US, false)).create().forPath("/sandrift");
     Ensemble other = ensemble(new Identity(Scheme.DIGEST, "sandrift", "another"), false);
     try (CuratorFramework client = started(other)) {
-      assertThatThrownBy(() -> other.settle(client))
+      assertThatThrownBy(() -> other.prepareAccess(client))
           .isInstanceOf(EnsembleException.class)
           .hasMessageContaining("digest:sandrift")
           .hasMessageContaining("password");
@@ -146,7 +146,7 @@ class EnsembleTest {
   void anEnsembleThatKnowsNoSaslIsTold() throws Exception {
     Ensemble sasl = ensemble(new Identity(Scheme.SASL, "sandrift", "a password"), false);
     try (CuratorFramework client = started(sasl)) {
-      assertThatThrownBy(() -> sasl.settle(client))
+      assertThatThrownBy(() -> sasl.prepareAccess(client))
           .isInstanceOf(EnsembleException.class)
           .hasMessageContaining("sasl:sandrift")
           .hasMessageContaining("JAAS");
@@ -159,7 +159,7 @@ class EnsembleTest {
     try (CuratorFramework client = settled(below);
         CuratorFramework above = started(ensemble(US, false))) {
       fill(client);
-      assertThatCode(() -> below.settle(client)).doesNotThrowAnyException();
+      assertThatCode(() -> below.prepareAccess(client)).doesNotThrowAnyException();
       assertThat(above.getData().forPath("/racks/one/sandrift/volumes/a")).containsExactly(7);
     }
   }
@@ -181,7 +181,7 @@ class EnsembleTest {
       try (CuratorFramework ours = settled(ensemble(US, false))) {
         assertThat(ours.getChildren().forPath("/sandrift/many")).hasSize(many);
         for (int i = 0; i < many; i += 999) {
-          assertThat(ours.getACL().forPath(ofMany(i))).isEqualTo(US.alone());
+          assertThat(ours.getACL().forPath(ofMany(i))).isEqualTo(US.exclusiveAcl());
         }
       }
     }
@@ -211,7 +211,7 @@ class EnsembleTest {
     listener.startup(old);
     Ensemble ensemble = new Ensemble("127.0.0.1:" + listener.getLocalPort(), null, US, false);
     try (CuratorFramework client = started(ensemble)) {
-      assertThatThrownBy(() -> ensemble.settle(client)).hasMessageContaining("3.7 or newer");
+      assertThatThrownBy(() -> ensemble.prepareAccess(client)).hasMessageContaining("3.7 or newer");
     } finally {
       listener.shutdown();
     }
@@ -237,7 +237,7 @@ class EnsembleTest {
 
   private static CuratorFramework settled(Ensemble ensemble) throws Exception {
     CuratorFramework client = started(ensemble);
-    ensemble.settle(client);
+    ensemble.prepareAccess(client);
     return client;
   }
 

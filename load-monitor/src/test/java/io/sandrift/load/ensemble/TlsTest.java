@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsTest {
 
   private static final char[] PASSWORD = "changeit".toCharArray();
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
   private static final Identity US = new Identity(Scheme.SASL, "sandrift", "a password");
 
   @TempDir static Path directory;
@@ -83,7 +83,7 @@ class TlsTest {
             context(certificate)
                 .getServerSocketFactory()
                 .createServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
-      member.setSoTimeout(PATIENCE_MILLIS);
+      member.setSoTimeout(TIMEOUT_MILLIS);
       Ensemble ensemble =
           new Ensemble(
               "127.0.0.1:" + member.getLocalPort(),
@@ -95,7 +95,7 @@ class TlsTest {
           SSLServerSocket listening = member) {
         client.start();
         try (SSLSocket accepted = (SSLSocket) listening.accept()) {
-          accepted.setSoTimeout(PATIENCE_MILLIS);
+          accepted.setSoTimeout(TIMEOUT_MILLIS);
           try {
             accepted.startHandshake();
             // With TLS 1.3, a client may reject the certificate only after the handshake.

@@ -3,14 +3,14 @@ package io.sandrift.load.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.load.ensemble.OrderlyExpiry;
+import io.sandrift.load.ensemble.OrderedEventsZooKeeperFactory;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Samples;
-import io.sandrift.load.view.Availability;
+import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import java.time.Clock;
@@ -98,7 +98,7 @@ class LoadMonitorTest {
             .sessionTimeoutMs(5_000)
             .connectionTimeoutMs(5_000)
             .retryPolicy(new RetryForever(50))
-            .zookeeperFactory(new OrderlyExpiry())
+            .zookeeperFactory(new OrderedEventsZooKeeperFactory())
             .build();
     final Membership membership;
     final LoadMonitor monitor;
@@ -125,7 +125,7 @@ class LoadMonitorTest {
               self.id(),
               () -> Samples.of(id, sequence.incrementAndGet(), Instant.now(), inFlight, 32, 0, 0),
               PressureFormula.DEFAULT,
-              Availability.EVERYTHING,
+              ServerAvailability.EVERYTHING,
               Clock.systemUTC());
       membership.watch();
       membership.register(self);

@@ -29,7 +29,7 @@ class DeferralTest {
 
   @Test
   void theFirstRunAfterTheLagTakesPlace() {
-    AtomicInteger stretch = new AtomicInteger(Stretch.MAX);
+    AtomicInteger stretch = new AtomicInteger(StretchLevels.MAX);
     Deferral deferral = new Deferral(stretch::get);
     assertThat(deferral.isDue()).isFalse();
 
@@ -72,7 +72,7 @@ class DeferralTest {
             1,
             () -> {
               periods.incrementAndGet();
-              return Stretch.MAX;
+              return StretchLevels.MAX;
             })) {
       start.accept(worker, () -> atFirstRun.complete(periods.get()));
       return atFirstRun.get();

@@ -28,7 +28,7 @@ class StretchRuleTest {
 
   @Test
   void theFactorHasALimit() {
-    assertThat(after(60, 1)).isEqualTo(Stretch.MAX);
+    assertThat(after(60, 1)).isEqualTo(StretchLevels.MAX);
   }
 
   @Test

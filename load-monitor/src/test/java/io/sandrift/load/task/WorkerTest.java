@@ -110,7 +110,7 @@ class WorkerTest {
 
   @Test
   @ExpectedFault("expected by the test")
-  void repeatedTaskGoesOnAfterItThrows() throws Exception {
+  void repeatedTaskContinuesAfterItThrows() throws Exception {
     CountDownLatch runs = new CountDownLatch(2);
 
     worker.every(

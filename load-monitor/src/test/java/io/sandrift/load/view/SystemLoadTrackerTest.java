@@ -27,7 +27,7 @@ class SystemLoadTrackerTest {
 
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final VirtualClock clock = new VirtualClock();
   private final Set<ServerId> draining = new HashSet<>();
@@ -35,7 +35,7 @@ class SystemLoadTrackerTest {
       new SystemLoadTracker(
           clock,
           PressureFormula.DEFAULT,
-          new Availability() {
+          new ServerAvailability() {
             @Override
             public boolean isDraining(ServerId server) {
               return draining.contains(server);
@@ -46,14 +46,14 @@ class SystemLoadTrackerTest {
               return server.equals(B) ? Set.of("archive") : Set.of();
             }
           },
-          () -> PATIENCE);
+          () -> TIMEOUT);
 
   @Test
   @Tag("S1")
   void theSystemsLoadIsThatOfAllServersThatAreAlive() {
     join(A, B);
-    tracker.heard(Samples.deep("a", 1, 32));
-    tracker.heard(Samples.deep("b", 1, 16));
+    tracker.recordSample(Samples.deep("a", 1, 32));
+    tracker.recordSample(Samples.deep("b", 1, 16));
     SystemLoad load = tracker.get();
     assertThat(load.max()).isEqualTo(1);
     assertThat(load.mean()).isEqualTo(0.75);
@@ -72,9 +72,9 @@ class SystemLoadTrackerTest {
   @Tag("I7")
   void aSilentServerIsSuspectAndNotDead() {
     join(A, B);
-    tracker.heard(Samples.deep("a", 1, 1));
-    clock.advance(PATIENCE.plusSeconds(1));
-    tracker.heard(Samples.deep("b", 1, 1));
+    tracker.recordSample(Samples.deep("a", 1, 1));
+    clock.advance(TIMEOUT.plusSeconds(1));
+    tracker.recordSample(Samples.deep("b", 1, 1));
     assertThat(server(A).liveness()).isEqualTo(Liveness.SUSPECT);
     assertThat(server(B).liveness()).isEqualTo(Liveness.ALIVE);
     assertThat(tracker.get().admitting("any")).isEmpty();
@@ -84,11 +84,11 @@ class SystemLoadTrackerTest {
   @Tag("I7")
   void aPausedServerDoesNotSuspectOthersForItsOwnPause() {
     join(A);
-    tracker.heard(Samples.deep("a", 1, 32));
-    clock.advance(PATIENCE.plusSeconds(60));
-    tracker.listenAnew();
+    tracker.recordSample(Samples.deep("a", 1, 32));
+    clock.advance(TIMEOUT.plusSeconds(60));
+    tracker.restartSilenceTimeouts();
     assertThat(tracker.get().find(A).liveness()).isEqualTo(Liveness.ALIVE);
-    clock.advance(PATIENCE.plusMillis(1));
+    clock.advance(TIMEOUT.plusMillis(1));
     assertThat(tracker.get().find(A).liveness()).isEqualTo(Liveness.SUSPECT);
   }
 
@@ -96,19 +96,19 @@ class SystemLoadTrackerTest {
   @Tag("I7")
   void aSingleSampleMakesASuspectServerAliveAgain() {
     join(A);
-    clock.advance(PATIENCE.plusSeconds(1));
+    clock.advance(TIMEOUT.plusSeconds(1));
     assertThat(server(A).liveness()).isEqualTo(Liveness.SUSPECT);
-    tracker.heard(Samples.deep("a", 2, 1));
+    tracker.recordSample(Samples.deep("a", 2, 1));
     assertThat(server(A).liveness()).isEqualTo(Liveness.ALIVE);
   }
 
   @Test
   void aServerWhoseClockWasSetBackIsStillHeard() {
     join(A);
-    tracker.heard(Samples.deep("a", 86_400, 1));
-    clock.advance(PATIENCE.plusSeconds(1));
+    tracker.recordSample(Samples.deep("a", 86_400, 1));
+    clock.advance(TIMEOUT.plusSeconds(1));
 
-    tracker.heard(Samples.deep("a", 1, 1));
+    tracker.recordSample(Samples.deep("a", 1, 1));
 
     assertThat(server(A).liveness()).isEqualTo(Liveness.ALIVE);
   }
@@ -116,16 +116,16 @@ class SystemLoadTrackerTest {
   @Test
   void aRepeatedSampleIsNoSignOfLife() {
     join(A);
-    tracker.heard(Samples.deep("a", 1, 1));
-    clock.advance(PATIENCE.plusSeconds(1));
-    tracker.heard(Samples.deep("a", 1, 1));
+    tracker.recordSample(Samples.deep("a", 1, 1));
+    clock.advance(TIMEOUT.plusSeconds(1));
+    tracker.recordSample(Samples.deep("a", 1, 1));
     assertThat(server(A).liveness()).isEqualTo(Liveness.SUSPECT);
   }
 
   @Test
   void aServerIsDeadWhenItsRegistrationEndsAndForgottenLater() {
     join(A, B);
-    tracker.heard(Samples.deep("a", 1, 1));
+    tracker.recordSample(Samples.deep("a", 1, 1));
     tracker.gone(A);
     assertThat(server(A).liveness()).isEqualTo(Liveness.DEAD);
     clock.advance(Duration.ofMinutes(6));
@@ -135,7 +135,7 @@ class SystemLoadTrackerTest {
 
   @Test
   void anUnregisteredServerWithSamplesIsNotInTheView() {
-    tracker.heard(Samples.deep("a", 1, 1));
+    tracker.recordSample(Samples.deep("a", 1, 1));
     assertThat(tracker.get().servers()).isEmpty();
     tracker.registered(A);
     assertThat(server(A).sample()).isNotNull();
@@ -144,8 +144,8 @@ class SystemLoadTrackerTest {
   @Test
   void aRestartedServersSamplesCountFromOneAgain() {
     join(A);
-    tracker.heard(Samples.of("a", 900, Samples.NOON, 16, 32, 0, 0));
-    tracker.heard(Samples.of("a", 1, Samples.NOON.plusSeconds(9), 8, 32, 0, 0));
+    tracker.recordSample(Samples.of("a", 900, Samples.NOON, 16, 32, 0, 0));
+    tracker.recordSample(Samples.of("a", 1, Samples.NOON.plusSeconds(9), 8, 32, 0, 0));
     assertThat(server(A).pressure().value()).isEqualTo(0.25);
   }
 
@@ -153,12 +153,12 @@ class SystemLoadTrackerTest {
   @Tag("M5")
   void anExpectedSessionCountsUntilASampleHasIt() {
     join(A, B);
-    tracker.heard(Samples.deep("a", 1, 16));
-    tracker.expect(new Expected("s1", A, 0.25, clock.instant().plusSeconds(30)));
+    tracker.recordSample(Samples.deep("a", 1, 16));
+    tracker.expect(new ReservedLoad("s1", A, 0.25, clock.instant().plusSeconds(30)));
     assertThat(server(A).predicted()).isEqualTo(0.75);
-    tracker.heard(withSession(Samples.deep("b", 2, 0), "s1"));
+    tracker.recordSample(withSession(Samples.deep("b", 2, 0), "s1"));
     assertThat(server(A).reserved()).as("another server's").isEqualTo(0.25);
-    tracker.heard(withSession(Samples.deep("a", 3, 24), "s1"));
+    tracker.recordSample(withSession(Samples.deep("a", 3, 24), "s1"));
     assertThat(server(A).reserved()).isZero();
   }
 
@@ -166,7 +166,7 @@ class SystemLoadTrackerTest {
   @Tag("M5")
   void anExpectationEndsByItself() {
     join(A);
-    tracker.expect(new Expected("s1", A, 0.25, clock.instant().plusSeconds(30)));
+    tracker.expect(new ReservedLoad("s1", A, 0.25, clock.instant().plusSeconds(30)));
     clock.advance(Duration.ofSeconds(31));
     assertThat(tracker.get().find(A)).extracting(ServerLoad::reserved).isEqualTo(0.0);
   }
@@ -174,8 +174,8 @@ class SystemLoadTrackerTest {
   @Test
   void aSessionIsExpectedAtOneServerOnly() {
     join(A, B);
-    tracker.expect(new Expected("s1", A, 0.25, clock.instant().plusSeconds(30)));
-    tracker.expect(new Expected("s1", B, 0.5, clock.instant().plusSeconds(30)));
+    tracker.expect(new ReservedLoad("s1", A, 0.25, clock.instant().plusSeconds(30)));
+    tracker.expect(new ReservedLoad("s1", B, 0.5, clock.instant().plusSeconds(30)));
     assertThat(server(A).reserved()).isZero();
     assertThat(server(B).reserved()).isEqualTo(0.5);
   }
@@ -194,9 +194,9 @@ class SystemLoadTrackerTest {
   @Test
   void aSnapshotIsImmutable() {
     join(A);
-    tracker.heard(Samples.deep("a", 1, 16));
+    tracker.recordSample(Samples.deep("a", 1, 16));
     SystemLoad before = tracker.get();
-    tracker.heard(Samples.deep("a", 2, 32));
+    tracker.recordSample(Samples.deep("a", 2, 32));
     assertThat(before.max()).isEqualTo(0.5);
   }
 
@@ -217,7 +217,7 @@ class SystemLoadTrackerTest {
           Set<ServerId> registered = new HashSet<>();
           SystemLoadTracker any =
               new SystemLoadTracker(
-                  clock, PressureFormula.DEFAULT, Availability.EVERYTHING, () -> PATIENCE);
+                  clock, PressureFormula.DEFAULT, ServerAvailability.EVERYTHING, () -> TIMEOUT);
           for (int step = 0; step < 60; step++) {
             ServerId id = new ServerId("s" + random.nextInt(4));
             switch (random.nextInt(5)) {
@@ -229,10 +229,10 @@ class SystemLoadTrackerTest {
                 any.gone(id);
                 registered.remove(id);
               }
-              case 2 -> any.heard(Samples.of(id.value(), step, clock.instant(), 1, 32, 0, 0));
+              case 2 -> any.recordSample(Samples.of(id.value(), step, clock.instant(), 1, 32, 0, 0));
               case 3 -> clock.advance(Duration.ofSeconds(random.nextInt(10)));
               default ->
-                  any.expect(new Expected("x" + step % 3, id, 0.1, clock.instant().plusSeconds(5)));
+                  any.expect(new ReservedLoad("x" + step % 3, id, 0.1, clock.instant().plusSeconds(5)));
             }
             SystemLoad load = any.get();
             load.servers()

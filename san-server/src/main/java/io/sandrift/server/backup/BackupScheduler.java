@@ -2,7 +2,7 @@ package io.sandrift.server.backup;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.retention.TargetLedger;
@@ -70,12 +70,12 @@ final class BackupScheduler implements AutoCloseable {
   }
 
   void start() {
-    Rounds rounds = thread.whileNeeded(PAUSE, this::round);
+    OnDemandTask rounds = thread.whileNeeded(PAUSE, this::runOnce);
     tables.targets().onChange(name -> rounds.wake());
     rounds.wake();
   }
 
-  private boolean round() {
+  private boolean runOnce() {
     List<Member> servers = host.membership().members();
     boolean hasTargets = !tables.targets().cached().isEmpty();
     if (Membership.isFirst(host.self(), servers.stream().map(Member::id).toList())) {

@@ -2,7 +2,7 @@ package io.sandrift.server.backup;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.WrongKeyException;
@@ -75,7 +75,7 @@ final class JobRunner implements AutoCloseable {
   }
 
   void start() {
-    Rounds rounds = claiming.whileNeeded(Duration.ofMillis(100), this::claimJobs);
+    OnDemandTask rounds = claiming.whileNeeded(Duration.ofMillis(100), this::claimJobs);
     tables.jobs().onChange(id -> rounds.wake());
     rounds.wake();
   }

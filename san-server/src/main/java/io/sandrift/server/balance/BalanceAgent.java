@@ -18,14 +18,14 @@ import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.balance.BalanceState;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.InZone;
 import io.sandrift.volume.balance.ServerReport.Mount;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -56,14 +56,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BalanceAgent implements SlowCopies, AutoCloseable {
 
-  private static final Duration LAPSE = Duration.ofSeconds(30);
+  private static final Duration ORDERS_EXPIRY = Duration.ofSeconds(30);
 
   /**
    * The parts of this server that are measured and controlled.
    *
    * @param hasDamage whether blocks here are waiting to be repaired from another replica
    */
-  public record Local(
+  public record LocalComponents(
       ServerId self,
       Disks disks,
       Service service,
@@ -101,9 +101,9 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     @Nullable InZone of(VolumeName volume, List<PartitionEntry> partitions);
   }
 
-  private final Local local;
+  private final LocalComponents local;
   private final Zoning zoning;
-  private final Disturbances disturbances;
+  private final MeasurementInterference disturbances;
   private final BalanceTable table;
   private final LinkGauge link;
   private final Supplier<Set<ServerId>> servers;
@@ -113,19 +113,19 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
 
   // Owned by the thread.
   private final VolumeGauge volumes;
-  private final Set<Shift> leaving = new HashSet<>();
-  private Future<?> lapse = CompletableFuture.completedFuture(null);
+  private final Set<ReplicaMove> leaving = new HashSet<>();
+  private Future<?> expiry = CompletableFuture.completedFuture(null);
 
   /**
    * @param servers supplies the running servers
    */
   public BalanceAgent(
-      Local local,
+      LocalComponents local,
       BalanceTable table,
       LinkGauge link,
       Supplier<Set<ServerId>> servers,
       Zoning zoning,
-      Disturbances disturbances) {
+      MeasurementInterference disturbances) {
     this.disturbances = disturbances;
     this.zoning = zoning;
     this.local = local;
@@ -149,7 +149,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
                             disk -> disk.setStanding(table.ofDisk(local.self, disk.number()))));
     table.onChange(follow);
     local.disks.onChange(follow);
-    new PeerRpc(calls).serve(Orders.TOPIC, (from, orders) -> thread.submit(() -> answer(orders)));
+    new PeerRpc(calls).serve(PlannerOrders.TOPIC, (from, orders) -> thread.submit(() -> answer(orders)));
   }
 
   @Override
@@ -158,7 +158,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
   }
 
   @Override
-  public boolean isAside(PartitionId partition, ServerId server, int others) {
+  public boolean isExcludedAsSlow(PartitionId partition, ServerId server, int others) {
     return table.isAside(partition.volume(), partition.number(), server, others)
         && table.of(partition.volume(), partition.number(), local.self) == Standing.NORMAL
         && !hasDamage;
@@ -180,14 +180,14 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     return local.disks.find(disk).map(gauges::get).map(DiskGauge::activity).orElse(Activity.NONE);
   }
 
-  private Orders.Answer answer(Orders orders) {
+  private PlannerOrders.Answer answer(PlannerOrders orders) {
     hasDamage = local.hasDamage.getAsBoolean();
-    CopyLists copies = new CopyLists(local.self, local.disks, local.volumes);
-    leaving.removeIf(shift -> !copies.isLeftover(shift));
+    ReportedReplicas copies = new ReportedReplicas(local.self, local.disks, local.volumes);
+    leaving.removeIf(move -> !copies.isOrphaned(move));
     copies.discount(leaving);
     copies.include(orders.listed());
     orders.shifts().stream()
-        .filter(shift -> shift.from().server().equals(local.self))
+        .filter(move -> move.from().server().equals(local.self))
         .forEach(leaving::add);
     gauges.keySet().retainAll(local.disks.all());
     ServerReport report =
@@ -202,24 +202,24 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
             local.volumes.allHosted().stream().anyMatch(this::lacksCopies),
             orders.wantedLineage(),
             isDisturbed());
-    List<Shift> awaited = new ArrayList<>();
-    for (Shift shift : orders.shifts()) {
-      PartitionId partition = new PartitionId(shift.copy().lineage(), shift.copy().partition());
-      if (shift.goal() == Shift.Goal.LEAD) {
+    List<ReplicaMove> awaited = new ArrayList<>();
+    for (ReplicaMove move : orders.shifts()) {
+      PartitionId partition = new PartitionId(move.copy().lineage(), move.copy().partition());
+      if (move.goal() == ReplicaMove.Goal.LEAD) {
         copies
             .entry(partition)
-            .ifPresent(entry -> local.prefer(shift.to().server(), partition, entry));
-      } else if (arrives(shift)
+            .ifPresent(entry -> local.prefer(move.to().server(), partition, entry));
+      } else if (arrives(move)
           && copies.entry(partition).isPresent()
-          && !copies.isOn(shift.to().disk(), partition)) {
-        awaited.add(shift);
+          && !copies.isOn(move.to().disk(), partition)) {
+        awaited.add(move);
       }
     }
     orders.tests().forEach(this::probe);
-    hold(orders);
-    lapse.cancel(false);
-    lapse = thread.after(LAPSE, () -> hold(Orders.NONE));
-    return new Orders.Answer(
+    applyOrders(orders);
+    expiry.cancel(false);
+    expiry = thread.after(ORDERS_EXPIRY, () -> applyOrders(PlannerOrders.NONE));
+    return new PlannerOrders.Answer(
         report,
         awaited,
         awaited.stream().noneMatch(this::hasOldLocation),
@@ -251,29 +251,29 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
   /**
    * A partition that was here before would return to its old disk, until the mover forgets that.
    */
-  private boolean hasOldLocation(Shift shift) {
-    int location = local.disks.locationsOf(shift.copy().lineage()).diskOf(shift.copy().partition());
-    return shift.changesServer() && location != Locations.NONE && location != shift.to().disk();
+  private boolean hasOldLocation(ReplicaMove move) {
+    int location = local.disks.locationsOf(move.copy().lineage()).diskOf(move.copy().partition());
+    return move.changesServer() && location != Locations.NONE && location != move.to().disk();
   }
 
-  private boolean arrives(Shift shift) {
-    return shift.goal() != Shift.Goal.LEAD && shift.to().server().equals(local.self);
+  private boolean arrives(ReplicaMove move) {
+    return move.goal() != ReplicaMove.Goal.LEAD && move.to().server().equals(local.self);
   }
 
-  private void hold(Orders orders) {
+  private void applyOrders(PlannerOrders orders) {
     Map<VolumeId, Map<Integer, Integer>> locations = new HashMap<>();
     orders.shifts().stream()
         .filter(this::arrives)
         .forEach(
-            shift ->
+            move ->
                 locations
-                    .computeIfAbsent(shift.copy().lineage(), first -> new HashMap<>())
-                    .put(shift.copy().partition(), shift.to().disk()));
+                    .computeIfAbsent(move.copy().lineage(), first -> new HashMap<>())
+                    .put(move.copy().partition(), move.to().disk()));
     local.disks.setPlanned(locations);
     local.qos.lower(orders.limits());
   }
 
-  private void probe(Part part) {
+  private void probe(DiskOrServer part) {
     if (part.namesADisk()) {
       local
           .disks
@@ -285,7 +285,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
           table.state().slow().stream()
               .map(BalanceState.SlowPart::part)
               .filter(each -> !each.namesADisk())
-              .map(Part::server)
+              .map(DiskOrServer::server)
               .collect(Collectors.toSet());
       link.probe(
           servers.get().stream()
@@ -294,9 +294,9 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     }
   }
 
-  private DiskLoad load(DiskList.Entry entry, CopyLists copies, boolean wantsCopies) {
+  private DiskLoad load(DiskList.Entry entry, ReportedReplicas copies, boolean wantsCopies) {
     int number = entry.number();
-    Part part = new Part(local.self, number, entry.name());
+    DiskOrServer part = new DiskOrServer(local.self, number, entry.name());
     String diskClass = local.service.classOf.apply(number);
     Disk disk = local.disks.find(number).orElse(null);
     if (disk == null) {
@@ -316,7 +316,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
         works,
         entry.use() == DiskList.Use.ACTIVE,
         usage.capacity(),
-        usage.less(copies.leftoverBytes(number, any -> true)).allocated(),
+        usage.less(copies.orphanedBytes(number, any -> true)).allocated(),
         works ? local.disks.trashBytes(disk) : 0,
         gauge.activity(),
         gauge.speed(),

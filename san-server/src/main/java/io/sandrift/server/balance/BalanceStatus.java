@@ -2,11 +2,11 @@ package io.sandrift.server.balance;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
-import io.sandrift.volume.balance.Decision;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.PlannerDecision;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Instant;
@@ -19,14 +19,14 @@ import java.util.List;
  * @param decisions the newest first
  */
 public record BalanceStatus(
-    Mode mode,
+    BalanceMode mode,
     ServerId master,
     String obstacle,
     List<DiskRow> disks,
     List<SlowRow> slow,
     List<MoveRow> moves,
     List<NeighbourLimit> limits,
-    List<Decision> decisions) {
+    List<PlannerDecision> decisions) {
 
   /**
    * @param busy the share of the time in which requests waited for it
@@ -83,7 +83,7 @@ public record BalanceStatus(
    */
   public record MoveRow(
       VolumeName volume, int partition, long bytes, String from, String to, String reason) {
-    static MoveRow of(Shift shift) {
+    static MoveRow of(ReplicaMove shift) {
       return new MoveRow(
           shift.copy().volume(),
           shift.copy().partition(),

@@ -12,8 +12,8 @@ import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
-import io.sandrift.volume.balance.Mode;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.CatalogException;
@@ -41,7 +41,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
   private static final String KEY = "state";
 
   private final CuratorFramework zookeeper;
-  private final Mode unlessSet;
+  private final BalanceMode defaultMode;
   private final ZnodeTable<BalanceState> table;
   private final Map<ServerId, ZnodeTable<Locations>> locations = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -51,11 +51,11 @@ public final class BalanceTable implements Standings, AutoCloseable {
   private volatile Map<ServerId, List<SlowPart>> byServer = Map.of();
 
   /**
-   * @param unlessSet the mode of a cluster that was upgraded
+   * @param defaultMode the mode of a cluster that was upgraded
    */
-  public BalanceTable(CuratorFramework zookeeper, Mode unlessSet) {
+  public BalanceTable(CuratorFramework zookeeper, BalanceMode defaultMode) {
     this.zookeeper = zookeeper;
-    this.unlessSet = unlessSet;
+    this.defaultMode = defaultMode;
     this.table =
         ZnodeTable.single(
             zookeeper,
@@ -81,7 +81,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
   /** Blocks in a new cluster. */
   public void start(boolean isNewCluster) {
     if (isNewCluster) {
-      table.create(KEY, BalanceState.EMPTY.with(Mode.FULL));
+      table.create(KEY, BalanceState.EMPTY.with(BalanceMode.FULL));
     }
     table.onChange(key -> follow());
     table.start();
@@ -98,16 +98,16 @@ public final class BalanceTable implements Standings, AutoCloseable {
     return table.cached(KEY).orElse(BalanceState.EMPTY);
   }
 
-  public Mode mode() {
+  public BalanceMode mode() {
     return modeOf(state());
   }
 
-  Mode modeOf(BalanceState state) {
-    return Objects.requireNonNullElse(state.mode(), unlessSet);
+  BalanceMode modeOf(BalanceState state) {
+    return Objects.requireNonNullElse(state.mode(), defaultMode);
   }
 
   /** Blocks. */
-  public void set(Mode mode, boolean allowsAside) {
+  public void set(BalanceMode mode, boolean allowsAside) {
     table.update(
         KEY,
         before ->
@@ -142,10 +142,10 @@ public final class BalanceTable implements Standings, AutoCloseable {
    * @param others how many copies are in sync without it
    */
   boolean isAside(VolumeId lineage, int partition, ServerId server, int others) {
-    return of(lineage, partition, server) == Standing.ASIDE && state().canSpareACopyBeside(others);
+    return of(lineage, partition, server) == Standing.ASIDE && state().allowsAsideWith(others);
   }
 
-  private boolean holds(Part part, VolumeId lineage, int partition) {
+  private boolean holds(DiskOrServer part, VolumeId lineage, int partition) {
     ZnodeTable<Locations> its = locations.get(part.server());
     return !part.namesADisk()
         || (its != null

@@ -14,11 +14,11 @@ import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.DataPlanner;
-import io.sandrift.volume.balance.Mode;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport;
-import io.sandrift.volume.balance.Shift;
-import io.sandrift.volume.balance.Survey;
+import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.text.Words;
@@ -56,7 +56,7 @@ public final class DataBalancer implements AutoCloseable {
       Topic.json("balance.status", Boolean.class, BalanceStatus.class);
 
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * A server behind a slow link may miss a run, and its last report is used for this long.
@@ -77,19 +77,19 @@ public final class DataBalancer implements AutoCloseable {
       BooleanSupplier isConnected,
       LongSupplier laggingServers) {}
 
-  private record Heard(ServerReport report, long atNanos) {}
+  private record ReceivedReport(ServerReport report, long atNanos) {}
 
   /** The state that a server keeps while it is the master. */
   private final class Term {
     final DataPlanner planner = new DataPlanner();
-    final RunningShifts shifts = new RunningShifts(plans, System::nanoTime);
-    final Map<ServerId, Heard> heard = new TreeMap<>();
+    final RunningReplicaMoves shifts = new RunningReplicaMoves(plans, System::nanoTime);
+    final Map<ServerId, ReceivedReport> lastReports = new TreeMap<>();
     final long beganNanos = System.nanoTime();
-    Orders orders = Orders.NONE;
+    PlannerOrders orders = PlannerOrders.NONE;
   }
 
   /** The last run, for {@link #status}. */
-  private record Seen(String obstacle, List<ServerReport.DiskLoad> disks, Orders orders) {}
+  private record LastRun(String obstacle, List<ServerReport.DiskLoad> disks, PlannerOrders orders) {}
 
   private final ServerId self;
   private final Cluster cluster;
@@ -98,7 +98,7 @@ public final class DataBalancer implements AutoCloseable {
   private final PeerRpc calls;
   private final InstantSource clock;
   private final Worker thread = new Worker("balance");
-  private volatile Seen seen = new Seen("", List.of(), Orders.NONE);
+  private volatile LastRun lastRun = new LastRun("", List.of(), PlannerOrders.NONE);
   private volatile List<String> unmetMinimums = List.of();
 
   // Owned by the thread.
@@ -122,8 +122,8 @@ public final class DataBalancer implements AutoCloseable {
 
   public void start() {
     calls.serve(
-        STATUS, (from, nothing) -> CompletableFuture.completedFuture(ownStatus(self, seen)));
-    thread.whileNeeded(() -> pause, this::round).wake();
+        STATUS, (from, nothing) -> CompletableFuture.completedFuture(ownStatus(self, lastRun)));
+    thread.whileNeeded(() -> pause, this::runOnce).wake();
   }
 
   @Override
@@ -132,7 +132,7 @@ public final class DataBalancer implements AutoCloseable {
   }
 
   public boolean mayMoveData() {
-    return table.mode() == Mode.FULL;
+    return table.mode() == BalanceMode.FULL;
   }
 
   /** Empty unless this server is the master. */
@@ -155,9 +155,9 @@ public final class DataBalancer implements AutoCloseable {
     ServerId master = master().orElse(self);
     BalanceStatus own =
         ownStatus(
-            master, new Seen("its master " + master + " doesn't answer", List.of(), Orders.NONE));
+            master, new LastRun("its master " + master + " doesn't answer", List.of(), PlannerOrders.NONE));
     BalanceStatus its =
-        calls.ask(master, STATUS, true, ANSWER_LIMIT).exceptionally(failure -> own).join();
+        calls.ask(master, STATUS, true, RPC_TIMEOUT).exceptionally(failure -> own).join();
     // The master may not have heard yet of a mode that was just set here.
     return new BalanceStatus(
         own.mode(),
@@ -170,7 +170,7 @@ public final class DataBalancer implements AutoCloseable {
         own.decisions());
   }
 
-  private BalanceStatus ownStatus(ServerId master, Seen last) {
+  private BalanceStatus ownStatus(ServerId master, LastRun last) {
     BalanceState state = table.state();
     return new BalanceStatus(
         table.modeOf(state),
@@ -182,7 +182,7 @@ public final class DataBalancer implements AutoCloseable {
             .toList(),
         state.slow().stream().map(BalanceStatus.SlowRow::of).toList(),
         last.orders.shifts().stream()
-            .filter(shift -> shift.goal() != Shift.Goal.LEAD)
+            .filter(move -> move.goal() != ReplicaMove.Goal.LEAD)
             .map(BalanceStatus.MoveRow::of)
             .toList(),
         last.orders.limits(),
@@ -194,14 +194,14 @@ public final class DataBalancer implements AutoCloseable {
   }
 
   /** Runs on the thread, unless a test calls it instead of {@link #start}. */
-  boolean round() {
+  boolean runOnce() {
     pause = DataPlanner.INTERVAL;
     List<String> unmet = List.of();
     try {
       if (!master().equals(Optional.of(self))) {
         term = null;
       } else if (!cluster.isConnected.getAsBoolean()) {
-        seen = new Seen("ZooKeeper doesn't answer", List.of(), Orders.NONE);
+        lastRun = new LastRun("ZooKeeper doesn't answer", List.of(), PlannerOrders.NONE);
       } else {
         term = term == null ? new Term() : term;
         plan(term);
@@ -215,19 +215,19 @@ public final class DataBalancer implements AutoCloseable {
   }
 
   private void plan(Term now) {
-    Survey survey = survey(now);
+    PlannerInput survey = survey(now);
     if (2 * cluster.laggingServers.getAsLong() > cluster.view.members().size()) {
       // Moves and probes would add to the load, and every disk and link seems slow.
       now.orders = now.orders.withoutTests();
-      seen =
-          new Seen(
+      lastRun =
+          new LastRun(
               "no move begins while most servers are short of processor time",
               survey.disks(),
               now.orders);
       return;
     }
     BalanceState before = table.state();
-    Mode mode = table.modeOf(before);
+    BalanceMode mode = table.modeOf(before);
     DataPlanner.Outcome outcome =
         now.planner.plan(
             mode,
@@ -235,7 +235,7 @@ public final class DataBalancer implements AutoCloseable {
             survey,
             clock.instant(),
             Duration.ofNanos(System.nanoTime() - now.beganNanos));
-    if (mode != Mode.FULL
+    if (mode != BalanceMode.FULL
         || !survey.absent().isEmpty()
         || !parts(before).containsAll(parts(outcome.state()))) {
       now.shifts.stop(); // they were planned for a cluster state that has changed since
@@ -254,12 +254,12 @@ public final class DataBalancer implements AutoCloseable {
     }
     String obstacle = obstacle(survey, now.shifts);
     now.orders =
-        new Orders(
+        new PlannerOrders(
             outcome.tests(),
             now.shifts.all(),
             outcome.limits(),
             outcome.wantsCopies(),
-            mode == Mode.FULL,
+            mode == BalanceMode.FULL,
             now.planner.wantedLineage(),
             now.planner.followingLineages());
     boolean isIdle =
@@ -267,14 +267,14 @@ public final class DataBalancer implements AutoCloseable {
             && outcome.state().slow().isEmpty()
             && survey.reports().stream().allMatch(report -> report.volumes().isEmpty());
     pause = isIdle ? IDLE_INTERVAL : DataPlanner.INTERVAL.dividedBy(now.shifts.isPlanDue() ? 3 : 1);
-    seen = new Seen(obstacle, survey.disks(), now.orders);
+    lastRun = new LastRun(obstacle, survey.disks(), now.orders);
   }
 
-  private static List<Part> parts(BalanceState state) {
+  private static List<DiskOrServer> parts(BalanceState state) {
     return state.slow().stream().map(SlowPart::part).toList();
   }
 
-  private String obstacle(Survey survey, RunningShifts shifts) {
+  private String obstacle(PlannerInput survey, RunningReplicaMoves shifts) {
     if (!survey.absent().isEmpty()) {
       return "nothing moves while " + Words.listed(survey.absent()) + " is away or in maintenance";
     }
@@ -286,13 +286,13 @@ public final class DataBalancer implements AutoCloseable {
         .map(record -> "nothing else moves until plan " + record.id() + " has ended")
         .findAny()
         .orElse(
-            shifts.isResting()
+            shifts.isCoolingDown()
                 ? "nothing moves for five minutes after a plan was run by hand, cancelled or has failed"
                 : "");
   }
 
-  private Survey survey(Term now) {
-    Map<ServerId, Survey.Site> sites = new HashMap<>();
+  private PlannerInput survey(Term now) {
+    Map<ServerId, PlannerInput.Site> sites = new HashMap<>();
     cluster
         .view
         .members()
@@ -300,17 +300,17 @@ public final class DataBalancer implements AutoCloseable {
             member ->
                 sites.put(
                     member.id(),
-                    new Survey.Site(
+                    new PlannerInput.Site(
                         member.zone(), member.weight(), cluster.view.isDraining(member.id()))));
     boolean wasMoving = now.shifts.isAnythingMoving();
-    Map<ServerId, Orders.Answer> answers = ask(sites.keySet(), now.orders);
+    Map<ServerId, PlannerOrders.Answer> answers = ask(sites.keySet(), now.orders);
     if (now.shifts.goesTo(cluster.view::isDraining)) {
       now.shifts.stop();
     }
     now.shifts.follow(answers);
     long nanos = System.nanoTime();
-    answers.forEach((server, answer) -> now.heard.put(server, new Heard(answer.report(), nanos)));
-    now.heard
+    answers.forEach((server, answer) -> now.lastReports.put(server, new ReceivedReport(answer.report(), nanos)));
+    now.lastReports
         .values()
         .removeIf(
             last ->
@@ -320,30 +320,30 @@ public final class DataBalancer implements AutoCloseable {
     // The copies of a removed server may be waiting for the free space that only the planner can make.
     absent.removeIf(cluster.view::isRemoved);
     absent.addAll(sites.keySet());
-    absent.removeIf(server -> now.heard.containsKey(server) || MissingDisk.isOne(server));
+    absent.removeIf(server -> now.lastReports.containsKey(server) || MissingDisk.isOne(server));
     absent.addAll(cluster.view.inMaintenance());
-    return new Survey(
-        now.heard.values().stream().map(Heard::report).toList(),
+    return new PlannerInput(
+        now.lastReports.values().stream().map(ReceivedReport::report).toList(),
         sites,
         absent,
-        wasMoving || now.shifts.isResting() || now.shifts.isAnythingMoving(),
-        now.shifts.underWay());
+        wasMoving || now.shifts.isCoolingDown() || now.shifts.isAnythingMoving(),
+        now.shifts.inProgress());
   }
 
-  private Map<ServerId, Orders.Answer> ask(Set<ServerId> servers, Orders all) {
-    Map<ServerId, Set<Part>> tests =
-        all.tests().stream().collect(Collectors.groupingBy(Part::server, Collectors.toSet()));
-    Map<ServerId, List<Shift>> shifts = new HashMap<>();
-    for (Shift shift : all.shifts()) {
-      Stream.of(shift.from().server(), shift.to().server())
+  private Map<ServerId, PlannerOrders.Answer> ask(Set<ServerId> servers, PlannerOrders all) {
+    Map<ServerId, Set<DiskOrServer>> tests =
+        all.tests().stream().collect(Collectors.groupingBy(DiskOrServer::server, Collectors.toSet()));
+    Map<ServerId, List<ReplicaMove>> shifts = new HashMap<>();
+    for (ReplicaMove move : all.shifts()) {
+      Stream.of(move.from().server(), move.to().server())
           .distinct()
-          .forEach(server -> shifts.computeIfAbsent(server, first -> new ArrayList<>()).add(shift));
+          .forEach(server -> shifts.computeIfAbsent(server, first -> new ArrayList<>()).add(move));
     }
-    Map<ServerId, Orders.Answer> answers = new ConcurrentHashMap<>();
+    Map<ServerId, PlannerOrders.Answer> answers = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> asked = new ArrayList<>();
     for (ServerId server : servers) {
-      Orders its =
-          new Orders(
+      PlannerOrders its =
+          new PlannerOrders(
               tests.getOrDefault(server, Set.of()),
               shifts.getOrDefault(server, List.of()),
               all.limits(),
@@ -353,7 +353,7 @@ public final class DataBalancer implements AutoCloseable {
               all.followingLineages());
       asked.add(
           calls
-              .askAll(List.of(server), Orders.TOPIC, its, ANSWER_LIMIT)
+              .askAll(List.of(server), PlannerOrders.TOPIC, its, RPC_TIMEOUT)
               .thenAccept(answers::putAll));
     }
     asked.forEach(CompletableFuture::join);

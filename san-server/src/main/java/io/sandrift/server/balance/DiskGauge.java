@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class DiskGauge {
 
   /** A probe writes no more than this, to spare the disk. */
-  static final int MOST_PROBE_BYTES = 32 << 20;
+  static final int MAX_PROBE_BYTES = 32 << 20;
 
   private static final double SMOOTHING_SECONDS = 8;
 
@@ -56,7 +56,7 @@ final class DiskGauge {
   private final Map<PartitionId, Heat> heats = new HashMap<>();
   private final DiskExercise exercise;
   private final SpeedProbe<DiskCounts> probe =
-      new SpeedProbe<>(SpeedProbe.LENGTH, MOST_PROBE_BYTES / DiskMeter.ACCESS_BYTES);
+      new SpeedProbe<>(SpeedProbe.LENGTH, MAX_PROBE_BYTES / DiskMeter.ACCESS_BYTES);
   private DiskCounts counted;
   private volatile Activity activity = Activity.NONE;
 

@@ -24,28 +24,28 @@ public final class LinkGauge {
 
   private static final Topic<byte[], byte[]> ECHO = Topic.binary("balance.echo");
   private static final int ECHO_BYTES = 32 << 10;
-  private static final Duration ECHO_LIMIT = Duration.ofSeconds(5);
+  private static final Duration ECHO_TIMEOUT = Duration.ofSeconds(5);
 
   private static final double LATE_MILLIS = 10;
-  private static final double LATER = 3;
-  private static final int MOST_NAMED = 4;
+  private static final double LATE_FACTOR = 3;
+  private static final int MAX_LATE_PEERS = 4;
 
   /** The mean follows about the last three seconds. */
-  private static final double NEWS = 0.08;
+  private static final double SMOOTHING_WEIGHT = 0.08;
 
   /** One answer counts as no later than this, or a server's start would be held against it. */
-  private static final double LONGEST_MILLIS = 500;
+  private static final double MAX_DELAY_MILLIS = 500;
 
   private static final long FORGET_NANOS = Duration.ofSeconds(5).toNanos();
 
   private record Delay(double millis, long atNanos) {
     Delay then(Delay next) {
-      return new Delay(millis + NEWS * (next.millis - millis), next.atNanos);
+      return new Delay(millis + SMOOTHING_WEIGHT * (next.millis - millis), next.atNanos);
     }
   }
 
   private final PeerRpc calls;
-  private final Disturbances disturbances;
+  private final MeasurementInterference disturbances;
   private final Supplier<PeerTraffic> traffic;
   private final Map<ServerId, Delay> delays = new ConcurrentHashMap<>();
   private final SpeedProbe<List<Long>> probe =
@@ -54,7 +54,7 @@ public final class LinkGauge {
   /**
    * @param traffic begins to count this server's traffic
    */
-  public LinkGauge(PeerCalls calls, Supplier<PeerTraffic> traffic, Disturbances disturbances) {
+  public LinkGauge(PeerCalls calls, Supplier<PeerTraffic> traffic, MeasurementInterference disturbances) {
     this.disturbances = disturbances;
     this.calls = new PeerRpc(calls);
     this.traffic = traffic;
@@ -68,7 +68,7 @@ public final class LinkGauge {
     if (disturbances.affect(peer)) {
       return;
     }
-    Delay next = new Delay(Math.min(LONGEST_MILLIS, nanos / 1e6), System.nanoTime());
+    Delay next = new Delay(Math.min(MAX_DELAY_MILLIS, nanos / 1e6), System.nanoTime());
     delays.compute(peer, (same, mean) -> (mean == null ? new Delay(0, 0) : mean).then(next));
   }
 
@@ -85,8 +85,8 @@ public final class LinkGauge {
             peer ->
                 peer.millis()
                     > Math.max(
-                        LATE_MILLIS, LATER * latestFirst.get(latestFirst.size() / 2).millis()))
-        .limit(MOST_NAMED)
+                        LATE_MILLIS, LATE_FACTOR * latestFirst.get(latestFirst.size() / 2).millis()))
+        .limit(MAX_LATE_PEERS)
         .toList();
   }
 
@@ -102,9 +102,9 @@ public final class LinkGauge {
     PeerTraffic counted = traffic.get();
     LongAdder echoed = new LongAdder(); // the probe's own connection may be too new to be counted
     probe.begin(
-        (lane, goesOn) -> {
-          while (goesOn.getAsBoolean()) {
-            echoed.add(calls.ask(peer, ECHO, new byte[ECHO_BYTES], ECHO_LIMIT).join().length);
+        (lane, shouldContinue) -> {
+          while (shouldContinue.getAsBoolean()) {
+            echoed.add(calls.ask(peer, ECHO, new byte[ECHO_BYTES], ECHO_TIMEOUT).join().length);
           }
         },
         () -> Stream.concat(Stream.of(echoed.sum()), counted.bytes().stream()).toList(),

@@ -26,22 +26,22 @@ final class SpeedProbe<C> {
 
   static final int LANES = 4;
   static final Duration LENGTH = Duration.ofMillis(1500);
-  private static final long LOOK_NANOS = Duration.ofMillis(10).toNanos();
+  private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
 
   /** A sleeping thread that wakes this late has seen the whole process stand still. */
   private static final long STALL_NANOS = Duration.ofMillis(100).toNanos();
 
   /** After a probe that takes all its steps, no other begins for this long. */
-  private static final long REST_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long COOLDOWN_NANOS = Duration.ofSeconds(10).toNanos();
 
   /** The work that each of the probe's threads does. */
-  interface Exercise {
+  interface Workload {
     void run(int lane, BooleanSupplier takesAStep) throws IOException;
   }
 
   /**
    * @param hasStalled whether the process stood still for over a tenth of a probe's full length
-   * @param wasDisturbed see {@link Disturbances}
+   * @param wasDisturbed see {@link MeasurementInterference}
    */
   record Result<C>(
       C before, C after, double seconds, boolean hasStalled, boolean wasDisturbed, long atNanos) {
@@ -78,8 +78,8 @@ final class SpeedProbe<C> {
    * @param isDisturbed is polled while the probe runs
    * @param then runs at its end, or at once if none begins
    */
-  void begin(Exercise exercise, Supplier<C> counters, BooleanSupplier isDisturbed, Runnable then) {
-    if (threads.get() > 0 || rests()) {
+  void begin(Workload exercise, Supplier<C> counters, BooleanSupplier isDisturbed, Runnable then) {
+    if (threads.get() > 0 || isCoolingDown()) {
       then.run();
       return;
     }
@@ -101,8 +101,8 @@ final class SpeedProbe<C> {
   }
 
   /** The master repeats its order until it has the result, which must not begin another probe. */
-  private boolean rests() {
-    long rest = REST_NANOS / mostSteps * Math.min(mostSteps, steps.get());
+  private boolean isCoolingDown() {
+    long rest = COOLDOWN_NANOS / mostSteps * Math.min(mostSteps, steps.get());
     return start != null && nanosSinceStart() < Math.max(2 * lengthNanos, rest);
   }
 
@@ -110,7 +110,7 @@ final class SpeedProbe<C> {
     return System.nanoTime() - Objects.requireNonNull(start).atNanos;
   }
 
-  private void run(Exercise exercise, int lane, Supplier<C> counters) {
+  private void run(Workload exercise, int lane, Supplier<C> counters) {
     try {
       exercise.run(lane, () -> takeAStep(counters));
     } catch (IOException | RuntimeException e) {
@@ -138,7 +138,7 @@ final class SpeedProbe<C> {
     long stalled = 0;
     boolean wasDisturbed = false;
     do {
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
       long slept = System.nanoTime() - now;
       stalled += slept > STALL_NANOS ? slept : 0;
       now += slept;

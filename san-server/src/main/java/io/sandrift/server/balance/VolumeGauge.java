@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /** Measures, for the data planner, the IOPS that this server's hosts get from each volume and how much they wait. Used by one thread. */
 final class VolumeGauge {
 
-  static final int MOST_VOLUMES = 64;
+  static final int MAX_VOLUMES = 64;
 
   private final Function<String, Optional<VolumeId>> lineages;
   private final Predicate<String> isLimited;
@@ -44,7 +44,7 @@ final class VolumeGauge {
     lastAt = nowNanos;
     return loads.stream()
         .sorted(Comparator.comparingInt(this::rank).thenComparingDouble(each -> -each.iops()))
-        .limit(MOST_VOLUMES)
+        .limit(MAX_VOLUMES)
         .toList();
   }
 

@@ -100,17 +100,17 @@ public class BlockRequest {
   private boolean wantsDurability;
   private boolean isDurable;
   private boolean mayLoseBuffer;
-  private boolean reportsDoubts;
+  private boolean reportsUnverified;
   private View view = View.PLAIN;
   private @Nullable NexusGate nexus;
-  private @Nullable RetryToken ticket;
+  private @Nullable RetryToken retryToken;
   private int mismatchOffset;
   private @Nullable BitSet allocated;
 
   /**
    * The end listeners, notified in reverse order of registration; the original caller comes last.
    */
-  private EndListener[] way = new EndListener[8];
+  private EndListener[] endListeners = new EndListener[8];
 
   private int listeners;
 
@@ -120,7 +120,7 @@ public class BlockRequest {
    * @param buffer the data to write, or space for the data read; empty if the operation has no data
    * @param index where the data begin in the buffer
    * @param length the length of the range in bytes; for FLUSH and ALLOCATION, in units
-   * @param asker is notified when the request ends
+   * @param caller is notified when the request ends
    */
   public BlockRequest(
       Operation operation,
@@ -129,19 +129,19 @@ public class BlockRequest {
       ByteBuf buffer,
       int index,
       int length,
-      EndListener asker) {
+      EndListener caller) {
     this.operation = operation;
     this.unit = unit;
     this.offset = offset;
     this.buffer = buffer;
     this.index = index;
     this.length = length;
-    onEnd(asker);
+    onEnd(caller);
   }
 
   /** A request without data of its own: ZERO, FLUSH or ALLOCATION. */
-  public BlockRequest(Operation operation, long unit, int offset, int length, EndListener asker) {
-    this(operation, unit, offset, Unpooled.EMPTY_BUFFER, 0, length, asker);
+  public BlockRequest(Operation operation, long unit, int offset, int length, EndListener caller) {
+    this(operation, unit, offset, Unpooled.EMPTY_BUFFER, 0, length, caller);
   }
 
   public final Operation operation() {
@@ -244,12 +244,12 @@ public class BlockRequest {
   }
 
   /** Null unless it is a COMPARE AND WRITE to a replicated partition. */
-  public final @Nullable RetryToken ticket() {
-    return ticket;
+  public final @Nullable RetryToken retryToken() {
+    return retryToken;
   }
 
-  public final void setTicket(@Nullable RetryToken ticket) {
-    this.ticket = ticket;
+  public final void setRetryToken(@Nullable RetryToken retryToken) {
+    this.retryToken = retryToken;
   }
 
   /**
@@ -322,10 +322,10 @@ public class BlockRequest {
    * this listener ends the request in turn.
    */
   public final void onEnd(EndListener listener) {
-    if (listeners == way.length) {
-      way = Arrays.copyOf(way, 2 * listeners);
+    if (listeners == endListeners.length) {
+      endListeners = Arrays.copyOf(endListeners, 2 * listeners);
     }
-    way[listeners] = listener;
+    endListeners[listeners] = listener;
     listeners++;
   }
 
@@ -335,7 +335,7 @@ public class BlockRequest {
    */
   public final void end(IoStatus status) {
     listeners--;
-    way[listeners].ended(this, status);
+    endListeners[listeners].ended(this, status);
   }
 
   /** Whether this attempt at a READ goes to this server's secondary replica. Not sent to peers. */
@@ -357,11 +357,11 @@ public class BlockRequest {
   }
 
   /** Whether a read of a block that is unverified since a power cut ends with MEDIUM_ERROR, so that the caller can try other replicas. Otherwise the store decides by itself. */
-  public final boolean reportsDoubts() {
-    return reportsDoubts;
+  public final boolean reportsUnverified() {
+    return reportsUnverified;
   }
 
-  public final void setReportsDoubts(boolean reports) {
-    reportsDoubts = reports;
+  public final void setReportsUnverified(boolean reports) {
+    reportsUnverified = reports;
   }
 }

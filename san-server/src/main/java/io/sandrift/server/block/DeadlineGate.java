@@ -36,7 +36,7 @@ public final class DeadlineGate implements Stage {
   private final Stage next;
 
   /** For each partition. Each is replaced as a whole. */
-  private final AtomicReferenceArray<List<Batch>> batches;
+  private final AtomicReferenceArray<List<DeadlineBatch>> batches;
 
   DeadlineGate(StripeLayout layout, LongSupplier nanoClock, Stage next) {
     this.layout = layout;
@@ -56,11 +56,11 @@ public final class DeadlineGate implements Stage {
     }
     boolean isInOneUnit = request.operation().concernsBytes();
     int partition = layout.partitionOf(request.unit());
-    Batch batch = null;
+    DeadlineBatch batch = null;
     if (request.deadlineNanos() != BlockRequest.NO_DEADLINE) {
       batch = batch(partition, request.deadlineNanos() & -STEP_NANOS);
       // Count first, then read the clock: this thread may be paused between any two lines.
-      batch.underWay.incrementAndGet();
+      batch.inFlight.incrementAndGet();
       request.onEnd(batch);
     }
     long now = nanoClock.getAsLong();
@@ -82,7 +82,7 @@ public final class DeadlineGate implements Stage {
   }
 
   private boolean hasOverdue(int partition, long now) {
-    List<Batch> all = batches.get(partition);
+    List<DeadlineBatch> all = batches.get(partition);
     for (int i = 0; i < all.size(); i++) {
       if (all.get(i).isOverdue(now)) {
         return true;
@@ -91,18 +91,18 @@ public final class DeadlineGate implements Stage {
     return false;
   }
 
-  private Batch batch(int partition, long due) {
+  private DeadlineBatch batch(int partition, long due) {
     while (true) {
-      List<Batch> known = batches.get(partition);
+      List<DeadlineBatch> known = batches.get(partition);
       for (int i = known.size() - 1; i >= 0; i--) {
         if (known.get(i).due == due) {
           return known.get(i);
         }
       }
       long now = nanoClock.getAsLong();
-      Batch added = new Batch(due);
-      List<Batch> changed = new ArrayList<>(known);
-      changed.removeIf(batch -> now - batch.due >= 0 && batch.underWay.get() == 0);
+      DeadlineBatch added = new DeadlineBatch(due);
+      List<DeadlineBatch> changed = new ArrayList<>(known);
+      changed.removeIf(batch -> now - batch.due >= 0 && batch.inFlight.get() == 0);
       changed.add(added);
       if (batches.compareAndSet(partition, known, changed)) {
         return added;
@@ -111,22 +111,22 @@ public final class DeadlineGate implements Stage {
   }
 
   /** The writes to one partition that have the same deadline. */
-  private static final class Batch implements EndListener {
+  private static final class DeadlineBatch implements EndListener {
 
     private final long due;
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
 
-    Batch(long due) {
+    DeadlineBatch(long due) {
       this.due = due;
     }
 
     boolean isOverdue(long now) {
-      return now - due >= 0 && underWay.get() > 0;
+      return now - due >= 0 && inFlight.get() > 0;
     }
 
     @Override
     public void ended(BlockRequest request, IoStatus status) {
-      underWay.decrementAndGet();
+      inFlight.decrementAndGet();
       request.end(status);
     }
   }

@@ -13,7 +13,7 @@ public interface HostedLineage {
   LineageSpec spec();
 
   /** The gates through which requests reach the lineage's partitions here. */
-  LineageGates owned();
+  LineageGates gates();
 
   /** The lineage's space in this server's store, whether the map places it here or not. */
   ExtentUsage extents();

@@ -36,7 +36,7 @@ public enum IoStatus {
 
   /**
    * A flush has succeeded, but writes that it should have covered may have been lost before. Never
-   * sent between servers; see {@link LossNotice}.
+   * sent between servers; see {@link WriteLossReporter}.
    */
   WRITES_LOST,
   /**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request passes two gates. The nexus gate is shut once the nexus logs in again at any server, so a delayed write of an earlier login can't overwrite data of the later one. The partition gate is open only while this server is the primary. For an unreplicated partition it always knows that, since the primary changes only by a move in which it takes part. So a server that has lost ZooKeeper continues to serve those partitions.
  *
- * <p>A replica gets {@linkplain #lend exclusive access} to its partition, and takes that partition's requests {@linkplain #interpose between the two gates}.
+ * <p>A replica gets {@linkplain #acquireForReplica exclusive access} to its partition, and takes that partition's requests {@linkplain #interpose between the two gates}.
  */
 public final class LineageGates {
 
@@ -29,13 +29,13 @@ public final class LineageGates {
   private final NexusGates nexuses;
   private final DeadlineGate deadlines;
   private final SnapshotGate lineage;
-  private volatile Stage behindNexuses;
+  private volatile Stage afterNexusGates;
 
   /** Guarded by this. */
   private PartitionMap newest;
 
-  private int givenBack;
-  private int lentLeftovers;
+  private int replicaReleases;
+  private int acquiredOrphans;
   private boolean isRetired;
   private boolean hasSuspended;
 
@@ -47,9 +47,9 @@ public final class LineageGates {
     this.self = self;
     this.layout = layout;
     this.partitions = new PartitionGates(layout, map.version(), store);
-    this.behindNexuses = partitions;
+    this.afterNexusGates = partitions;
     this.newest = map;
-    this.lineage = new SnapshotGate(map.volume(), request -> behindNexuses.submit(request));
+    this.lineage = new SnapshotGate(map.volume(), request -> afterNexusGates.submit(request));
     this.deadlines = new DeadlineGate(layout, DeadlineClock.SYSTEM, lineage);
     this.nexuses = new NexusGates(deadlines);
     follow(map);
@@ -68,11 +68,11 @@ public final class LineageGates {
   private void follow(PartitionMap map, int partition) {
     PartitionEntry entry = map.entry(partition);
     PartitionGate gate = partitions.get(partition);
-    if (entry.epoch() <= gate.epoch() || gate.isLent()) {
+    if (entry.epoch() <= gate.epoch() || gate.isHeldExclusively()) {
       return;
     }
     if (entry.primary().equals(self) && !entry.isReplicated()) {
-      gate.own(entry.epoch());
+      gate.openAsSoleOwner(entry.epoch());
     } else {
       gate.shut(entry.epoch(), map.version());
     }
@@ -84,34 +84,34 @@ public final class LineageGates {
    * @param stage gets the stage that follows it
    */
   public synchronized void interpose(UnaryOperator<Stage> stage) {
-    behindNexuses = stage.apply(behindNexuses);
+    afterNexusGates = stage.apply(afterNexusGates);
   }
 
   /** The stage that gives requests their view, right behind the nexus gates. */
-  public SnapshotGate lineageGate() {
+  public SnapshotGate snapshotGate() {
     return lineage;
   }
 
   /** Gives a replica exclusive access to its partition; null while the partition's gate is open, or I/O is still in flight. */
-  public synchronized @Nullable LentPartition lend(int partition) {
+  public synchronized @Nullable ExclusivePartitionAccess acquireForReplica(int partition) {
     follow(newest, partition);
     PartitionGate gate = partitions.get(partition);
-    return gate.lend() ? new LentPartition(gate, () -> takeBackFromReplica(partition)) : null;
+    return gate.tryAcquire() ? new ExclusivePartitionAccess(gate, () -> releaseFromReplica(partition)) : null;
   }
 
-  private synchronized void takeBackFromReplica(int partition) {
-    takeBack(partition);
-    givenBack++;
+  private synchronized void releaseFromReplica(int partition) {
+    release(partition);
+    replicaReleases++;
   }
 
-  private synchronized void takeBack(int partition) {
-    partitions.get(partition).takeBack();
+  private synchronized void release(int partition) {
+    partitions.get(partition).release();
     follow(newest, partition);
   }
 
   /** How often a replica has released a partition; it may have left extents to be freed. */
-  public synchronized int givenBack() {
-    return givenBack;
+  public synchronized int replicaReleases() {
+    return replicaReleases;
   }
 
   /** Whether the newest map has a copy of the partition at this server. */
@@ -120,18 +120,18 @@ public final class LineageGates {
   }
 
   /** Gives exclusive access to a partition so that its orphaned extents can be freed; null if the map places it here or it is still in use. */
-  public synchronized @Nullable LentPartition lendLeftovers(int partition) {
+  public synchronized @Nullable ExclusivePartitionAccess acquireOrphaned(int partition) {
     PartitionGate gate = partitions.get(partition);
-    if (isRetired || isPlacedHere(partition) || !gate.lend()) {
+    if (isRetired || isPlacedHere(partition) || !gate.tryAcquire()) {
       return null;
     }
-    lentLeftovers++;
-    return new LentPartition(gate, () -> takeBackLeftovers(partition));
+    acquiredOrphans++;
+    return new ExclusivePartitionAccess(gate, () -> releaseOrphaned(partition));
   }
 
-  private synchronized void takeBackLeftovers(int partition) {
-    takeBack(partition);
-    lentLeftovers--;
+  private synchronized void releaseOrphaned(int partition) {
+    release(partition);
+    acquiredOrphans--;
   }
 
   /** Whether a write whose login or deadline has ended is in flight, so that reads are refused. */
@@ -148,7 +148,7 @@ public final class LineageGates {
    * Shuts the gates permanently, so that the lineage can be closed. Returns false if it is in use.
    */
   public synchronized boolean retire() {
-    isRetired = lentLeftovers == 0 && !hasSuspended && nexuses.retire();
+    isRetired = acquiredOrphans == 0 && !hasSuspended && nexuses.retire();
     return isRetired;
   }
 
@@ -203,14 +203,14 @@ public final class LineageGates {
   }
 
   /** Whether no request to an unreplicated partition is in flight. */
-  public boolean isQuiet(int partition) {
-    return partitions.get(partition).underWay() == 0;
+  public boolean isIdle(int partition) {
+    return partitions.get(partition).inFlight() == 0;
   }
 
   /** Whether requests to the partition are carried out here. */
   public boolean owns(int partition) {
     PartitionGate gate = partitions.get(partition);
-    return gate.isOpen() || gate.isLed;
+    return gate.isOpen() || gate.isPrimary;
   }
 
   /** A partition's traffic since this server's start. */
@@ -231,10 +231,10 @@ public final class LineageGates {
     for (int i = 0; i < partitions.count(); i++) {
       PartitionGate gate = partitions.get(i);
       long operations = gate.reads.sum() + gate.writes.sum();
-      if (operations > 0 && (gate.isOpen() || gate.isLed)) {
+      if (operations > 0 && (gate.isOpen() || gate.isPrimary)) {
         activity.add(
             new PartitionActivity(
-                i, operations, gate.bytesRead.sum() + gate.bytesWritten.sum(), gate.underWay()));
+                i, operations, gate.bytesRead.sum() + gate.bytesWritten.sum(), gate.inFlight()));
       }
     }
     return activity;

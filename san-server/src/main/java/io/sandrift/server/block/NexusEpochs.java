@@ -24,7 +24,7 @@ public interface NexusEpochs {
   }
 
   /** The lineage's nexuses that must still be told of lost writes. */
-  default OwedNotices notices(LineageSpec volume) {
-    return OwedNotices.NONE;
+  default PendingLossNotices notices(LineageSpec volume) {
+    return PendingLossNotices.NONE;
   }
 }

@@ -99,7 +99,7 @@ public final class NexusGate implements Stage, EndListener {
     }
   }
 
-  boolean hasChangesUnderWay() {
+  boolean hasChangesInFlight() {
     return (state.get() & ~SHUT) >= CHANGE;
   }
 

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * refuse its older logins too. They are read whenever {@link #READ_AFTER} such epochs have
  * accumulated.
  *
- * <p>If they can't be read, only the last {@link #REMEMBERED} epochs are kept, and a floor rises to
+ * <p>If they can't be read, only the last {@link #MAX_REMEMBERED_EPOCHS} epochs are kept, and a floor rises to
  * the highest forgotten one. A nexus below the floor may have been fenced, so it is refused until
  * the next read.
  */
 final class NexusGates {
 
-  static final int REMEMBERED = 4096;
+  static final int MAX_REMEMBERED_EPOCHS = 4096;
   static final int READ_AFTER = 1024;
 
   private final Stage next;
@@ -128,8 +128,8 @@ final class NexusGates {
     if (abandoned.isEmpty()) {
       return false;
     }
-    abandoned.removeIf(gate -> gate.isShut() && !gate.hasChangesUnderWay());
-    return abandoned.stream().anyMatch(gate -> gate.isShut() && gate.hasChangesUnderWay());
+    abandoned.removeIf(gate -> gate.isShut() && !gate.hasChangesInFlight());
+    return abandoned.stream().anyMatch(gate -> gate.isShut() && gate.hasChangesInFlight());
   }
 
   /** See {@link LineageGates#readLoginsBy}. */
@@ -190,7 +190,7 @@ final class NexusGates {
   }
 
   private void bound() {
-    while (left.size() > REMEMBERED) {
+    while (left.size() > MAX_REMEMBERED_EPOCHS) {
       var eldest = left.entrySet().iterator();
       floor = Math.max(floor, eldest.next().getValue() + 1);
       eldest.remove();

@@ -6,6 +6,6 @@ package io.sandrift.server.block;
  * @param partition its number in the volume
  * @param operations completed reads and changes
  * @param bytes read and changed
- * @param underWay requests in flight now
+ * @param inFlight requests in flight now
  */
-public record PartitionActivity(int partition, long operations, long bytes, int underWay) {}
+public record PartitionActivity(int partition, long operations, long bytes, int inFlight) {}

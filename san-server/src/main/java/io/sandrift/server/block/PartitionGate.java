@@ -21,10 +21,10 @@ final class PartitionGate {
   private volatile int shutBy;
 
   /** Guarded by this, like all transitions. */
-  private boolean isLent;
+  private boolean isHeldExclusively;
 
   /** Whether the replica that holds the partition is its primary. */
-  volatile boolean isLed;
+  volatile boolean isPrimary;
 
   final LongAdder reads = new LongAdder();
   final LongAdder writes = new LongAdder();
@@ -62,7 +62,7 @@ final class PartitionGate {
   }
 
   /** Opens the gate, because this server has the only replica at this epoch of the map entry. */
-  synchronized void own(long newEpoch) {
+  synchronized void openAsSoleOwner(long newEpoch) {
     epoch = newEpoch;
     state.getAndUpdate(value -> value & ~NOT_OPEN);
   }
@@ -91,7 +91,7 @@ final class PartitionGate {
   }
 
   /** The number of requests in flight. */
-  int underWay() {
+  int inFlight() {
     return (int) (state.get() & ~(NOT_OPEN | SUSPENDED));
   }
 
@@ -101,19 +101,19 @@ final class PartitionGate {
   }
 
   /** Gives the caller exclusive access to the extents. Returns false while anything else uses them. */
-  synchronized boolean lend() {
-    boolean isFree = !isLent && state.get() == NOT_OPEN;
-    isLent |= isFree;
+  synchronized boolean tryAcquire() {
+    boolean isFree = !isHeldExclusively && state.get() == NOT_OPEN;
+    isHeldExclusively |= isFree;
     return isFree;
   }
 
-  synchronized void takeBack() {
-    isLent = false;
-    isLed = false;
+  synchronized void release() {
+    isHeldExclusively = false;
+    isPrimary = false;
   }
 
-  synchronized boolean isLent() {
-    return isLent;
+  synchronized boolean isHeldExclusively() {
+    return isHeldExclusively;
   }
 
   /** Counts a request that has ended. */

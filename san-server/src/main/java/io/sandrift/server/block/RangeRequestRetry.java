@@ -55,9 +55,9 @@ final class RangeRequestRetry extends RequestRetry {
     boolean isFlush = request.operation() == Operation.FLUSH;
     Set<ServerId> owners =
         isFlush
-            ? route.members(by, request.unit(), request.length())
+            ? route.inSyncServers(by, request.unit(), request.length())
             : route.owners(by, request.unit(), request.length());
-    Round round = new Round(by, owners.size());
+    Attempt attempt = new Attempt(by, owners.size());
     for (ServerId owner : owners) {
       BlockRequest part =
           new BlockRequest(
@@ -65,7 +65,7 @@ final class RangeRequestRetry extends RequestRetry {
               request.unit(),
               0,
               isFlush && !by.isReplicated() ? 0 : request.length(),
-              (answer, status) -> round.answered(owner, answer, status));
+              (answer, status) -> attempt.answered(owner, answer, status));
       part.setEpoch(by.version());
       part.setReplicated(by.isReplicated());
       route.submitTo(owner, part);
@@ -75,13 +75,13 @@ final class RangeRequestRetry extends RequestRetry {
   private record Failure(IoStatus status, boolean wasHere) {}
 
   /** One attempt, by one map. */
-  private final class Round {
+  private final class Attempt {
 
     private final PartitionMap map;
     private final AtomicInteger remaining;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
 
-    Round(PartitionMap map, int owners) {
+    Attempt(PartitionMap map, int owners) {
       this.map = map;
       this.remaining = new AtomicInteger(owners);
     }

@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 class RequestRetry implements EndListener {
 
   private static final long FIRST_PAUSE_MILLIS = 10;
-  private static final long LONGEST_PAUSE_MILLIS = 500;
+  private static final long MAX_PAUSE_MILLIS = 500;
 
   /** The longest pause while a takeover is awaited, which takes less than two seconds. */
-  private static final long LONGEST_PAUSE_WITH_REPLICAS_MILLIS = 80;
+  private static final long MAX_PAUSE_WITH_REPLICAS_MILLIS = 80;
 
   /** A lease with less time left is renewed first. */
-  private static final long LEAST_LEASE_NANOS = 2 * DeadlineGate.STEP_NANOS;
+  private static final long MIN_LEASE_NANOS = 2 * DeadlineGate.STEP_NANOS;
 
-  private static final long LONGEST_PAUSE_FOR_LEASE_MILLIS = 32;
+  private static final long MAX_PAUSE_FOR_LEASE_MILLIS = 32;
 
   private final Route route;
   private final BlockRequest request;
@@ -81,15 +81,15 @@ class RequestRetry implements EndListener {
     request.setDeadlineNanos(expiry);
     request.setLate(false);
     return expiry == BlockRequest.NO_DEADLINE
-        || expiry - DeadlineClock.SYSTEM.getAsLong() > LEAST_LEASE_NANOS;
+        || expiry - DeadlineClock.SYSTEM.getAsLong() > MIN_LEASE_NANOS;
   }
 
   private void awaitLease() {
     startClock();
     route.lease().renew();
     long pause = pauseForLeaseMillis;
-    pauseForLeaseMillis = Math.min(2 * pause, LONGEST_PAUSE_FOR_LEASE_MILLIS);
-    if (route.isOutOfPatience(begunNanos) || !route.later(this::beginByNewestMap, pause)) {
+    pauseForLeaseMillis = Math.min(2 * pause, MAX_PAUSE_FOR_LEASE_MILLIS);
+    if (route.hasTimedOut(begunNanos) || !route.later(this::beginByNewestMap, pause)) {
       end(IoStatus.UNAVAILABLE);
     }
   }
@@ -105,7 +105,7 @@ class RequestRetry implements EndListener {
       return;
     }
     if (!request.operation().isRepeatable() && !isInDoubt()) {
-      request.setTicket(entry.isReplicated() ? route.nextTicket() : null);
+      request.setRetryToken(entry.isReplicated() ? route.nextRetryToken() : null);
     }
     request.setEpoch(entry.epoch());
     request.setDurable(false);
@@ -168,20 +168,20 @@ class RequestRetry implements EndListener {
           request.deadlineNanos() + (request.isReplicated() ? DeadlineGate.READ_LEASE_NANOS : 0);
       route.cutOff(mayLandUntilNanos);
     }
-    RetryToken ticket = request.ticket();
-    if (status == IoStatus.CUT_OFF && ticket != null && !ticket.isInDoubt()) {
-      request.setTicket(new RetryToken(ticket.number(), request.epoch()));
+    RetryToken retryToken = request.retryToken();
+    if (status == IoStatus.CUT_OFF && retryToken != null && !retryToken.isInDoubt()) {
+      request.setRetryToken(new RetryToken(retryToken.number(), request.epoch()));
     }
     if (mayBeTriedAgain(status, wasHere)) {
-      again(status);
+      retry(status);
     } else {
       end(status);
     }
   }
 
   private boolean isInDoubt() {
-    RetryToken ticket = request.ticket();
-    return ticket != null && ticket.isInDoubt();
+    RetryToken retryToken = request.retryToken();
+    return retryToken != null && retryToken.isInDoubt();
   }
 
   /**
@@ -191,7 +191,7 @@ class RequestRetry implements EndListener {
    */
   private void end(IoStatus status) {
     if (mayStillLand(status)
-        && route.later(() -> end(status), LONGEST_PAUSE_WITH_REPLICAS_MILLIS)) {
+        && route.later(() -> end(status), MAX_PAUSE_WITH_REPLICAS_MILLIS)) {
       return;
     }
     request.end(status == IoStatus.UNAVAILABLE && isInDoubt() ? IoStatus.IN_DOUBT : status);
@@ -211,19 +211,19 @@ class RequestRetry implements EndListener {
   final boolean mayBeTriedAgain(IoStatus status, boolean wasHere) {
     return switch (status) {
       case MOVED -> true;
-      case CUT_OFF -> request.operation().isRepeatable() || request.ticket() != null;
+      case CUT_OFF -> request.operation().isRepeatable() || request.retryToken() != null;
       case UNAVAILABLE -> !wasHere || request.isLate();
       default -> false;
     };
   }
 
-  private void again(IoStatus reason) {
+  private void retry(IoStatus reason) {
     if (failures == 0 && reason == IoStatus.MOVED && request.operation() == Operation.FLUSH) {
       begunNanos = 0; // It may have waited long for a slow disk, whose copy has moved meanwhile.
     }
     startClock();
     failures++;
-    if (route.isClosed() || route.isOutOfPatience(begunNanos)) {
+    if (route.isClosed() || route.hasTimedOut(begunNanos)) {
       end(IoStatus.UNAVAILABLE);
     } else if (reason == IoStatus.MOVED) {
       // After a former primary's first refusal, fetch the newer map and retry at once.
@@ -249,7 +249,7 @@ class RequestRetry implements EndListener {
   }
 
   private void afterPause() {
-    long longest = map.isReplicated() ? LONGEST_PAUSE_WITH_REPLICAS_MILLIS : LONGEST_PAUSE_MILLIS;
+    long longest = map.isReplicated() ? MAX_PAUSE_WITH_REPLICAS_MILLIS : MAX_PAUSE_MILLIS;
     // Each attempt may read the map from ZooKeeper, which delays the takeover on a lagging server.
     long pause =
         Math.min(

@@ -59,10 +59,10 @@ public final class Route implements Stage, AutoCloseable {
   private final Stage local;
   private final PrimaryLocator owners;
   private final ScheduledExecutorService loop;
-  private final Duration patience;
+  private final Duration retryTimeout;
   private final WriteLease lease;
   private final Runnable onFenced;
-  private final AtomicLong tickets = new AtomicLong();
+  private final AtomicLong retryTokens = new AtomicLong();
   private final LongAdder localOperations = new LongAdder();
   private final LongAdder secondaryReads = new LongAdder();
   private final Map<ServerId, Contact> contacts = new ConcurrentHashMap<>();
@@ -78,7 +78,7 @@ public final class Route implements Stage, AutoCloseable {
    * @param local the stage that leads to this server's own partitions; the caller closes it
    * @param owners creates the links to remote primaries
    * @param loop the nexus's thread, on which remote primaries are called
-   * @param patience how long a request is retried
+   * @param retryTimeout how long a request is retried
    * @param lease gives each change its deadline
    * @param onFenced told once, on any thread, when the nexus has been fenced
    */
@@ -88,7 +88,7 @@ public final class Route implements Stage, AutoCloseable {
       Stage local,
       PrimaryLocator owners,
       ScheduledExecutorService loop,
-      Duration patience,
+      Duration retryTimeout,
       WriteLease lease,
       Runnable onFenced) {
     this.layout = destination.layout();
@@ -99,7 +99,7 @@ public final class Route implements Stage, AutoCloseable {
     this.local = local;
     this.owners = owners;
     this.loop = loop;
-    this.patience = patience;
+    this.retryTimeout = retryTimeout;
     this.lease = lease;
     this.onFenced = onFenced;
   }
@@ -142,9 +142,9 @@ public final class Route implements Stage, AutoCloseable {
     isClosed = true;
     onLoop(
         () -> {
-          List<RemotePrimary> ways = new ArrayList<>(remotes.values());
+          List<RemotePrimary> links = new ArrayList<>(remotes.values());
           remotes.clear();
-          ways.forEach(RemotePrimary::close);
+          links.forEach(RemotePrimary::close);
         });
   }
 
@@ -160,7 +160,7 @@ public final class Route implements Stage, AutoCloseable {
         onLoop(
             () -> {
               CompletableFuture<?>[] openings =
-                  members(map(), 0, layout.partitions()).stream()
+                  inSyncServers(map(), 0, layout.partitions()).stream()
                       .filter(owner -> !isHere(owner))
                       .map(owner -> remote(owner).open().exceptionally(failure -> null))
                       .toArray(CompletableFuture[]::new);
@@ -240,20 +240,20 @@ public final class Route implements Stage, AutoCloseable {
   }
 
   /** All in-sync replicas of the given number of units, starting at {@code first}. */
-  Set<ServerId> members(PartitionMap map, long first, int units) {
-    Set<ServerId> members = new TreeSet<>();
+  Set<ServerId> inSyncServers(PartitionMap map, long first, int units) {
+    Set<ServerId> inSyncServers = new TreeSet<>();
     for (int i = 0; i < Math.min(units, layout.partitions()); i++) {
-      members.addAll(map.entry(layout.partitionOf(first + i)).inSync());
+      inSyncServers.addAll(map.entry(layout.partitionOf(first + i)).inSync());
     }
-    return members;
+    return inSyncServers;
   }
 
-  RetryToken nextTicket() {
-    return new RetryToken(tickets.incrementAndGet(), 0);
+  RetryToken nextRetryToken() {
+    return new RetryToken(retryTokens.incrementAndGet(), 0);
   }
 
-  boolean isOutOfPatience(long begunNanos) {
-    return System.nanoTime() - begunNanos >= patience.toNanos();
+  boolean hasTimedOut(long begunNanos) {
+    return System.nanoTime() - begunNanos >= retryTimeout.toNanos();
   }
 
   /**

@@ -32,7 +32,7 @@ public final class SnapshotGate implements Stage {
   private volatile Supplier<CompletableFuture<Lineage>> source;
 
   /** Guarded by this, like the fields below. */
-  private long cutUpTo;
+  private long takenUpTo;
 
   private long heldFor;
   private List<BlockRequest> held = new ArrayList<>();
@@ -40,7 +40,7 @@ public final class SnapshotGate implements Stage {
   /** Completes when the writes of all periods before the present one have ended. */
   private CompletableFuture<Void> earlierWrites = CompletableFuture.completedFuture(null);
 
-  private CompletableFuture<?> look = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> pendingRefresh = CompletableFuture.completedFuture(null);
 
   private record Known(Lineage lineage, Map<Long, View> views) {}
 
@@ -60,7 +60,7 @@ public final class SnapshotGate implements Stage {
    */
   public void begin(Lineage lineage, Supplier<CompletableFuture<Lineage>> fresh) {
     source = fresh;
-    countAll(lineage);
+    markAllPointsTaken(lineage);
   }
 
   /** The newest version of the lineage that this server knows. */
@@ -92,20 +92,20 @@ public final class SnapshotGate implements Stage {
 
   /** Refreshes the lineage before this server takes over a partition from another server. */
   public CompletableFuture<Void> refreshForTakeover() {
-    return source.get().thenCompose(this::countAll);
+    return source.get().thenCompose(this::markAllPointsTaken);
   }
 
-  private synchronized CompletableFuture<Void> countAll(Lineage lineage) {
+  private synchronized CompletableFuture<Void> markAllPointsTaken(Lineage lineage) {
     follow(lineage);
-    if (lineage.number() > cutUpTo) {
-      cutUpTo = lineage.number();
+    if (lineage.number() > takenUpTo) {
+      takenUpTo = lineage.number();
       use(lineage());
     }
     return earlierWrites.copy();
   }
 
   private void use(Lineage lineage) {
-    known = new Known(lineage, lineage.views(cutUpTo));
+    known = new Known(lineage, lineage.views(takenUpTo));
     if (period != null) {
       beginPeriod(new WritePeriod(known.views()));
     }
@@ -127,11 +127,11 @@ public final class SnapshotGate implements Stage {
    *     is unknown or already counts
    */
   public synchronized CompletableFuture<Boolean> hold(long number) {
-    if (period == null || number <= cutUpTo || number > lineage().number()) {
+    if (period == null || number <= takenUpTo || number > lineage().number()) {
       return CompletableFuture.completedFuture(false);
     }
     beginPeriod(null);
-    cutUpTo = number;
+    takenUpTo = number;
     heldFor = number;
     use(lineage());
     return earlierWrites.thenApply(ended -> true);
@@ -225,15 +225,15 @@ public final class SnapshotGate implements Stage {
     Known now = known;
     boolean isNew = request.viewNumber() > now.lineage().number();
     if (isNew) {
-      lookOnce();
+      refreshOnce();
     }
     request.end(
         isNew || now.views().containsKey(request.viewNumber()) ? IoStatus.MOVED : IoStatus.FENCED);
   }
 
-  private synchronized void lookOnce() {
-    if (look.isDone()) {
-      look = refresh();
+  private synchronized void refreshOnce() {
+    if (pendingRefresh.isDone()) {
+      pendingRefresh = refresh();
     }
   }
 }

@@ -14,7 +14,7 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
@@ -150,8 +150,8 @@ final class DiskMover {
    *
    * @param survey asks the servers about the copies of a lineage
    */
-  boolean round(
-      Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, Mode mode) {
+  boolean runOnce(
+      Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, BalanceMode mode) {
     byDisk.keySet().retainAll(registry.disks());
     for (DiskList.Entry entry : registry.list().disks()) {
       DiskWork work = work(entry.number());
@@ -171,7 +171,7 @@ final class DiskMover {
   private void turn(
       DiskWork work,
       @Nullable Disk disk,
-      Mode mode,
+      BalanceMode mode,
       Function<VolumeId, List<PartitionCopies>> survey) {
     if (disk != null) {
       followPlan(work, disk);
@@ -395,7 +395,7 @@ final class DiskMover {
   }
 
   /** Moves partitions off the disks that have refused writes. Tells whether such a write may fit now. */
-  boolean makeRoom() {
+  boolean freeUpSpace() {
     List<Disk> full =
         disks.working().stream()
             .filter(disk -> disk.store().hasRefusedSpaceWithin(LATELY))

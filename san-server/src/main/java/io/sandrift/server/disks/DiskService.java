@@ -13,7 +13,7 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.balance.BalanceState;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -73,7 +73,7 @@ public final class DiskService implements AutoCloseable {
   private volatile BooleanSupplier isInMaintenance = () -> false;
 
   /** Until the mode is known, partitions move only off full disks. */
-  private volatile Supplier<Mode> mode = () -> Mode.FULL;
+  private volatile Supplier<BalanceMode> mode = () -> BalanceMode.FULL;
 
   /**
    * @param beforeFirstDisk locks out the older versions that would treat the data directory as the only disk
@@ -347,8 +347,8 @@ public final class DiskService implements AutoCloseable {
   }
 
   /** Moves partitions off full disks at once, and tells whether a refused write may fit soon. */
-  public CompletableFuture<Boolean> makeRoom() {
-    return upkeep.makeRoom();
+  public CompletableFuture<Boolean> freeUpSpace() {
+    return upkeep.freeUpSpace();
   }
 
   // ---- Reports.
@@ -364,7 +364,7 @@ public final class DiskService implements AutoCloseable {
   }
 
   /** Tells the planner's mode, which must not block. */
-  public void followMode(Supplier<Mode> mode) {
+  public void followMode(Supplier<BalanceMode> mode) {
     this.mode = mode;
   }
 

@@ -9,7 +9,7 @@ import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.VolumeId;
@@ -105,14 +105,14 @@ final class DiskUpkeep {
   void start(
       Function<VolumeId, List<PartitionCopies>> survey,
       BooleanSupplier isInMaintenance,
-      Supplier<Mode> mode) {
+      Supplier<BalanceMode> mode) {
     moves.execute(this::nameNvmeDisks);
     if (disks.hasAdded() && !isStarted.getAndSet(true)) {
       volumes.known().watch(this::placeSoon);
       disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
       spares.start();
       moves
-          .whileNeeded(() -> pause, () -> round(survey, isInMaintenance.getAsBoolean(), mode.get()))
+          .whileNeeded(() -> pause, () -> runOnce(survey, isInMaintenance.getAsBoolean(), mode.get()))
           .wake();
     }
   }
@@ -122,9 +122,9 @@ final class DiskUpkeep {
   }
 
   /** All who ask share one answer, since a long move may hold the thread. */
-  synchronized CompletableFuture<Boolean> makeRoom() {
+  synchronized CompletableFuture<Boolean> freeUpSpace() {
     if (isStarted.get() && makingRoom.isDone()) {
-      makingRoom = moves.submit(mover::makeRoom);
+      makingRoom = moves.submit(mover::freeUpSpace);
     }
     return makingRoom;
   }
@@ -132,7 +132,7 @@ final class DiskUpkeep {
   void stop(Duration limit) {
     moves.close();
     placing.close();
-    makeRoom().complete(false);
+    freeUpSpace().complete(false);
     moves.awaitEnd(limit);
   }
 
@@ -143,8 +143,8 @@ final class DiskUpkeep {
     }
   }
 
-  private boolean round(
-      Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, Mode mode) {
+  private boolean runOnce(
+      Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, BalanceMode mode) {
     try {
       registry.settle();
       nameNvmeDisks();
@@ -153,7 +153,7 @@ final class DiskUpkeep {
           arrivals.withdraw(entry.number());
         }
       }
-      pause = mover.round(survey, isInMaintenance, mode) ? BUSY_PAUSE : PAUSE;
+      pause = mover.runOnce(survey, isInMaintenance, mode) ? BUSY_PAUSE : PAUSE;
       synchronized (commands) {
         forgetEmptied();
       }

@@ -1,7 +1,7 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.partition.PartitionEntry;
 
 /**
@@ -68,11 +68,11 @@ public final class MovePolicy {
    * @param mode in {@code full} the planner evens the disks out, and the mover relieves only full ones
    * @param isResting whether the work for this disk has lately failed, or found nothing to do
    */
-  public static Duty duty(State state, Mode mode, boolean isResting, boolean isInPass) {
+  public static Duty duty(State state, BalanceMode mode, boolean isResting, boolean isInPass) {
     if (state == State.AWAITED || (isResting && !isInPass)) {
       return Duty.WAIT;
     }
-    Duty shed = mode == Mode.FULL ? Duty.SHED_IF_FULL : Duty.SHED;
+    Duty shed = mode == BalanceMode.FULL ? Duty.SHED_IF_FULL : Duty.SHED;
     return state == State.SERVING ? shed : Duty.PASS;
   }
 

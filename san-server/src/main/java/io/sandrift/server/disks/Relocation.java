@@ -134,7 +134,7 @@ final class Relocation {
     try (PartitionCopier copier = new PartitionCopier(extents.stripes(), source, targets)) {
       copier.copyAll(goOn);
       copier.flush();
-      copier.compareAll(() -> volume.owned().lineageGate().lineage().views(), goOn);
+      copier.compareAll(() -> volume.gates().snapshotGate().lineage().views(), goOn);
       FaultPoint.reach(self, "home-copied");
       for (Duration limit = FIRST_SUSPENSION;
           limit.compareTo(LONGEST_SUSPENSION) <= 0;
@@ -159,7 +159,7 @@ final class Relocation {
     for (long unit : source.disk().call(() -> damage.doubtedUnits(id))) {
       source
           .disk()
-          .call(() -> damage.doubts(id, unit, volume.owned().lineageGate().lineage().views()));
+          .call(() -> damage.doubts(id, unit, volume.gates().snapshotGate().lineage().views()));
     }
   }
 
@@ -272,23 +272,23 @@ final class Relocation {
               location,
               old,
               leftover,
-              () -> volume.owned().lineageGate().lineage().views(),
+              () -> volume.gates().snapshotGate().lineage().views(),
               offset -> arrival.recency(partition, offset))
           .run(extents.stripes(), partition, goOn);
     }
   }
 
   private void suspend(Collection<Integer> partitions) throws StoreException {
-    volume.owned().setSuspended(partitions, true);
+    volume.gates().setSuspended(partitions, true);
     extents.setSuspended(partitions, true);
-    if (volume.owned().isRetired()) {
+    if (volume.gates().isRetired()) {
       throw new StoreException("the volume was closed");
     }
   }
 
   private void awaitQuiet(Collection<Integer> partitions) throws StoreException {
     long end = runtime.nanoTime() + QUIET_LIMIT.toNanos();
-    while (!partitions.stream().allMatch(volume.owned()::isQuiet)
+    while (!partitions.stream().allMatch(volume.gates()::isIdle)
         || !volume
             .replicas()
             .areStopped(partitions)
@@ -333,7 +333,7 @@ final class Relocation {
 
   private void resume(Collection<Integer> partitions) {
     if (!isStopping.getAsBoolean()) {
-      volume.owned().setSuspended(partitions, false);
+      volume.gates().setSuspended(partitions, false);
       extents.setSuspended(partitions, false);
     }
   }

@@ -52,7 +52,7 @@ final class AssignmentLog {
   }
 
   /** Replaces an entry's {@link Assignment#numbers}, unless the entry has been dropped. */
-  synchronized void renumber(Assignment entry, Map<String, Double> numbers) {
+  synchronized void replaceNumbers(Assignment entry, Map<String, Double> numbers) {
     int index = entries.lastIndexOf(entry);
     if (index >= 0) {
       entries.set(
@@ -79,10 +79,10 @@ final class AssignmentLog {
    *
    * @param session a session's id, or empty for all sessions
    */
-  synchronized List<Assignment> newest(String session, int most) {
+  synchronized List<Assignment> newest(String session, int maxEntries) {
     List<Assignment> found = new ArrayList<>();
     for (Iterator<Assignment> each = entries.descendingIterator();
-        each.hasNext() && found.size() < most; ) {
+        each.hasNext() && found.size() < maxEntries; ) {
       Assignment entry = each.next();
       if (session.isEmpty() || entry.session().equals(session)) {
         found.add(entry);

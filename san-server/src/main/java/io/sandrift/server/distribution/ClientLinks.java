@@ -18,7 +18,7 @@ final class ClientLinks {
   private static final Logger LOG = LoggerFactory.getLogger(ClientLinks.class);
 
   /** How long a client that ignored a redirect is relayed without another try. */
-  private static final Duration DISTRUST = Duration.ofHours(1);
+  private static final Duration REDIRECT_RETRY_DELAY = Duration.ofHours(1);
 
   private final DistributionEnvironment environment;
   private final Worker thread;
@@ -29,7 +29,7 @@ final class ClientLinks {
   private final ExpiringMap<ServerId> redirected;
 
   /** Initiators that were redirected and came back, with the server that they were sent to. */
-  private final ExpiringMap<ServerId> unwilling;
+  private final ExpiringMap<ServerId> ignoringRedirects;
 
   /** The relayed connections, by session. */
   private final Map<String, Relayed> relayed = BoundedMaps.map();
@@ -54,7 +54,7 @@ final class ClientLinks {
     this.limits = limits;
     this.clock = clock;
     this.redirected = new ExpiringMap<>(clock);
-    this.unwilling = new ExpiringMap<>(clock);
+    this.ignoringRedirects = new ExpiringMap<>(clock);
   }
 
   /**
@@ -64,7 +64,7 @@ final class ClientLinks {
    *     redirect
    */
   LoginRoute link(
-      DistributionMessages.Who who,
+      DistributionMessages.SessionRef who,
       ClientLink kind,
       ServerId to,
       TargetAddress address,
@@ -77,10 +77,10 @@ final class ClientLinks {
       who.tracing()
           .on(LOG.atInfo())
           .log("{} did not follow to {}; it is relayed from now on", who.initiator(), before);
-      unwilling.put(who.initiator(), before, now.plus(DISTRUST));
+      ignoringRedirects.put(who.initiator(), before, now.plus(REDIRECT_RETRY_DELAY));
     }
     if (link == ClientLink.RELAY
-        || (link == ClientLink.AUTO && unwilling.contains(who.initiator()))) {
+        || (link == ClientLink.AUTO && ignoringRedirects.contains(who.initiator()))) {
       redirected.remove(who.session());
       return relay(who, to, address);
     }
@@ -94,12 +94,12 @@ final class ClientLinks {
    * Relays a client that can't reach the server. A drain leaves it connected, since it would only
    * come back.
    */
-  LoginRoute relayUnreachable(DistributionMessages.Who who, TargetAddress address) {
+  LoginRoute relayUnreachable(DistributionMessages.SessionRef who, TargetAddress address) {
     redirected.remove(who.session());
     return new LoginRoute.Relay(address, () -> {}, who.tracing());
   }
 
-  private LoginRoute relay(DistributionMessages.Who who, ServerId to, TargetAddress address) {
+  private LoginRoute relay(DistributionMessages.SessionRef who, ServerId to, TargetAddress address) {
     Relayed relay = new Relayed(who.initiator(), to);
     relayed.put(who.session(), relay);
     return new LoginRoute.Relay(
@@ -121,7 +121,7 @@ final class ClientLinks {
     Instant now = clock.instant();
     relayed.forEach(
         (session, relay) -> {
-          if (!unwilling.contains(relay.initiator) && !now.isBefore(relay.endsBy)) {
+          if (!ignoringRedirects.contains(relay.initiator) && !now.isBefore(relay.endsBy)) {
             relay.endsBy = now.plus(limits.logout()).plus(limits.arrival());
             ask.accept(relay.to, session);
           }

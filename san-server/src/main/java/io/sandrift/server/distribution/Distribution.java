@@ -4,7 +4,7 @@ import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.NodeIntake;
 import io.sandrift.load.task.Worker;
-import io.sandrift.load.view.Availability;
+import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.iscsi.ClientDistribution;
 import io.sandrift.server.iscsi.LoginRoute;
@@ -41,40 +41,40 @@ import org.slf4j.LoggerFactory;
  * <p>All state except the cached ZooKeeper tables is confined to the {@code distribution} thread; the public methods are thread-safe.
  */
 public final class Distribution
-    implements ClientDistribution, Availability, ClientTransfer, AutoCloseable {
+    implements ClientDistribution, ServerAvailability, ClientTransfer, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Distribution.class);
 
   /** How long a stopping server waits for its intake roles to be handed over. */
-  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
 
   private final DistributionEnvironment environment;
   private final Clock clock;
   private final Worker thread = new Worker("distribution");
 
-  private final Worker waiting = new Worker("distribution-zk");
+  private final Worker zookeeperWorker = new Worker("distribution-zk");
   private final PolicyTable policies;
   private final DrainFlags drains;
   private final Maintenance maintenance;
   private final MasterElection election;
-  private final Intakes intakes;
+  private final IntakeCoordinator intakes;
   private final AssignmentLog log;
-  private final DesignationLog designations;
-  private final RelayedClients carried;
+  private final RoleChangeLog designations;
+  private final RelayedClients relayedClients;
   private final ServedSessions served;
   private final ClientLinks links;
-  private final HostPaths paths;
-  private final Handover handover;
+  private final HostReachability paths;
+  private final SessionHandover handover;
   private final SessionMover moves;
-  private final Balancer balancer;
-  private final Drainer draining;
+  private final SessionBalancer balancer;
+  private final SessionDrainer draining;
   private volatile Runnable wakeDrainer = () -> {};
-  private volatile Set<ServerId> aside = Set.of();
+  private volatile Set<ServerId> slowServers = Set.of();
   private final SessionDirectory directory;
   private final SessionLists lists;
   private final LoginRouter router;
-  private final Arrivals arrivals;
-  private final Reservations reservations;
+  private final SessionArrivals arrivals;
+  private final LoginReservations reservations;
   private volatile ServerPhase phase = ServerPhase.STARTING;
   private volatile Consumer<String> onLocalHost = target -> {};
 
@@ -92,59 +92,59 @@ public final class Distribution
     this.environment = environment;
     this.clock = clock;
     PeerRpc rpc = new PeerRpc(peers, thread);
-    this.carried = new RelayedClients(environment, rpc, clock);
+    this.relayedClients = new RelayedClients(environment, rpc, clock);
     this.log = new AssignmentLog(limits.logEntries());
-    this.designations = new DesignationLog(zookeeper, waiting);
+    this.designations = new RoleChangeLog(zookeeper, zookeeperWorker);
     this.policies = new PolicyTable(zookeeper, this::policyChanged);
     this.drains = new DrainFlags(zookeeper);
     this.maintenance = new Maintenance(drains, clock);
-    this.election = new MasterElection(zookeeper, environment.self(), waiting, this::elected);
-    Allocator allocator = new Allocator(environment, policies::of, clock);
+    this.election = new MasterElection(zookeeper, environment.self(), zookeeperWorker, this::elected);
+    SessionAllocator allocator = new SessionAllocator(environment, policies::of, clock);
     this.intakes =
-        new Intakes(environment, allocator, zookeeper, rpc, thread, waiting, designations, clock);
+        new IntakeCoordinator(environment, allocator, zookeeper, rpc, thread, zookeeperWorker, designations, clock);
     this.served = new ServedSessions(environment.self(), targets);
     SessionLocator locator = new SessionLocator(rpc, thread, clock);
     this.links = new ClientLinks(environment, thread, limits, clock);
-    this.paths = new HostPaths(environment, clock);
+    this.paths = new HostReachability(environment, clock);
     ServerSelector selection =
         new ServerSelector(environment, allocator, rpc, thread, limits, clock);
     SlaveRole slave =
         new SlaveRole(environment, election, intakes::review, selection, rpc, thread, limits, log);
     MasterRole master = new MasterRole(environment, election, allocator, selection, thread, clock);
-    this.handover = new Handover(environment, rpc, thread, limits, log, clock);
+    this.handover = new SessionHandover(environment, rpc, thread, limits, log, clock);
     this.lists = new SessionLists(environment::members, rpc);
-    Multipaths multipaths = new Multipaths(environment, lists, this::takesNoSessions, clock);
+    MultipathDrain multipaths = new MultipathDrain(environment, lists, this::takesNoSessions, clock);
     this.moves = new SessionMover(environment, served, allocator, handover, rpc);
-    this.balancer = new Balancer(allocator, election, environment, thread, moves::order);
+    this.balancer = new SessionBalancer(allocator, election, environment, thread, moves::order);
     this.draining =
-        new Drainer(
+        new SessionDrainer(
             drains,
             served,
-            new Drainer.Means(environment.self(), allocator, handover, moves, paths, multipaths),
+            new SessionDrainer.DrainDependencies(environment.self(), allocator, handover, moves, paths, multipaths),
             links,
             rpc,
             thread,
-            waiting,
+            zookeeperWorker,
             clock);
     this.directory = new SessionDirectory(environment, rpc);
     this.router =
         new LoginRouter(
             environment,
             this::takesNoSessions,
-            new LoginRouter.Means(locator, paths, slave, links, policies, multipaths),
+            new LoginRouter.RoutingDependencies(locator, paths, slave, links, policies, multipaths),
             rpc,
             thread,
             limits,
             clock);
     this.arrivals =
-        new Arrivals(environment, targets, served, lists, locator, allocator, rpc, this::arrived);
+        new SessionArrivals(environment, targets, served, lists, locator, allocator, rpc, this::arrived);
     this.reservations =
-        new Reservations(environment, targets, election, drains, locator, paths, clock);
+        new LoginReservations(environment, targets, election, drains, locator, paths, clock);
     rpc.serve(
         DistributionMessages.RESERVE,
         (from, asked) -> now(() -> reservations.reserve(asked, phase)));
-    rpc.serve(DistributionMessages.MOVING, (from, news) -> now(() -> arrivals.moving(news)));
-    rpc.serve(DistributionMessages.ARRIVED, (from, news) -> now(() -> arrivals.arrived(news)));
+    rpc.serve(DistributionMessages.MOVING, (from, notification) -> now(() -> arrivals.moving(notification)));
+    rpc.serve(DistributionMessages.ARRIVED, (from, notification) -> now(() -> arrivals.arrived(notification)));
     rpc.serve(DistributionMessages.LEFT, (from, which) -> moves.left(which.session()));
     rpc.serve(
         DistributionMessages.CLAIM,
@@ -154,7 +154,7 @@ public final class Distribution
         DistributionMessages.LOG_IN_AGAIN,
         (from, which) -> now(() -> moves.logInAgain(which.session())));
     rpc.serve(DistributionMessages.END, (from, which) -> moves.end(which));
-    lists.serve(id -> now(() -> own(id)));
+    lists.serve(id -> now(() -> localSessions(id)));
     rpc.serve(
         DistributionMessages.ASSIGNMENTS,
         (from, which) ->
@@ -168,10 +168,10 @@ public final class Distribution
   /** Starts distribution on this server. ZooKeeper need not be reachable yet. */
   public void start() throws Exception {
     policies.start();
-    drains.onChange(waiting.whileNeeded(Duration.ofSeconds(1), maintenance::endOverdue)::wake);
+    drains.onChange(zookeeperWorker.whileNeeded(Duration.ofSeconds(1), maintenance::endOverdue)::wake);
     wakeDrainer =
         thread.whileNeeded(
-                Duration.ofSeconds(1), () -> draining.goOn(aside.contains(environment.self())))
+                Duration.ofSeconds(1), () -> draining.drainStep(slowServers.contains(environment.self())))
             ::wake;
     drains.start(wakeDrainer);
     wakeDrainer.run();
@@ -202,7 +202,7 @@ public final class Distribution
       thread
           .submit(intakes::leave)
           .thenCompose(left -> left)
-          .get(LEAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+          .get(HANDOVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -218,7 +218,7 @@ public final class Distribution
     designations.close();
     drains.close();
     policies.close();
-    waiting.close();
+    zookeeperWorker.close();
   }
 
   // ---- Logins.
@@ -241,18 +241,18 @@ public final class Distribution
   }
 
   @Override
-  public CompletableFuture<Void> carries(
+  public CompletableFuture<Void> announceRelay(
       TargetAddress to, InetSocketAddress connection, InetAddress client) {
-    return carried.tell(to, connection, client);
+    return relayedClients.announce(to, connection, client);
   }
 
   @Override
   public InetAddress client(InetSocketAddress connection) {
-    return carried.of(connection);
+    return relayedClients.of(connection);
   }
 
   @Override
-  public CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
+  public CompletableFuture<Boolean> belongsToAnotherUser(SessionIdentity identity) {
     return directory.isAnotherUsers(identity);
   }
 
@@ -287,7 +287,7 @@ public final class Distribution
     handover.arrived(session, server);
   }
 
-  private List<SessionInfo> own(String id) {
+  private List<SessionInfo> localSessions(String id) {
     return served.list(id, handover::destination);
   }
 
@@ -312,17 +312,17 @@ public final class Distribution
 
   @Override
   public CompletableFuture<List<SessionInfo>> sessionsHere() {
-    return now(() -> own(""));
+    return now(() -> localSessions(""));
   }
 
   @Override
   public CompletableFuture<List<SessionInfo>> sessions() {
-    return survey().thenApply(SessionSurvey::sessions);
+    return pollSessions().thenApply(ClusterSessions::sessions);
   }
 
   /** Lists the sessions of all servers, and the servers that don't answer. */
-  public CompletableFuture<SessionSurvey> survey() {
-    return lists.survey(SessionQuery.ALL);
+  public CompletableFuture<ClusterSessions> pollSessions() {
+    return lists.listAll(SessionQuery.ALL);
   }
 
   /** Gives access to searching, paging and counting the cluster's sessions. */
@@ -342,7 +342,7 @@ public final class Distribution
 
   /** A session, from whatever server serves it. */
   public CompletableFuture<Optional<SessionInfo>> session(String id) {
-    return directory.survey(id).thenApply(found -> found.sessions().stream().findFirst());
+    return directory.find(id).thenApply(found -> found.sessions().stream().findFirst());
   }
 
   /**
@@ -350,14 +350,14 @@ public final class Distribution
    *
    * @param session the session's id; empty for all, including elections of intakes and masters
    */
-  public CompletableFuture<List<Assignment>> assignments(String session, int most) {
-    List<Assignment> ofServers = session.isEmpty() ? designations(most) : List.of();
-    return directory.assignments(new DistributionMessages.Which(session, most), ofServers);
+  public CompletableFuture<List<Assignment>> assignments(String session, int maxEntries) {
+    List<Assignment> ofServers = session.isEmpty() ? designations(maxEntries) : List.of();
+    return directory.assignments(new DistributionMessages.SessionSelector(session, maxEntries), ofServers);
   }
 
   /** The recent elections of intakes and masters, the newest first. */
-  public List<Assignment> designations(int most) {
-    return designations.newest(most);
+  public List<Assignment> designations(int maxEntries) {
+    return designations.newest(maxEntries);
   }
 
   @Override
@@ -394,14 +394,14 @@ public final class Distribution
   }
 
   /** Sets the servers that the planner has found slow. They hand over their sessions and take no new ones. May be called on any thread. */
-  public void setAside(Set<ServerId> servers) {
-    aside = servers;
+  public void setSlowServers(Set<ServerId> servers) {
+    slowServers = servers;
     wakeDrainer.run();
   }
 
   @Override
   public boolean takesNoSessions(ServerId server) {
-    return isDraining(server) || aside.contains(server);
+    return isDraining(server) || slowServers.contains(server);
   }
 
   // ---- What administrators set and see.

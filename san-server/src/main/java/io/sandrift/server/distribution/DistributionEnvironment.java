@@ -5,11 +5,11 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
-import io.sandrift.load.view.Expected;
+import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
-import io.sandrift.server.distribution.policy.Nodes;
+import io.sandrift.server.distribution.policy.NodeTopology;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** What client distribution needs to know from the rest of the server: the cluster's members, their load, portals, zones and network faults. Implementations are thread-safe and never block. */
-public interface DistributionEnvironment extends Nodes {
+public interface DistributionEnvironment extends NodeTopology {
 
   ServerId self();
 
@@ -114,10 +114,10 @@ public interface DistributionEnvironment extends Nodes {
   SystemLoad load();
 
   /** Counts a session's load at the server to which it was sent, before it arrives. */
-  void expect(Expected session);
+  void expect(ReservedLoad session);
 
   /** Stops counting a session that is no longer expected. */
-  void expectNoMore(String session);
+  void cancelExpected(String session);
 
   /**
    * For each server, the share of the target's partitions of which it is the primary; empty when

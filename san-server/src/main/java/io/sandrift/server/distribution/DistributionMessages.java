@@ -26,48 +26,48 @@ final class DistributionMessages {
   static final Topic<Arrived, Done> ARRIVED =
       Topic.json("distribution.arrived", Arrived.class, Done.class);
 
-  /** Asks whether a session has left its server, or does so now ({@link Which}; {@link Done}). */
-  static final Topic<Which, Done> LEFT = Topic.json("distribution.left", Which.class, Done.class);
+  /** Asks whether a session has left its server, or does so now ({@link SessionSelector}; {@link Done}). */
+  static final Topic<SessionSelector, Done> LEFT = Topic.json("distribution.left", SessionSelector.class, Done.class);
 
   /**
-   * Asks a move's destination to give the session's id to one login ({@link Who}, with that id and
+   * Asks a move's destination to give the session's id to one login ({@link SessionRef}, with that id and
    * the login's ISID); {@link Done} says whether it has.
    */
-  static final Topic<Who, Done> CLAIM = Topic.json("distribution.claim", Who.class, Done.class);
+  static final Topic<SessionRef, Done> CLAIM = Topic.json("distribution.claim", SessionRef.class, Done.class);
 
   /** Asks the server that serves a session to move it ({@link Order}); {@link Moved} at the end. */
   static final Topic<Order, Moved> MOVE = Topic.json("distribution.move", Order.class, Moved.class);
 
-  /** Asks the server that serves a session to have it log in again ({@link Which}). */
-  static final Topic<Which, Done> LOG_IN_AGAIN =
-      Topic.json("distribution.log-in-again", Which.class, Done.class);
+  /** Asks the server that serves a session to have it log in again ({@link SessionSelector}). */
+  static final Topic<SessionSelector, Done> LOG_IN_AGAIN =
+      Topic.json("distribution.log-in-again", SessionSelector.class, Done.class);
 
   /** Asks the server that serves a session to end it ({@link End}); {@link Done} when it has. */
   static final Topic<End, Done> END = Topic.json("distribution.end", End.class, Done.class);
 
-  /** Asks for a server's sessions ({@link Which}, all when empty). */
-  static final Topic<Which, Sessions> SESSIONS =
-      Topic.json("distribution.sessions", Which.class, Sessions.class);
+  /** Asks for a server's sessions ({@link SessionSelector}, all when empty). */
+  static final Topic<SessionSelector, Sessions> SESSIONS =
+      Topic.json("distribution.sessions", SessionSelector.class, Sessions.class);
 
-  /** Asks for what a server has decided ({@link Which}, all when empty). */
-  static final Topic<Which, Assignments> ASSIGNMENTS =
-      Topic.json("distribution.assignments", Which.class, Assignments.class);
+  /** Asks for what a server has decided ({@link SessionSelector}, all when empty). */
+  static final Topic<SessionSelector, Assignments> ASSIGNMENTS =
+      Topic.json("distribution.assignments", SessionSelector.class, Assignments.class);
 
-  /** Tells a server which client is behind a relayed connection ({@link Carries}). */
-  static final Topic<Carries, Done> CARRIES =
-      Topic.json("distribution.carries", Carries.class, Done.class);
+  /** Tells a server which client is behind a relayed connection ({@link RelayedConnection}). */
+  static final Topic<RelayedConnection, Done> CARRIES =
+      Topic.json("distribution.carries", RelayedConnection.class, Done.class);
 
   /** Asks the master to select a server ({@link Select}); answered with {@link Selected}. */
   static final Topic<Select, Selected> SELECT =
       Topic.json("distribution.select", Select.class, Selected.class);
 
-  /** Announces an intake ({@link IntakeNews}). {@link Done} says whether the receiver is that intake and has confirmed its role. */
-  static final Topic<IntakeNews, Done> INTAKE =
-      Topic.json("distribution.intake", IntakeNews.class, Done.class);
+  /** Announces an intake ({@link IntakeAnnouncement}). {@link Done} says whether the receiver is that intake and has confirmed its role. */
+  static final Topic<IntakeAnnouncement, Done> INTAKE =
+      Topic.json("distribution.intake", IntakeAnnouncement.class, Done.class);
 
-  /** The new intake's confirmation of its role, sent to all servers ({@link IntakeNews}). */
-  static final Topic<IntakeNews, Done> INTAKE_CONFIRMED =
-      Topic.json("distribution.intake-confirmed", IntakeNews.class, Done.class);
+  /** The new intake's confirmation of its role, sent to all servers ({@link IntakeAnnouncement}). */
+  static final Topic<IntakeAnnouncement, Done> INTAKE_CONFIRMED =
+      Topic.json("distribution.intake-confirmed", IntakeAnnouncement.class, Done.class);
 
   private DistributionMessages() {}
 
@@ -99,7 +99,7 @@ final class DistributionMessages {
     }
   }
 
-  record Which(String session, int most) {}
+  record SessionSelector(String session, int most) {}
 
   /**
    * @param reason for the log
@@ -113,7 +113,7 @@ final class DistributionMessages {
    * @param address the host's IP address; null if it is that of loopback, or unknown
    * @param loopback the address if it is that of loopback, which tells only the host's zone
    */
-  record Who(
+  record SessionRef(
       String session,
       String initiator,
       String isid,
@@ -122,12 +122,12 @@ final class DistributionMessages {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String address,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String loopback) {
 
-    Who(String session, String initiator, String isid, String target, @Nullable String trace) {
+    SessionRef(String session, String initiator, String isid, String target, @Nullable String trace) {
       this(session, initiator, isid, target, trace, null, null);
     }
 
-    Who at(InetAddress host) {
-      return new Who(
+    SessionRef at(InetAddress host) {
+      return new SessionRef(
           session,
           initiator,
           isid,
@@ -148,17 +148,17 @@ final class DistributionMessages {
    * @param masterEpoch of the master that decided; 0 when no master did
    */
   record Reservation(
-      Who who, long validMillis, double pressure, long masterEpoch, Assignment decision) {}
+      SessionRef who, long validMillis, double pressure, long masterEpoch, Assignment decision) {}
 
-  record Moving(Who who, String from, String to, long validMillis) {}
+  record Moving(SessionRef who, String from, String to, long validMillis) {}
 
   /**
    * @param host where the connection comes from, as an address
    * @param client where the client is, as an address
    */
-  record Carries(String host, int port, String client) {}
+  record RelayedConnection(String host, int port, String client) {}
 
-  record Arrived(Who who, String server) {}
+  record Arrived(SessionRef who, String server) {}
 
   record Order(
       String session,
@@ -177,14 +177,14 @@ final class DistributionMessages {
    * @param sample the asking server's own load, as the gossip has it; empty when there is none yet
    */
   record Select(
-      Who who, String volume, String service, String reached, Set<String> refused, String sample) {}
+      SessionRef who, String volume, String service, String reached, Set<String> refused, String sample) {}
 
   /**
    * @param server empty when none may take the client
    */
   record Selected(String server, long epoch, boolean isReserved, @Nullable Assignment decision) {}
 
-  record IntakeNews(
+  record IntakeAnnouncement(
       String service,
       @Nullable String intake,
       @Nullable String previous,

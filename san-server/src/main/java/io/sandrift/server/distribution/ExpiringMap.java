@@ -76,7 +76,7 @@ final class ExpiringMap<V> {
   private void dropOldest() {
     while (!entries.isEmpty()) {
       Entry<V> oldest = entries.values().iterator().next();
-      if (entries.size() < BoundedMaps.MOST && isValid(oldest)) {
+      if (entries.size() < BoundedMaps.MAX_ENTRIES && isValid(oldest)) {
         return;
       }
       remove(oldest.key());

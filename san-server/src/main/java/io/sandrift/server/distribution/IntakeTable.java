@@ -20,18 +20,18 @@ final class IntakeTable implements AutoCloseable {
   private final ZnodeTable<IntakeState> table;
 
   /**
-   * @param heard called with each new state; must not block
+   * @param onChange called with each new state; must not block
    */
-  IntakeTable(CuratorFramework zookeeper, Consumer<IntakeState> heard) {
+  IntakeTable(CuratorFramework zookeeper, Consumer<IntakeState> onChange) {
     this.table =
         ZnodeTable.beneath(
             zookeeper,
             INTAKES,
             new ZnodeTable.Format<>(
-                state -> Json.bytes(news(state)),
-                znode -> state(Json.read(znode.getData(), DistributionMessages.IntakeNews.class)),
+                state -> Json.bytes(announcement(state)),
+                znode -> state(Json.read(znode.getData(), DistributionMessages.IntakeAnnouncement.class)),
                 DistributionException::new));
-    table.onChange(service -> table.cached(service).ifPresent(heard));
+    table.onChange(service -> table.cached(service).ifPresent(onChange));
   }
 
   void start() {
@@ -59,10 +59,10 @@ final class IntakeTable implements AutoCloseable {
     table.close();
   }
 
-  static DistributionMessages.IntakeNews news(IntakeState state) {
+  static DistributionMessages.IntakeAnnouncement announcement(IntakeState state) {
     ServerId intake = state.intake();
     ServerId previous = state.previous();
-    return new DistributionMessages.IntakeNews(
+    return new DistributionMessages.IntakeAnnouncement(
         state.service(),
         intake == null ? null : intake.value(),
         previous == null ? null : previous.value(),
@@ -70,14 +70,14 @@ final class IntakeTable implements AutoCloseable {
         state.since().toEpochMilli());
   }
 
-  static IntakeState state(DistributionMessages.IntakeNews news) {
-    String intake = news.intake();
-    String previous = news.previous();
+  static IntakeState state(DistributionMessages.IntakeAnnouncement announcement) {
+    String intake = announcement.intake();
+    String previous = announcement.previous();
     return new IntakeState(
-        news.service(),
+        announcement.service(),
         intake == null ? null : new ServerId(intake),
         previous == null ? null : new ServerId(previous),
-        news.epoch(),
-        Instant.ofEpochMilli(news.sinceMillis()));
+        announcement.epoch(),
+        Instant.ofEpochMilli(announcement.sinceMillis()));
   }
 }

@@ -11,20 +11,20 @@ import org.apache.curator.framework.state.ConnectionStateListener;
 final class ListeningClock implements AutoCloseable {
 
   /** A longer gap between two checks means a process pause or a clock change. */
-  static final Duration STANDSTILL = Duration.ofSeconds(2);
+  static final Duration MAX_CHECK_GAP = Duration.ofSeconds(2);
 
   private final CuratorFramework zookeeper;
   private final Clock clock;
   private final ConnectionStateListener listener = this::connectionChanged;
-  private volatile boolean isDeaf;
+  private volatile boolean isDisconnected;
   private Instant since;
-  private Instant lastLook;
+  private Instant lastCheck;
 
   ListeningClock(CuratorFramework zookeeper, Clock clock) {
     this.zookeeper = zookeeper;
     this.clock = clock;
     this.since = clock.instant();
-    this.lastLook = since;
+    this.lastCheck = since;
   }
 
   void start() {
@@ -33,17 +33,17 @@ final class ListeningClock implements AutoCloseable {
 
   /** Returns the time since which no message can have been missed. */
   Instant since() {
-    look();
+    check();
     return since;
   }
 
   /** Must be called at short intervals; a long gap counts as a process pause. */
-  void look() {
+  void check() {
     Instant now = clock.instant();
-    if (isDeaf || now.isBefore(lastLook) || now.isAfter(lastLook.plus(STANDSTILL))) {
+    if (isDisconnected || now.isBefore(lastCheck) || now.isAfter(lastCheck.plus(MAX_CHECK_GAP))) {
       since = now;
     }
-    lastLook = now;
+    lastCheck = now;
   }
 
   @Override
@@ -52,6 +52,6 @@ final class ListeningClock implements AutoCloseable {
   }
 
   private void connectionChanged(CuratorFramework client, ConnectionState state) {
-    isDeaf = !state.isConnected();
+    isDisconnected = !state.isConnected();
   }
 }

@@ -48,22 +48,22 @@ final class LoginRouter {
   private record Reached(TargetAddress portal, boolean isGroup) {}
 
   /** The objects that find a session's server and send the client there. */
-  record Means(
+  record RoutingDependencies(
       SessionLocator locator,
-      HostPaths paths,
+      HostReachability paths,
       SlaveRole slave,
       ClientLinks links,
       PolicyTable policies,
-      Multipaths multipaths) {}
+      MultipathDrain multipaths) {}
 
   private final DistributionEnvironment environment;
   private final Predicate<ServerId> takesNoSessions;
   private final SessionLocator locator;
-  private final HostPaths paths;
+  private final HostReachability paths;
   private final SlaveRole slave;
   private final ClientLinks links;
   private final PolicyTable policies;
-  private final Multipaths multipaths;
+  private final MultipathDrain multipaths;
   private final PeerRpc rpc;
   private final Worker thread;
   private final DistributionLimits limits;
@@ -72,19 +72,19 @@ final class LoginRouter {
   LoginRouter(
       DistributionEnvironment environment,
       Predicate<ServerId> takesNoSessions,
-      Means means,
+      RoutingDependencies dependencies,
       PeerRpc rpc,
       Worker thread,
       DistributionLimits limits,
       Clock clock) {
     this.environment = environment;
     this.takesNoSessions = takesNoSessions;
-    this.locator = means.locator();
-    this.paths = means.paths();
-    this.slave = means.slave();
-    this.links = means.links();
-    this.policies = means.policies();
-    this.multipaths = means.multipaths();
+    this.locator = dependencies.locator();
+    this.paths = dependencies.paths();
+    this.slave = dependencies.slave();
+    this.links = dependencies.links();
+    this.policies = dependencies.policies();
+    this.multipaths = dependencies.multipaths();
     this.rpc = rpc;
     this.thread = thread;
     this.limits = limits;
@@ -125,8 +125,8 @@ final class LoginRouter {
 
   private CompletableFuture<LoginRoute> route(
       LoginQuery query, Target target, Reached reached, InetAddress client) {
-    DistributionMessages.Who who =
-        new DistributionMessages.Who(
+    DistributionMessages.SessionRef who =
+        new DistributionMessages.SessionRef(
                 SessionIdentity.idOf(
                     query.initiatorName().value(),
                     query.isid(),
@@ -184,11 +184,11 @@ final class LoginRouter {
   }
 
   private CompletableFuture<LoginRoute> route(
-      DistributionMessages.Who who, Target target, Reached reached) {
+      DistributionMessages.SessionRef who, Target target, Reached reached) {
     String id = who.session();
     ServerId self = environment.self();
     if (reached.isGroup()) {
-      paths.asks(who);
+      paths.onGroupPortalLogin(who);
     }
     ServerId to = locator.isExpected(id) ? self : locator.destination(id);
     // A host that connects to this server's own portal can reach it, even if its path was thought faulty.
@@ -226,17 +226,17 @@ final class LoginRouter {
     return decide(who, target, reached);
   }
 
-  /** See {@link Multipaths}. */
+  /** See {@link MultipathDrain}. */
   private CompletableFuture<LoginRoute> path(
-      DistributionMessages.Who who, Target target, Reached reached) {
+      DistributionMessages.SessionRef who, Target target, Reached reached) {
     ServerId self = environment.self();
     Assignment why =
-        assignment(who, target, self, Multipaths.POLICY, "the host has chosen this path");
+        assignment(who, target, self, MultipathDrain.POLICY, "the host has chosen this path");
     if (!takesNoSessions.test(self)) {
       return CompletableFuture.completedFuture(here(who, why));
     }
     return multipaths
-        .hasAnother(who.initiator(), target)
+        .hasAnotherPath(who.initiator(), target)
         .thenComposeAsync(
             hasAnother ->
                 !hasAnother && multipaths.mayMove(who.initiator(), target)
@@ -254,21 +254,21 @@ final class LoginRouter {
     return rpc.ask(
             server,
             DistributionMessages.SESSIONS,
-            new DistributionMessages.Which(session, 1),
+            new DistributionMessages.SessionSelector(session, 1),
             limits.reservation())
         .handle((answer, failure) -> failure == null);
   }
 
   private CompletableFuture<LoginRoute> decide(
-      DistributionMessages.Who who, Target target, Reached reached) {
-    locator.giveUp(who.session());
+      DistributionMessages.SessionRef who, Target target, Reached reached) {
+    locator.abandonMove(who.session());
     return slave
         .decide(who, target, paths.avoidedBy(who, target.service()))
         .thenApplyAsync(decision -> route(who, target, reached, decision), thread);
   }
 
   private LoginRoute route(
-      DistributionMessages.Who who,
+      DistributionMessages.SessionRef who,
       Target target,
       Reached reached,
       Optional<LoginDecision> decision) {
@@ -293,7 +293,7 @@ final class LoginRouter {
         : link(who, target, made.server(), reached);
   }
 
-  private LoginRoute here(DistributionMessages.Who who, Assignment why) {
+  private LoginRoute here(DistributionMessages.SessionRef who, Assignment why) {
     // The session's own reservation keeps the decision until the session begins.
     locator.expect(
         new DistributionMessages.Reservation(who, 0, 0, 0, why),
@@ -306,7 +306,7 @@ final class LoginRouter {
   }
 
   private LoginRoute link(
-      DistributionMessages.Who who, Target target, ServerId to, Reached reached) {
+      DistributionMessages.SessionRef who, Target target, ServerId to, Reached reached) {
     if (reached.isGroup()) {
       paths.redirected(who, to);
       return redirect(to, reached.portal(), who.tracing());
@@ -327,7 +327,7 @@ final class LoginRouter {
   }
 
   private Assignment assignment(
-      DistributionMessages.Who who, Target target, ServerId to, String policy, String reason) {
+      DistributionMessages.SessionRef who, Target target, ServerId to, String policy, String reason) {
     return new Assignment(
         clock.millis(),
         Assignment.Kind.ALLOCATION,

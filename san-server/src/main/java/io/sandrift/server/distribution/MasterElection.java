@@ -72,7 +72,7 @@ final class MasterElection implements KnownMaster, AutoCloseable {
         .listenable()
         .addListener(
             CuratorCacheListener.builder()
-                .forCreatesAndChanges((before, now) -> heard(now))
+                .forCreatesAndChanges((before, now) -> onMasterZnode(now))
                 .build());
     this.latch = new LeaderLatch(zookeeper, ELECTION, self.value());
     latch.addListener(
@@ -151,7 +151,7 @@ final class MasterElection implements KnownMaster, AutoCloseable {
     }
   }
 
-  private void heard(ChildData node) {
+  private void onMasterZnode(ChildData node) {
     if (node.getData().length == 0) {
       return;
     }

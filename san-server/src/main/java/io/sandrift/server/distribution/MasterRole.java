@@ -26,7 +26,7 @@ final class MasterRole {
 
   private final DistributionEnvironment environment;
   private final MasterElection election;
-  private final Allocator allocator;
+  private final SessionAllocator allocator;
   private final ServerSelector selection;
   private final Executor thread;
   private final Clock clock;
@@ -34,7 +34,7 @@ final class MasterRole {
   MasterRole(
       DistributionEnvironment environment,
       MasterElection election,
-      Allocator allocator,
+      SessionAllocator allocator,
       ServerSelector selection,
       Executor thread,
       Clock clock) {
@@ -62,7 +62,7 @@ final class MasterRole {
     ServerId reached = new ServerId(asked.reached());
     AllocationRequest request =
         allocator.request(asked.who(), asked.volume(), asked.service(), reached, refused);
-    ServerLoad own = fresher(reached, asked.sample());
+    ServerLoad own = reportedLoad(reached, asked.sample());
     Optional<LoginDecision> decision =
         selection.select(own == null ? request : request.with(own), asked.who(), asked.reached());
     if (decision.isEmpty()) {
@@ -89,7 +89,7 @@ final class MasterRole {
   }
 
   /** Returns the load that the asking server reported in its request. */
-  private @Nullable ServerLoad fresher(ServerId server, String sample) {
+  private @Nullable ServerLoad reportedLoad(ServerId server, String sample) {
     ServerLoad known = environment.load().find(server);
     if (known == null || sample.isEmpty()) {
       return null;

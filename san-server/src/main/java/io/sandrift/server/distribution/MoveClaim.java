@@ -15,17 +15,17 @@ import java.util.concurrent.Executor;
 /** Matches a login with an unknown ISID to the moving session that it continues, because some initiators choose a new ISID at each login. It asks the source server of each candidate whether the session has left. It then claims those that have, one at a time, until a destination agrees. Confined to the {@code distribution} thread. */
 final class MoveClaim {
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(1);
 
   private final PeerRpc rpc;
   private final Executor thread;
-  private final DistributionMessages.Who login;
+  private final DistributionMessages.SessionRef login;
   private final CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
   private final Queue<DistributionMessages.Moving> departed = new ArrayDeque<>();
   private int unanswered;
   private boolean isClaiming;
 
-  MoveClaim(PeerRpc rpc, Executor thread, DistributionMessages.Who login) {
+  MoveClaim(PeerRpc rpc, Executor thread, DistributionMessages.SessionRef login) {
     this.rpc = rpc;
     this.thread = thread;
     this.login = login;
@@ -38,7 +38,7 @@ final class MoveClaim {
       ask(
               move.from(),
               DistributionMessages.LEFT,
-              new DistributionMessages.Which(move.who().session(), 1))
+              new DistributionMessages.SessionSelector(move.who().session(), 1))
           .whenCompleteAsync(
               (left, failure) -> {
                 unanswered--;
@@ -82,7 +82,7 @@ final class MoveClaim {
   }
 
   private <Q> CompletableFuture<DistributionMessages.Done> ask(
-      String server, Topic<Q, DistributionMessages.Done> topic, Q question) {
-    return rpc.ask(new ServerId(server), topic, question, ANSWER_LIMIT);
+      String server, Topic<Q, DistributionMessages.Done> topic, Q request) {
+    return rpc.ask(new ServerId(server), topic, request, RPC_TIMEOUT);
   }
 }

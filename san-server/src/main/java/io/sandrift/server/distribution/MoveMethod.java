@@ -49,12 +49,12 @@ enum MoveMethod {
   private static final String ESXI = "iqn.1998-01.com.vmware";
 
   /**
-   * @param unheard initiators that were asked to log out before, and didn't come back
+   * @param lostAfterLogout initiators that were asked to log out before, and didn't come back
    */
-  static MoveMethod to(SessionIdentity session, Set<String> unheard) {
+  static MoveMethod forSession(SessionIdentity session, Set<String> lostAfterLogout) {
     String name = session.initiatorName();
     boolean isLinux = session.isid().toString().startsWith(OPEN_ISCSI) && !name.startsWith(ESXI);
-    return isLinux || unheard.contains(name) || DROPPED.stream().anyMatch(name::startsWith)
+    return isLinux || lostAfterLogout.contains(name) || DROPPED.stream().anyMatch(name::startsWith)
         ? DROP
         : LOGOUT_REQUEST;
   }

@@ -23,17 +23,17 @@ import java.util.concurrent.CompletableFuture;
 final class RelayedClients {
 
   /** How long an announcement is kept. The client's first request follows it at once. */
-  private static final Duration VALID = Duration.ofSeconds(10);
+  private static final Duration ANNOUNCEMENT_LIFETIME = Duration.ofSeconds(10);
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
-  private static final int MOST = 10_000;
+  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(1);
+  private static final int MAX_CONNECTIONS = 10_000;
 
   private final DistributionEnvironment environment;
   private final PeerRpc rpc;
   private final Clock clock;
 
   /** Guarded by itself. */
-  private final Map<InetSocketAddress, Client> clients = BoundedMaps.map(MOST);
+  private final Map<InetSocketAddress, Client> clients = BoundedMaps.map(MAX_CONNECTIONS);
 
   private record Client(InetAddress address, Instant expires) {}
 
@@ -43,11 +43,11 @@ final class RelayedClients {
     this.clock = clock;
     rpc.serve(
         DistributionMessages.CARRIES,
-        (from, news) -> CompletableFuture.completedFuture(remember(news)));
+        (from, announcement) -> CompletableFuture.completedFuture(remember(announcement)));
   }
 
-  /** As {@link io.sandrift.server.iscsi.ClientDistribution#carries}. */
-  CompletableFuture<Void> tell(TargetAddress to, InetSocketAddress connection, InetAddress client) {
+  /** As {@link io.sandrift.server.iscsi.ClientDistribution#announceRelay}. */
+  CompletableFuture<Void> announce(TargetAddress to, InetSocketAddress connection, InetAddress client) {
     Optional<ServerId> destination =
         environment.members().stream()
             .filter(server -> environment.portals(server).contains(to))
@@ -55,12 +55,12 @@ final class RelayedClients {
     if (destination.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    DistributionMessages.Carries news =
-        new DistributionMessages.Carries(
+    DistributionMessages.RelayedConnection announcement =
+        new DistributionMessages.RelayedConnection(
             connection.getAddress().getHostAddress(),
             connection.getPort(),
             client.getHostAddress());
-    return rpc.ask(destination.get(), DistributionMessages.CARRIES, news, ANSWER_LIMIT)
+    return rpc.ask(destination.get(), DistributionMessages.CARRIES, announcement, RPC_TIMEOUT)
         .handle((done, failure) -> null);
   }
 
@@ -75,10 +75,10 @@ final class RelayedClients {
         : found.address();
   }
 
-  private DistributionMessages.Done remember(DistributionMessages.Carries news) {
+  private DistributionMessages.Done remember(DistributionMessages.RelayedConnection announcement) {
     try {
-      InetSocketAddress connection = new InetSocketAddress(numeric(news.host()), news.port());
-      Client client = new Client(numeric(news.client()), clock.instant().plus(VALID));
+      InetSocketAddress connection = new InetSocketAddress(numeric(announcement.host()), announcement.port());
+      Client client = new Client(numeric(announcement.client()), clock.instant().plus(ANNOUNCEMENT_LIFETIME));
       synchronized (clients) {
         clients.put(connection, client);
       }

@@ -1,6 +1,6 @@
 package io.sandrift.server.distribution;
 
-import io.sandrift.load.view.Expected;
+import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.server.distribution.policy.Allocation;
 import io.sandrift.server.distribution.policy.AllocationRequest;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -21,7 +21,7 @@ final class ServerSelector {
   static final int MAX_REFUSALS = 2;
 
   private final DistributionEnvironment environment;
-  private final Allocator allocator;
+  private final SessionAllocator allocator;
   private final PeerRpc rpc;
   private final Executor thread;
   private final DistributionLimits limits;
@@ -29,7 +29,7 @@ final class ServerSelector {
 
   ServerSelector(
       DistributionEnvironment environment,
-      Allocator allocator,
+      SessionAllocator allocator,
       PeerRpc rpc,
       Executor thread,
       DistributionLimits limits,
@@ -42,7 +42,7 @@ final class ServerSelector {
     this.clock = clock;
   }
 
-  Allocator allocator() {
+  SessionAllocator allocator() {
     return allocator;
   }
 
@@ -52,7 +52,7 @@ final class ServerSelector {
    * @param reached the server that the client has reached
    */
   Optional<LoginDecision> select(
-      AllocationRequest request, DistributionMessages.Who who, String reached) {
+      AllocationRequest request, DistributionMessages.SessionRef who, String reached) {
     return allocator
         .allocate(request)
         .map(
@@ -85,13 +85,13 @@ final class ServerSelector {
    * @param masterEpoch the epoch of the master that selected the server; 0 if no master did
    */
   CompletableFuture<DistributionMessages.Done> reserve(
-      DistributionMessages.Who who, LoginDecision decision, long masterEpoch) {
+      DistributionMessages.SessionRef who, LoginDecision decision, long masterEpoch) {
     double pressure = decision.assignment().numbers().getOrDefault("expected", 0.0);
     DistributionMessages.Reservation reservation =
         new DistributionMessages.Reservation(
             who, limits.arrival().toMillis(), pressure, masterEpoch, decision.assignment());
     environment.expect(
-        new Expected(
+        new ReservedLoad(
             who.session(), decision.server(), pressure, clock.instant().plus(limits.arrival())));
     return rpc.ask(
             decision.server(), DistributionMessages.RESERVE, reservation, limits.reservation())
@@ -100,7 +100,7 @@ final class ServerSelector {
         .thenApplyAsync(
             done -> {
               if (!done.ok()) {
-                environment.expectNoMore(who.session());
+                environment.cancelExpected(who.session());
               }
               return done;
             },

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 /** Sends requests about sessions to the cluster's servers: finds a session, collects the logged decisions, ends sessions, and checks whether a session belongs to another CHAP user. Thread-safe. */
 final class SessionDirectory {
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
 
   /** The timeout of each request that a login waits for. */
-  private static final Duration LOGIN_LIMIT = Duration.ofSeconds(1);
+  private static final Duration LOGIN_RPC_TIMEOUT = Duration.ofSeconds(1);
 
   /** A session has ended only when none of its I/O is in flight, which a hung disk may delay. */
-  private static final Duration ENDING_LIMIT = Duration.ofSeconds(4);
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(4);
 
   private final DistributionEnvironment environment;
   private final PeerRpc rpc;
@@ -32,16 +32,16 @@ final class SessionDirectory {
   }
 
   /** Returns the sessions with this id. */
-  CompletableFuture<SessionSurvey> survey(String id) {
+  CompletableFuture<ClusterSessions> find(String id) {
     List<ServerId> asked = environment.members();
     return rpc.askAll(
             asked,
             DistributionMessages.SESSIONS,
-            new DistributionMessages.Which(id, Integer.MAX_VALUE),
-            ANSWER_LIMIT)
+            new DistributionMessages.SessionSelector(id, Integer.MAX_VALUE),
+            RPC_TIMEOUT)
         .thenApply(
             answers ->
-                new SessionSurvey(
+                new ClusterSessions(
                     answers.values().stream()
                         .flatMap(each -> each.sessions().stream())
                         .sorted(
@@ -58,8 +58,8 @@ final class SessionDirectory {
    * @param further more decisions, to be merged in by time
    */
   CompletableFuture<List<Assignment>> assignments(
-      DistributionMessages.Which which, List<Assignment> further) {
-    return rpc.askAll(environment.members(), DistributionMessages.ASSIGNMENTS, which, ANSWER_LIMIT)
+      DistributionMessages.SessionSelector which, List<Assignment> further) {
+    return rpc.askAll(environment.members(), DistributionMessages.ASSIGNMENTS, which, RPC_TIMEOUT)
         .thenApply(
             answers ->
                 Stream.concat(
@@ -80,7 +80,7 @@ final class SessionDirectory {
                             new ServerId(session.server()),
                             DistributionMessages.END,
                             new DistributionMessages.End(session.id(), reason),
-                            ENDING_LIMIT)
+                            END_TIMEOUT)
                         .handle((done, failure) -> failure == null && done.ok()))
             .toList();
     return CompletableFuture.allOf(ending.toArray(CompletableFuture[]::new))
@@ -92,11 +92,11 @@ final class SessionDirectory {
                     .toList());
   }
 
-  /** See {@link Distribution#isAnotherUsers}. */
+  /** See {@link Distribution#belongsToAnotherUser}. */
   CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
     return environment
         .serverOfLogin(identity)
-        .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(LOGIN_RPC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
             (server, unknown) ->
                 environment.othersAmong(
@@ -106,8 +106,8 @@ final class SessionDirectory {
 
   private CompletableFuture<Boolean> isAnotherUsersAt(
       List<ServerId> servers, SessionIdentity identity) {
-    DistributionMessages.Which which = new DistributionMessages.Which(identity.id(), 1);
-    return rpc.askAll(servers, DistributionMessages.SESSIONS, which, LOGIN_LIMIT)
+    DistributionMessages.SessionSelector which = new DistributionMessages.SessionSelector(identity.id(), 1);
+    return rpc.askAll(servers, DistributionMessages.SESSIONS, which, LOGIN_RPC_TIMEOUT)
         .thenApply(
             answers -> {
               for (ServerId server : environment.members()) {

@@ -23,24 +23,24 @@ import org.jspecify.annotations.Nullable;
 /** Lists, searches and counts the sessions of all servers. Each server filters and sorts its own sessions, and sends no more than the requested page can need. Thread-safe. */
 public final class SessionLists {
   /** The maximum number of sessions in one response; a call carries up to 4 MiB. */
-  static final int PER_ANSWER = 2000;
+  static final int MAX_SESSIONS_PER_RESPONSE = 2000;
 
   /** The sessions topic, with the extended request and response. */
-  private static final Topic<Question, Answer> PAGE =
-      Topic.json(DistributionMessages.SESSIONS.name(), Question.class, Answer.class);
+  private static final Topic<PageRequest, PageResponse> PAGE =
+      Topic.json(DistributionMessages.SESSIONS.name(), PageRequest.class, PageResponse.class);
 
   /** The sessions topic, with the basic request and the extended response. */
-  private static final Topic<DistributionMessages.Which, Answer> STAMP =
-      Topic.json(PAGE.name(), DistributionMessages.Which.class, Answer.class);
+  private static final Topic<DistributionMessages.SessionSelector, PageResponse> STAMP =
+      Topic.json(PAGE.name(), DistributionMessages.SessionSelector.class, PageResponse.class);
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
-  private static final Duration STAMP_LIMIT = Duration.ofMillis(500);
+  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration STAMP_TIMEOUT = Duration.ofMillis(500);
 
   /** An id that no session has. */
-  private static final String NOBODY = "-";
+  private static final String NO_SESSION = "-";
 
-  /** Extends {@link DistributionMessages.Which}. */
-  record Question(String session, int most, @Nullable SessionQuery query, String after) {}
+  /** Extends {@link DistributionMessages.SessionSelector}. */
+  record PageRequest(String session, int most, @Nullable SessionQuery query, String after) {}
 
   /**
    * Extends {@link DistributionMessages.Sessions}.
@@ -48,7 +48,7 @@ public final class SessionLists {
    * @param next see {@link Slice}; null if no query was applied
    * @param changes how many sessions have begun and ended at that server
    */
-  record Answer(List<SessionInfo> sessions, @Nullable String next, int total, long changes) {}
+  record PageResponse(List<SessionInfo> sessions, @Nullable String next, int total, long changes) {}
 
   private final Supplier<List<ServerId>> members;
   private final PeerRpc rpc;
@@ -67,8 +67,8 @@ public final class SessionLists {
   void serve(Function<String, CompletableFuture<List<SessionInfo>>> own) {
     rpc.serve(
         PAGE,
-        (from, question) ->
-            own.apply(question.session()).thenApply(sessions -> answer(question, sessions)));
+        (from, request) ->
+            own.apply(request.session()).thenApply(sessions -> answer(request, sessions)));
   }
 
   /** A session has begun or ended here. */
@@ -89,7 +89,7 @@ public final class SessionLists {
     // One extra session shows whether there is a next page.
     int needed = (int) Math.min(Integer.MAX_VALUE, 1L + offset + limit);
     List<ServerId> asked = members.get();
-    Map<ServerId, Answer> answers = new ConcurrentHashMap<>();
+    Map<ServerId, PageResponse> answers = new ConcurrentHashMap<>();
     CompletableFuture<?>[] calls =
         asked.stream()
             .map(
@@ -116,13 +116,13 @@ public final class SessionLists {
   }
 
   /** Returns all matching sessions, by server and volume. */
-  public CompletableFuture<SessionSurvey> survey(SessionQuery query) {
+  public CompletableFuture<ClusterSessions> listAll(SessionQuery query) {
     Comparator<SessionInfo> order =
         Comparator.comparing(SessionInfo::server).thenComparing(SessionInfo::volume);
     return page(query, "", 0, Integer.MAX_VALUE)
         .thenApply(
             page ->
-                new SessionSurvey(
+                new ClusterSessions(
                     page.slice().elements().stream().sorted(order).toList(), page.silent()));
   }
 
@@ -133,39 +133,39 @@ public final class SessionLists {
 
   /** A number that changes when a session begins or ends anywhere. No session is listed for it. */
   public CompletableFuture<Long> stamp() {
-    return rpc.askAll(members.get(), STAMP, new DistributionMessages.Which(NOBODY, 0), STAMP_LIMIT)
-        .thenApply(answers -> answers.values().stream().mapToLong(Answer::changes).sum());
+    return rpc.askAll(members.get(), STAMP, new DistributionMessages.SessionSelector(NO_SESSION, 0), STAMP_TIMEOUT)
+        .thenApply(answers -> answers.values().stream().mapToLong(PageResponse::changes).sum());
   }
 
-  private CompletableFuture<Answer> fetch(
+  private CompletableFuture<PageResponse> fetch(
       ServerId server, SessionQuery query, String after, int most) {
-    Question question = new Question("", Math.min(most, PER_ANSWER), query, after);
-    return rpc.ask(server, PAGE, question, ANSWER_LIMIT)
+    PageRequest request = new PageRequest("", Math.min(most, MAX_SESSIONS_PER_RESPONSE), query, after);
+    return rpc.ask(server, PAGE, request, RPC_TIMEOUT)
         .thenCompose(
             first -> {
               String next = first.next();
-              return next == null || next.isEmpty() || most <= PER_ANSWER
+              return next == null || next.isEmpty() || most <= MAX_SESSIONS_PER_RESPONSE
                   ? CompletableFuture.completedFuture(first)
-                  : fetch(server, query, next, most - PER_ANSWER)
+                  : fetch(server, query, next, most - MAX_SESSIONS_PER_RESPONSE)
                       .thenApply(rest -> joined(first, rest));
             });
   }
 
   /** A session whose counters have grown between the two answers may be in both. */
-  private static Answer joined(Answer first, Answer rest) {
+  private static PageResponse joined(PageResponse first, PageResponse rest) {
     Map<String, SessionInfo> byId = new LinkedHashMap<>();
     Stream.concat(first.sessions().stream(), rest.sessions().stream())
         .forEach(each -> byId.put(each.id(), each));
-    return new Answer(List.copyOf(byId.values()), rest.next(), rest.total(), rest.changes());
+    return new PageResponse(List.copyOf(byId.values()), rest.next(), rest.total(), rest.changes());
   }
 
-  private Answer answer(Question question, List<SessionInfo> sessions) {
-    SessionQuery query = question.query();
+  private PageResponse answer(PageRequest request, List<SessionInfo> sessions) {
+    SessionQuery query = request.query();
     if (query == null) {
-      return new Answer(sessions, null, sessions.size(), changes.get());
+      return new PageResponse(sessions, null, sessions.size(), changes.get());
     }
     List<SessionInfo> matching = query.matching(sessions);
-    Slice<SessionInfo> slice = query.order().slice(matching, question.after(), 0, question.most());
-    return new Answer(slice.elements(), slice.next(), matching.size(), changes.get());
+    Slice<SessionInfo> slice = query.order().slice(matching, request.after(), 0, request.most());
+    return new PageResponse(slice.elements(), slice.next(), matching.size(), changes.get());
   }
 }

@@ -24,9 +24,9 @@ final class SessionLocator {
    *
    * @param isUnclaimed whether it is for a moving session that hasn't logged in again yet
    */
-  private record Place(DistributionMessages.Reservation reservation, boolean isUnclaimed) {
+  private record HeldReservation(DistributionMessages.Reservation reservation, boolean isUnclaimed) {
 
-    DistributionMessages.Who who() {
+    DistributionMessages.SessionRef who() {
       return reservation.who();
     }
   }
@@ -36,8 +36,8 @@ final class SessionLocator {
   private final PeerRpc rpc;
   private final Executor thread;
   private final Clock clock;
-  private final ExpiringMap<Place> reservations;
-  private final ExpiringMap<DistributionMessages.Moving> onTheWay;
+  private final ExpiringMap<HeldReservation> reservations;
+  private final ExpiringMap<DistributionMessages.Moving> movesInProgress;
 
   /** The moves that this server no longer follows, whereas other servers still do. */
   private final ExpiringMap<DistributionMessages.Moving> abandoned;
@@ -50,7 +50,7 @@ final class SessionLocator {
     this.thread = thread;
     this.clock = clock;
     this.reservations = new ExpiringMap<>(clock);
-    this.onTheWay = new ExpiringMap<>(clock);
+    this.movesInProgress = new ExpiringMap<>(clock);
     this.abandoned = new ExpiringMap<>(clock);
   }
 
@@ -60,7 +60,7 @@ final class SessionLocator {
     reservations.put(
         reservation.who().session(),
         client(reservation.who()),
-        new Place(reservation, isMove),
+        new HeldReservation(reservation, isMove),
         expires);
   }
 
@@ -69,18 +69,18 @@ final class SessionLocator {
    *
    * @param login with the session's id
    */
-  boolean claim(DistributionMessages.Who login) {
-    Place place = reservations.get(login.session());
+  boolean claim(DistributionMessages.SessionRef login) {
+    HeldReservation place = reservations.get(login.session());
     if (place == null || !place.isUnclaimed()) {
       return place != null && place.who().isid().equals(login.isid());
     }
     DistributionMessages.Reservation held = place.reservation();
-    DistributionMessages.Who who =
-        new DistributionMessages.Who(
+    DistributionMessages.SessionRef who =
+        new DistributionMessages.SessionRef(
             login.session(), login.initiator(), login.isid(), login.target(), held.who().trace());
     reservations.replace(
         login.session(),
-        new Place(
+        new HeldReservation(
             new DistributionMessages.Reservation(
                 who, held.validMillis(), held.pressure(), held.masterEpoch(), held.decision()),
             false));
@@ -89,7 +89,7 @@ final class SessionLocator {
 
   /** Extends a session's reservation, if there is one. */
   void extend(String session, Instant expires) {
-    Place place = reservations.get(session);
+    HeldReservation place = reservations.get(session);
     if (place != null) {
       reservations.put(session, client(place.who()), place, expires);
     }
@@ -101,30 +101,30 @@ final class SessionLocator {
 
   /** Removes a session's reservation and returns its decision; null if there was none. */
   @Nullable Assignment take(String session) {
-    Place held = reservations.remove(session);
+    HeldReservation held = reservations.remove(session);
     return held == null ? null : held.reservation().decision();
   }
 
   /** Records that a session is about to move. */
-  void moving(DistributionMessages.Moving news) {
-    onTheWay.put(
-        news.who().session(),
-        client(news.who()),
-        news,
-        clock.instant().plusMillis(news.validMillis()));
+  void moving(DistributionMessages.Moving notification) {
+    movesInProgress.put(
+        notification.who().session(),
+        client(notification.who()),
+        notification,
+        clock.instant().plusMillis(notification.validMillis()));
   }
 
   /** The same client, with the trace of the decision or the move that leads it here. */
-  DistributionMessages.Who traced(DistributionMessages.Who who) {
-    Place held = reservations.get(who.session());
-    DistributionMessages.Moving move = onTheWay.get(who.session());
-    DistributionMessages.Who led = who;
+  DistributionMessages.SessionRef traced(DistributionMessages.SessionRef who) {
+    HeldReservation held = reservations.get(who.session());
+    DistributionMessages.Moving move = movesInProgress.get(who.session());
+    DistributionMessages.SessionRef led = who;
     if (held != null) {
       led = held.who();
     } else if (move != null) {
       led = move.who();
     }
-    return new DistributionMessages.Who(
+    return new DistributionMessages.SessionRef(
         who.session(),
         who.initiator(),
         who.isid(),
@@ -136,13 +136,13 @@ final class SessionLocator {
 
   /** The server to which a session is being moved, or null. */
   @Nullable ServerId destination(String session) {
-    DistributionMessages.Moving move = onTheWay.get(session);
+    DistributionMessages.Moving move = movesInProgress.get(session);
     return move == null ? null : new ServerId(move.to());
   }
 
   /** Abandons a session's pending move. */
-  void giveUp(String session) {
-    DistributionMessages.Moving move = onTheWay.remove(session);
+  void abandonMove(String session) {
+    DistributionMessages.Moving move = movesInProgress.remove(session);
     if (move != null) {
       abandoned.put(session, move, clock.instant().plusMillis(move.validMillis()));
     }
@@ -150,15 +150,15 @@ final class SessionLocator {
 
   /** Whether all servers were told of a move of this session, and not yet of its end. */
   boolean wasAnnounced(String session) {
-    return onTheWay.contains(session) || abandoned.contains(session);
+    return movesInProgress.contains(session) || abandoned.contains(session);
   }
 
   /** Records a session's arrival at a server. Returns the move that this ends, or null. */
-  DistributionMessages.@Nullable Moving arrived(DistributionMessages.Who who, ServerId at) {
+  DistributionMessages.@Nullable Moving arrived(DistributionMessages.SessionRef who, ServerId at) {
     abandoned.remove(who.session());
     locations.remove(who.session());
     locations.put(who.session(), new Location(at, who.isid()));
-    return onTheWay.remove(who.session());
+    return movesInProgress.remove(who.session());
   }
 
   /** Records that a session has left a server. */
@@ -171,12 +171,12 @@ final class SessionLocator {
    * The same login with the id of its session, which no login with another ISID gets. A login with
    * an unknown ISID continues a session that has just left its server on request, if there is one.
    */
-  CompletableFuture<DistributionMessages.Who> recognise(DistributionMessages.Who who) {
+  CompletableFuture<DistributionMessages.SessionRef> recognise(DistributionMessages.SessionRef who) {
     if (who.isid().equals(isidOf(who.session()))) {
       claim(who);
       return CompletableFuture.completedFuture(who);
     }
-    Optional<DistributionMessages.Who> expected =
+    Optional<DistributionMessages.SessionRef> expected =
         reservations
             .inGroup(client(who))
             .filter(place -> place.who().isid().equals(who.isid()))
@@ -187,17 +187,17 @@ final class SessionLocator {
       return CompletableFuture.completedFuture(expected.get());
     }
     return new MoveClaim(rpc, thread, who)
-        .among(onTheWay.inGroup(client(who)).toList())
+        .among(movesInProgress.inGroup(client(who)).toList())
         .thenApply(id -> renamed(who, id.orElseGet(() -> unusedId(who))));
   }
 
   /** The ISID of the login that has this id, as far as this server knows. */
   private @Nullable String isidOf(String session) {
-    Place place = reservations.get(session);
+    HeldReservation place = reservations.get(session);
     if (place != null) {
       return place.who().isid();
     }
-    DistributionMessages.Moving move = onTheWay.get(session);
+    DistributionMessages.Moving move = movesInProgress.get(session);
     if (move != null) {
       return move.who().isid();
     }
@@ -206,7 +206,7 @@ final class SessionLocator {
   }
 
   /** Finds a free id. A login's own id is in use if another login of the same initiator and target took it over during a move. */
-  private String unusedId(DistributionMessages.Who who) {
+  private String unusedId(DistributionMessages.SessionRef who) {
     String id = who.session();
     for (String isid = isidOf(id); isid != null && !isid.equals(who.isid()); isid = isidOf(id)) {
       id = SessionIdentity.idOf(id, new Isid(0), who.isid());
@@ -215,12 +215,12 @@ final class SessionLocator {
   }
 
   /** The part of a session's identity that stays when an initiator draws a new ISID. */
-  private static String client(DistributionMessages.Who who) {
+  private static String client(DistributionMessages.SessionRef who) {
     return who.initiator() + " " + who.target();
   }
 
-  static DistributionMessages.Who renamed(DistributionMessages.Who who, String session) {
-    return new DistributionMessages.Who(
+  static DistributionMessages.SessionRef renamed(DistributionMessages.SessionRef who, String session) {
+    return new DistributionMessages.SessionRef(
         session,
         who.initiator(),
         who.isid(),

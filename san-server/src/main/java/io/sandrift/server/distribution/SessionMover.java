@@ -14,19 +14,19 @@ import java.util.concurrent.TimeUnit;
 final class SessionMover {
 
   /** An initiator may log in again before the end of its previous session is reported. */
-  private static final Duration LEAVING_LIMIT = Duration.ofMillis(600);
+  private static final Duration SESSION_END_TIMEOUT = Duration.ofMillis(600);
 
   private final DistributionEnvironment environment;
   private final ServedSessions served;
-  private final Allocator allocator;
-  private final Handover handover;
+  private final SessionAllocator allocator;
+  private final SessionHandover handover;
   private final PeerRpc rpc;
 
   SessionMover(
       DistributionEnvironment environment,
       ServedSessions served,
-      Allocator allocator,
-      Handover handover,
+      SessionAllocator allocator,
+      SessionHandover handover,
       PeerRpc rpc) {
     this.environment = environment;
     this.served = served;
@@ -37,7 +37,7 @@ final class SessionMover {
 
   /** Orders the session's current server to move it. May be called on any thread. */
   CompletableFuture<Void> order(DistributionMessages.Order order, ServerId from) {
-    return rpc.ask(from, DistributionMessages.MOVE, order, handover.limit().plusSeconds(5))
+    return rpc.ask(from, DistributionMessages.MOVE, order, handover.maxDuration().plusSeconds(5))
         .handle(
             (moved, failure) -> {
               if (failure != null) {
@@ -63,16 +63,16 @@ final class SessionMover {
     }
     if (found.target().multipath()) {
       return CompletableFuture.completedFuture(
-          Handover.conflict(
+          SessionHandover.conflict(
               order.session(),
               "volume "
                   + found.target().alias()
                   + " is multipath: its hosts choose their paths; drain the server to empty it"));
     }
     // A drain has waited for the release already.
-    if (holdsReserve(found) && !order.policy().equals(Drainer.POLICY)) {
+    if (holdsReserve(found) && !order.policy().equals(SessionDrainer.POLICY)) {
       return CompletableFuture.completedFuture(
-          Handover.conflict(
+          SessionHandover.conflict(
               order.session(),
               "its host holds volume "
                   + found.target().alias()
@@ -87,7 +87,7 @@ final class SessionMover {
     double expected =
         allocator
             .request(
-                Handover.who(found.session(), order.tracing()),
+                SessionHandover.sessionRef(found.session(), order.tracing()),
                 found.target().alias(),
                 found.target().service(),
                 environment.self(),
@@ -123,7 +123,7 @@ final class SessionMover {
         .thenApply(ended -> DistributionMessages.Done.OK)
         .completeOnTimeout(
             new DistributionMessages.Done(false, ""),
-            LEAVING_LIMIT.toMillis(),
+            SESSION_END_TIMEOUT.toMillis(),
             TimeUnit.MILLISECONDS);
   }
 

@@ -33,7 +33,7 @@ final class SlaveRole {
   private final DistributionEnvironment environment;
   private final KnownMaster election;
   private final Consumer<String> reviewIntake;
-  private final Allocator allocator;
+  private final SessionAllocator allocator;
   private final ServerSelector selection;
   private final PeerRpc rpc;
   private final Executor thread;
@@ -66,13 +66,13 @@ final class SlaveRole {
 
   /** Selects the server for a login; empty if no server reserves a place for it. */
   CompletableFuture<Optional<LoginDecision>> decide(
-      DistributionMessages.Who who, Target target, Set<ServerId> avoided) {
+      DistributionMessages.SessionRef who, Target target, Set<ServerId> avoided) {
     return decide(who, target, new HashSet<>(avoided), ServerSelector.MAX_REFUSALS);
   }
 
   private CompletableFuture<Optional<LoginDecision>> decide(
-      DistributionMessages.Who who, Target target, Set<ServerId> refused, int tries) {
-    boolean asksMaster = allocator.policy(target.service()).isTheMasters();
+      DistributionMessages.SessionRef who, Target target, Set<ServerId> refused, int tries) {
+    boolean asksMaster = allocator.policy(target.service()).isDecidedByMaster();
     CompletableFuture<Optional<LoginDecision>> decision =
         asksMaster && refused.isEmpty()
             ? askMaster(who, target)
@@ -82,7 +82,7 @@ final class SlaveRole {
 
   /** Reserves a place at the selected server, and selects again if that server refuses. */
   private CompletableFuture<Optional<LoginDecision>> reserved(
-      DistributionMessages.Who who,
+      DistributionMessages.SessionRef who,
       Target target,
       Optional<LoginDecision> decision,
       Set<ServerId> refused,
@@ -114,7 +114,7 @@ final class SlaveRole {
   }
 
   private Optional<LoginDecision> decideHere(
-      DistributionMessages.Who who, Target target, Set<ServerId> refused) {
+      DistributionMessages.SessionRef who, Target target, Set<ServerId> refused) {
     reviewIntake.accept(target.service());
     return selection.select(
         allocator.request(who, target.alias(), target.service(), environment.self(), refused),
@@ -124,7 +124,7 @@ final class SlaveRole {
 
   /** Asks the master, and decides by itself when it doesn't answer in time. */
   private CompletableFuture<Optional<LoginDecision>> askMaster(
-      DistributionMessages.Who who, Target target) {
+      DistributionMessages.SessionRef who, Target target) {
     Optional<MasterElection.Master> known = election.current();
     if (known.isEmpty() || !environment.isAlive(known.get().server())) {
       return CompletableFuture.completedFuture(decideHere(who, target, Set.of()));
@@ -136,10 +136,10 @@ final class SlaveRole {
             .map(own -> SampleJson.encode(own.totals(), DistributionEnvironment.MAX_SAMPLE_BYTES))
             .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
             .orElse("");
-    DistributionMessages.Select question =
+    DistributionMessages.Select request =
         new DistributionMessages.Select(
             who, target.alias(), target.service(), environment.self().value(), Set.of(), sample);
-    return rpc.ask(master, DistributionMessages.SELECT, question, limits.masterAnswer())
+    return rpc.ask(master, DistributionMessages.SELECT, request, limits.masterAnswer())
         .handleAsync(
             (selected, failure) -> {
               Assignment decision = selected == null ? null : selected.decision();

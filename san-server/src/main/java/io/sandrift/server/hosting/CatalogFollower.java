@@ -152,7 +152,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   }
 
   private void tellGate(Lineage lineage) {
-    online.lineage(lineage.id()).ifPresent(open -> open.owned().lineageGate().follow(lineage));
+    online.lineage(lineage.id()).ifPresent(open -> open.gates().snapshotGate().follow(lineage));
   }
 
   /** See {@link Hosting#catchUp}. */
@@ -330,7 +330,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
 
   private void update(Volume volume) {
     try {
-      List<Volume> others = online.inTheWayOf(volume);
+      List<Volume> others = online.conflictingWith(volume);
       if (!others.isEmpty()) {
         if (current(volume).filter(now -> now.targetName().equals(volume.targetName())).isEmpty()) {
           // The notification is out of date.

@@ -55,11 +55,11 @@ public final class DeletionSweep implements AutoCloseable {
   }
 
   public void start() {
-    thread.every(PAUSE, this::round);
+    thread.every(PAUSE, this::runOnce);
   }
 
   /** Frees and confirms new deletions. On the first server, also removes old deletion marks. */
-  void round() {
+  void runOnce() {
     try {
       long latest = marks.latest();
       if (latest > confirmed && volumes.freeDeleted(marks).get()) {

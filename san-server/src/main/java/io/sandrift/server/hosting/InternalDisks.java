@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
-import io.sandrift.server.block.LossNotice;
+import io.sandrift.server.block.WriteLossReporter;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.hosting.fencing.NexusScope;
@@ -63,8 +63,8 @@ public final class InternalDisks {
       return new Disk(
           new StripedDevice(layout, snapshot.sizeBytes(), way.route()).readOnly(), way.release());
     }
-    LossNotice notice =
-        new LossNotice(way.route(), layout, lineage::map, lineage.replicas().notices(), nexus);
+    WriteLossReporter notice =
+        new WriteLossReporter(way.route(), layout, lineage::map, lineage.replicas().notices(), nexus);
     notice.start();
     return new Disk(
         new StripedDevice(layout, volume.sizeBytes(), notice).checkingFlushes(), way.release());

@@ -151,7 +151,7 @@ final class LineageLifecycle {
     }
     boolean hasOpenDisk =
         online.openDisks().stream().anyMatch(disk -> disk.volume().lineage().equals(id));
-    if (hasOpenDisk || open.isInUse() || !open.owned().retire()) {
+    if (hasOpenDisk || open.isInUse() || !open.gates().retire()) {
       return false;
     }
     online.removeLineage(id);

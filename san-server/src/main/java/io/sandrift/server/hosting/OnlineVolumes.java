@@ -6,7 +6,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.KnownLineages;
-import io.sandrift.server.block.SpaceSource;
+import io.sandrift.server.block.SpaceReclaimer;
 import io.sandrift.server.hosting.trash.TrashSpace;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.Volume;
@@ -55,7 +55,7 @@ public final class OnlineVolumes implements HostedLineages {
   private final Set<VolumeId> unusable = new HashSet<>();
   private final KnownLineages known;
   private final TrashSpace trash;
-  private final SpaceSource space;
+  private final SpaceReclaimer space;
   private volatile Function<VolumeId, CompletableFuture<HostedLineage>> opener =
       id -> CompletableFuture.completedFuture(hosted(id)).thenApply(Optional::orElseThrow);
 
@@ -65,7 +65,7 @@ public final class OnlineVolumes implements HostedLineages {
    * @param space asked to free space when a write finds a disk full
    */
   public OnlineVolumes(
-      CatalogMirror mirror, Disks disks, SpaceSource space, ServerRuntime runtime) {
+      CatalogMirror mirror, Disks disks, SpaceReclaimer space, ServerRuntime runtime) {
     this.runtime = runtime;
     this.space = space;
     this.known = new MirroredLineages(mirror, disks);
@@ -77,7 +77,7 @@ public final class OnlineVolumes implements HostedLineages {
     return runtime;
   }
 
-  SpaceSource space() {
+  SpaceReclaimer space() {
     return space;
   }
 
@@ -194,7 +194,7 @@ public final class OnlineVolumes implements HostedLineages {
   }
 
   /** The other volumes that have this volume's key or target here. */
-  synchronized List<Volume> inTheWayOf(Volume volume) {
+  synchronized List<Volume> conflictingWith(Volume volume) {
     return Stream.of(byKey.get(volume.key()), byTarget.get(volume.targetName()))
         .filter(Objects::nonNull)
         .map(PublishedLun::volume)

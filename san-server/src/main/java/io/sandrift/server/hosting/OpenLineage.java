@@ -132,12 +132,12 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
 
   /** The lineage's branches and points, as far as this server knows them. */
   Lineage lineage() {
-    return owned.lineageGate().lineage();
+    return owned.snapshotGate().lineage();
   }
 
   /** Reloads the lineage's branches and snapshot points from ZooKeeper. Blocks. */
   void catchUp() {
-    await(owned.lineageGate().refresh());
+    await(owned.snapshotGate().refresh());
   }
 
   /**
@@ -164,7 +164,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   }
 
   @Override
-  public LineageGates owned() {
+  public LineageGates gates() {
     return owned;
   }
 

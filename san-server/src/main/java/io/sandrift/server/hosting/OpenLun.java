@@ -2,9 +2,9 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.task.ServerRuntime;
-import io.sandrift.server.block.LossNotice;
+import io.sandrift.server.block.WriteLossReporter;
 import io.sandrift.server.block.Route;
-import io.sandrift.server.block.SpaceWait;
+import io.sandrift.server.block.NoSpaceRetry;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.hosting.ServedVolumes.Requests;
@@ -174,7 +174,7 @@ final class OpenLun implements AutoCloseable {
         .thenApply(
             way ->
                 new NexusDevice(
-                    unrouted.by(new SpaceWait(way.route(), way.route(), online.space())),
+                    unrouted.by(new NoSpaceRetry(way.route(), way.route(), online.space())),
                     way,
                     () -> {
                       way.release().run();
@@ -191,8 +191,8 @@ final class OpenLun implements AutoCloseable {
     AtomicBoolean isReleased = new AtomicBoolean();
     logins.put(nexus, login);
     endIfRolledBack(login);
-    LossNotice notice =
-        new LossNotice(
+    WriteLossReporter notice =
+        new WriteLossReporter(
             login.way().route(),
             lineage.layout(),
             lineage::map,
@@ -200,7 +200,7 @@ final class OpenLun implements AutoCloseable {
             disk().nexuses().name(nexus));
     notice.start();
     return new NexusDevice(
-        unrouted.by(new SpaceWait(notice, login.way().route(), online.space())),
+        unrouted.by(new NoSpaceRetry(notice, login.way().route(), online.space())),
         login.way(),
         () -> {
           logins.remove(nexus, login);

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.StillQueuedException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -206,7 +206,7 @@ final class OpeningQueue<T> implements AutoCloseable {
    */
   private List<Opening<T>> takeBatch() {
     int logins =
-        Stretch.isLagging(stretch.getAsInt())
+        StretchLevels.isLagging(stretch.getAsInt())
             ? Math.min(MAX_LOGINS, MAX_STARTING - starting.get())
             : MAX_LOGINS;
     Map<VolumeId, Opening<T>> batch = new LinkedHashMap<>();

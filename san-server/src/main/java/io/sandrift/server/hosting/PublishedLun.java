@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.task.ServerRuntime;
-import io.sandrift.server.block.SpaceSource;
+import io.sandrift.server.block.SpaceReclaimer;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
 import java.time.Duration;
@@ -22,7 +22,7 @@ final class PublishedLun {
   private static final long NO_VIEW = -1;
 
   private final ServerRuntime runtime;
-  private final SpaceSource space;
+  private final SpaceReclaimer space;
   private volatile LunSpec disk;
   private volatile @Nullable OpenLun open;
 
@@ -31,7 +31,7 @@ final class PublishedLun {
 
   private long rollbackToldUntilNanos;
 
-  PublishedLun(LunSpec disk, SpaceSource space, ServerRuntime runtime) {
+  PublishedLun(LunSpec disk, SpaceReclaimer space, ServerRuntime runtime) {
     this.runtime = runtime;
     this.rollbackToldUntilNanos = runtime.nanoTime();
     this.disk = disk;
@@ -39,7 +39,7 @@ final class PublishedLun {
   }
 
   /** Where its writes ask for space before they are refused. */
-  SpaceSource space() {
+  SpaceReclaimer space() {
     return space;
   }
 

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ServerRuntime;
-import io.sandrift.server.block.SpaceSource;
+import io.sandrift.server.block.SpaceReclaimer;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /**
  * Asks a partition's servers to free space when a write has found a disk full. Only the server itself knows which of its disks is full, and whether it can purge trash there or move partitions away. Safe for all threads; doesn't block.
  */
-public final class SpaceRequests implements SpaceSource {
+public final class SpaceRequests implements SpaceReclaimer {
   private record Question() {}
 
   private record Answer(boolean isMakingRoom) {}

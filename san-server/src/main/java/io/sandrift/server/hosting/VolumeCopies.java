@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -44,7 +44,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
   private final Set<VolumeId> pending = ConcurrentHashMap.newKeySet();
   private final Worker thread;
   private volatile Duration pause = PAUSE;
-  private final Rounds rounds;
+  private final OnDemandTask rounds;
 
   public VolumeCopies(
       Hosting hosting,
@@ -56,7 +56,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
       ServerRuntime runtime) {
     this.runtime = runtime;
     this.thread = runtime.worker("copies");
-    this.rounds = thread.whileNeeded(() -> pause, this::round);
+    this.rounds = thread.whileNeeded(() -> pause, this::runOnce);
     this.hosting = hosting;
     this.mirror = mirror;
     this.snapshots = snapshots;
@@ -99,7 +99,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
     // The next round forgets it.
   }
 
-  private boolean round() {
+  private boolean runOnce() {
     boolean hasAdvanced = false;
     for (VolumeId id : List.copyOf(pending)) {
       Volume clone = mirror.volume(id).orElse(null);

@@ -125,7 +125,7 @@ public final class VolumeOpener {
     }
     Lineage lineage = lineages.read(volume.id());
     guard.accept(lineage);
-    share.lineageGate().begin(lineage, () -> lineages.fresh(volume.id()));
+    share.snapshotGate().begin(lineage, () -> lineages.fresh(volume.id()));
     LineageReplicas replicas = replication.open(volume, map, replica, share, epochs);
     PartitionMapFollower follower = maps.follower(volume.key(), map, replicas::follow);
     replicas.use(follower);

@@ -7,7 +7,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.Candidates;
+import io.sandrift.volume.placement.PlacementCandidates;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class VolumePlacer {
 
   private final PartitionMaps maps;
   private final Supplier<List<Member>> members;
-  private final Supplier<Candidates> candidates;
+  private final Supplier<PlacementCandidates> candidates;
   private final CatalogChecks checks;
 
   /**
@@ -33,7 +33,7 @@ public final class VolumePlacer {
   public VolumePlacer(
       CuratorFramework zookeeper,
       Supplier<List<Member>> members,
-      Supplier<Candidates> candidates,
+      Supplier<PlacementCandidates> candidates,
       CatalogChecks checks) {
     this.maps = new PartitionMaps(zookeeper);
     this.members = members;
@@ -67,7 +67,7 @@ public final class VolumePlacer {
         .orElseGet(() -> place(volume));
   }
 
-  /** See {@link Candidates#mayBeHome}. */
+  /** See {@link PlacementCandidates#mayBeHome}. */
   public synchronized boolean mayBeHome(ServerId server, LineageSpec volume) {
     return candidates.get().mayBeHome(server, volume);
   }

@@ -414,7 +414,7 @@ public final class VolumeTargets implements LunPresenter {
         .hosted(volume.lineage())
         .map(HostedLineage::spec)
         .or(() -> lineages.known().find(volume.lineage()).map(KnownLineage::spec))
-        .filter(spec -> HomeServer.drawsSessions(spec.locality(), spec.partitions(), age))
+        .filter(spec -> HomeServer.attractsSessions(spec.locality(), spec.partitions(), age))
         .flatMap(spec -> lineages.mapOf(spec.id()))
         .flatMap(map -> HomeServer.of(map.entries()));
   }

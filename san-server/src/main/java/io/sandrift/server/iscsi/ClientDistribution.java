@@ -69,7 +69,7 @@ public interface ClientDistribution {
    * @return completes within about a second, never with a failure. If the other server can't be
    *     told, it judges the client by this server's address
    */
-  default CompletableFuture<Void> carries(
+  default CompletableFuture<Void> announceRelay(
       TargetAddress to, InetSocketAddress connection, InetAddress client) {
     return CompletableFuture.completedFuture(null);
   }
@@ -89,7 +89,7 @@ public interface ClientDistribution {
    *
    * @return completes within about two seconds; fails if this server can't tell
    */
-  default CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
+  default CompletableFuture<Boolean> belongsToAnotherUser(SessionIdentity identity) {
     return CompletableFuture.completedFuture(false);
   }
 

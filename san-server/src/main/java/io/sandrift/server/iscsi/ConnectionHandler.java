@@ -374,7 +374,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     // Opening the nexus ends a session of these names wherever it is.
     server
         .distribution()
-        .isAnotherUsers(identity)
+        .belongsToAnotherUser(identity)
         .whenCompleteAsync(
             (isAnothers, failure) -> {
               if (phase != Phase.ADMISSION) {

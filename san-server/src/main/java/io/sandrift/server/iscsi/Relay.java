@@ -95,7 +95,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
                   }
                   Channel destination = connected.channel();
                   distribution
-                      .carries(address, (InetSocketAddress) destination.localAddress(), from)
+                      .announceRelay(address, (InetSocketAddress) destination.localAddress(), from)
                       .whenCompleteAsync(
                           (told, failure) -> tie(client, destination, said, begun),
                           client.eventLoop())

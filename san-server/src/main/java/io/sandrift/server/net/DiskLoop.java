@@ -8,8 +8,8 @@ import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.sandrift.load.task.ProcessorLag;
-import io.sandrift.server.block.LoopCalls;
-import io.sandrift.server.block.LoopCalls.Call;
+import io.sandrift.server.block.LoopDiskCalls;
+import io.sandrift.server.block.LoopDiskCalls.Call;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A Netty event loop that makes blocking disk calls on its own thread, and replaces that thread if a call hangs. A hand-off to another thread costs more than a cached read or write, so it is made only after a call has failed to return.
  *
- * <p>A <em>driver</em> thread runs the loop. It makes the {@link LoopCalls} between two iterations, when no handler is on its stack. Netty's own thread is only a watchdog: if two of its checks find the same call, it starts a new driver. When the disk answers, the old driver posts the call's result to the loop, and exits.
+ * <p>A <em>driver</em> thread runs the loop. It makes the {@link LoopDiskCalls} between two iterations, when no handler is on its stack. Netty's own thread is only a watchdog: if two of its checks find the same call, it starts a new driver. When the disk answers, the old driver posts the call's result to the loop, and exits.
  *
  * <pre>
  *   driver 1   sockets, tasks, call, call ........................... posts "ended"
@@ -226,7 +226,7 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     polled.removeIf(task -> !task.getAsBoolean());
   }
 
-  private final class Driver extends FastThreadLocalThread implements LoopCalls {
+  private final class Driver extends FastThreadLocalThread implements LoopDiskCalls {
 
     /** During a call the thread is no part of the loop. Once it is replaced, that lasts. */
     private boolean isInCall;

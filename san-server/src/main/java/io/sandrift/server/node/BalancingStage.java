@@ -70,7 +70,7 @@ record BalancingStage(
                     load::slowdown),
                 volumes.mirror(),
                 clock));
-    volumes.data().replication().paceBy(repartitioner.resyncPace());
+    volumes.data().replication().setThrottle(repartitioner.resyncPace());
 
     Reconciler reconciler =
         parts.add(

@@ -2,7 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
@@ -91,7 +91,7 @@ final class MachineRounds implements AutoCloseable {
   void start(Measurements measurements) {
     certificates.measureIn(measurements);
     if (machine.isPresent()) {
-      thread.every(PAUSE, this::round);
+      thread.every(PAUSE, this::runOnce);
     }
   }
 
@@ -147,7 +147,7 @@ final class MachineRounds implements AutoCloseable {
             .filter(Machine::witness)
             .filter(
                 each -> {
-                  Presence presence = state.running().get(each.number());
+                  MemberStatus presence = state.running().get(each.number());
                   return presence != null && presence.certificateEndMillis() < soonMillis;
                 })
             .map(Machine::name)
@@ -162,7 +162,7 @@ final class MachineRounds implements AutoCloseable {
     return findings;
   }
 
-  private void round() {
+  private void runOnce() {
     if (!storage.zookeeper().getZookeeperClient().isConnected()) {
       // A heartbeat from before the local member stopped must not make this server reconnect to it.
       memberSeenMillis = directory.seatsFile().toFile().lastModified();

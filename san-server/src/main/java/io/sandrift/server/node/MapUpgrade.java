@@ -3,7 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.mirror.CatalogMirror;
@@ -28,7 +28,7 @@ final class MapUpgrade implements AutoCloseable {
   private final CatalogMirror mirror;
   private final AtomicBoolean isRoundAsked = new AtomicBoolean();
   private final Worker thread;
-  private final Rounds retries;
+  private final OnDemandTask retries;
 
   MapUpgrade(StorageStage storage, ClusterStage cluster, VolumeStage volumes) {
     this.thread = storage.runtime().worker("maps");

@@ -108,13 +108,13 @@ final class MeasuredNode implements MeasuredServer {
     List<MeasuredResource> resources = new ArrayList<>();
     for (HostedLineage volume : volumes.allHosted()) {
       String prefix = volume.spec().id() + "/";
-      for (PartitionActivity partition : volume.owned().activity()) {
+      for (PartitionActivity partition : volume.gates().activity()) {
         resources.add(
             new MeasuredResource(
                 prefix + partition.partition(),
                 partition.operations(),
                 partition.bytes(),
-                partition.underWay()));
+                partition.inFlight()));
       }
     }
     return resources;

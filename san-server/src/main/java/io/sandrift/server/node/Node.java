@@ -4,7 +4,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.distribution.Distribution;
@@ -211,7 +211,7 @@ public final class Node implements AutoCloseable {
     cluster.agreeOnUnits(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);
     balancing.startDistribution();
-    Rounds pings =
+    OnDemandTask pings =
         cluster
             .paths()
             .start(

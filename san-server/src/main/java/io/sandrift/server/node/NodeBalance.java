@@ -3,15 +3,15 @@ package io.sandrift.server.node;
 import io.sandrift.server.balance.BalanceAgent;
 import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.balance.DataBalancer;
-import io.sandrift.server.balance.Disturbances;
-import io.sandrift.server.balance.FirstHome;
+import io.sandrift.server.balance.MeasurementInterference;
+import io.sandrift.server.balance.EmptyVolumeLocalizer;
 import io.sandrift.server.balance.LinkGauge;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.repartition.Repartitioner;
-import io.sandrift.volume.balance.Mode;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport.InZone;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeName;
@@ -41,10 +41,10 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     } catch (CatalogException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
-    table.onChange(() -> view.distribution().setAside(table.sheddingSessions()));
+    table.onChange(() -> view.distribution().setSlowServers(table.sheddingSessions()));
     Peers peers = cluster.peers();
-    BalanceAgent.Local local =
-        new BalanceAgent.Local(
+    BalanceAgent.LocalComponents local =
+        new BalanceAgent.LocalComponents(
             storage.self(),
             data.disks().open(),
             BalanceAgent.Service.of(data.disks().service()),
@@ -52,12 +52,12 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             data.replication(),
             volumes.access().qos(),
             view::isRepairing);
-    FirstHome homes =
-        new FirstHome(
+    EmptyVolumeLocalizer homes =
+        new EmptyVolumeLocalizer(
             local,
             view::members,
             volume ->
-                table.mode() == Mode.FULL
+                table.mode() == BalanceMode.FULL
                     && view.inMaintenance().isEmpty()
                     && volumes.placer().mayBeHome(storage.self(), volume),
             plans,
@@ -66,7 +66,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     view.distribution()
         .onLocalHost(
             target -> volumes.access().targets().lineageOf(target).ifPresent(homes::hostArrived));
-    Disturbances disturbances = Disturbances.ofThisProcess(peers.links().stretch());
+    MeasurementInterference disturbances = MeasurementInterference.ofThisProcess(peers.links().stretch());
     BalanceAgent agent =
         new BalanceAgent(
             local,
@@ -94,7 +94,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     parts.add(agent).start(peers.calls());
     data.replication().follow(agent);
     data.disks().service().reportWith(agent::activity, table::state);
-    Part self = Part.of(storage.self());
+    DiskOrServer self = DiskOrServer.of(storage.self());
     data.load()
         .measurements()
         .tell(

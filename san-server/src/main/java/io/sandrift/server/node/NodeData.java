@@ -12,7 +12,7 @@ import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.EntryChanges;
@@ -94,8 +94,8 @@ record NodeData(
     parts.add(replication).start();
     Departures departures =
         new Departures(load::isDraining, load::isRemoved, online::areAllAwayFrom);
-    Mode unlessSet =
-        settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE) ? Mode.FULL : Mode.ADVISE;
+    BalanceMode unlessSet =
+        settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE) ? BalanceMode.FULL : BalanceMode.ADVISE;
     BalanceTable balance = parts.add(new BalanceTable(storage.zookeeper(), unlessSet));
     return new NodeData(
         guard,

@@ -23,7 +23,7 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.WriteWay;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.placement.Candidates;
+import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.space.ClusterSpace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -157,8 +157,8 @@ final class NodeDisks {
     return service.join();
   }
 
-  Candidates candidates(Map<ServerId, Double> weights, Set<ServerId> slow, ClusterSpace space) {
-    return Candidates.of(
+  PlacementCandidates candidates(Map<ServerId, Double> weights, Set<ServerId> slow, ClusterSpace space) {
+    return PlacementCandidates.of(
         weights,
         !registry.ofAllServers().isEmpty(),
         slow,

@@ -9,8 +9,8 @@ import io.sandrift.load.service.InstanceRating;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
 import io.sandrift.load.service.NodeReport;
-import io.sandrift.load.task.Stretch;
-import io.sandrift.load.view.Expected;
+import io.sandrift.load.task.StretchLevels;
+import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.distribution.DistributionEnvironment;
@@ -115,7 +115,7 @@ final class NodeDistribution implements DistributionEnvironment {
   @Override
   public boolean isStarved(ServerId server) {
     int factor = server.equals(self) ? stretch.own() : stretch.reportedBy(server);
-    return Stretch.isOverloaded(factor) && !CalmReadings.ARE_ON;
+    return StretchLevels.isOverloaded(factor) && !CalmReadings.ARE_ON;
   }
 
   @Override
@@ -209,13 +209,13 @@ final class NodeDistribution implements DistributionEnvironment {
   }
 
   @Override
-  public void expect(Expected session) {
+  public void expect(ReservedLoad session) {
     load.monitor().expect(session);
   }
 
   @Override
-  public void expectNoMore(String session) {
-    load.monitor().expectNoMore(session);
+  public void cancelExpected(String session) {
+    load.monitor().cancelExpected(session);
   }
 
   @Override

@@ -128,7 +128,7 @@ final class NodeFindings {
     List<Finding> space =
         DiskFindings.outgrown(self, disks.service(), disks.open(), volumes.data().online().known());
     space.addAll(history.capacity().ownFindings());
-    space.addAll(history.disks().look(DiskFindings.spaces(disks.service(), disks.open())));
+    space.addAll(history.disks().check(DiskFindings.spaces(disks.service(), disks.open())));
     List<Finding> findings = new ArrayList<>(Finding.joined(space));
     Runtime heap = Runtime.getRuntime();
     double heapShare = (double) (heap.totalMemory() - heap.freeMemory()) / heap.maxMemory();

@@ -12,7 +12,7 @@ import io.sandrift.load.service.NodeReport;
 import io.sandrift.load.service.OperationalStatus;
 import io.sandrift.load.service.ServiceMessage;
 import io.sandrift.load.service.ServiceReporter;
-import io.sandrift.load.view.Availability;
+import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.load.view.TrendPoint;
@@ -61,7 +61,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private final ServerSampler sampler;
   private final Qos qos;
   private final SimulatedLink link;
-  private volatile Availability availability = Availability.EVERYTHING;
+  private volatile ServerAvailability availability = ServerAvailability.EVERYTHING;
   private final CommandMeasure commands = new CommandMeasure(measurements);
   private volatile Supplier<List<NodeIntake>> intakes = List::of;
   private final LoadMonitor monitor;
@@ -143,7 +143,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
         self,
         this::sample,
         PressureFormula.DEFAULT,
-        new Availability() {
+        new ServerAvailability() {
           @Override
           public boolean isDraining(ServerId id) {
             return availability.takesNoSessions(id);
@@ -168,7 +168,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   }
 
   /** Starts measuring and publishing load. */
-  void start(Availability known, Supplier<List<NodeIntake>> announced) {
+  void start(ServerAvailability known, Supplier<List<NodeIntake>> announced) {
     availability = known;
     intakes = announced;
     monitor.start();

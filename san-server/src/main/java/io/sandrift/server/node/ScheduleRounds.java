@@ -2,7 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.snapshots.SnapshotRoom;
 import io.sandrift.server.backup.CutGuards;
@@ -52,7 +52,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   }
 
   void start() {
-    Rounds rounds = threads.whileNeeded(PAUSE, this::round);
+    OnDemandTask rounds = threads.whileNeeded(PAUSE, this::round);
     schedules.onChange(rounds::wake);
     rounds.wake();
   }

@@ -3,7 +3,7 @@ package io.sandrift.server.node;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.session.Session;
@@ -35,7 +35,7 @@ final class SimulatedLink implements AutoCloseable {
   private final int usualMbits;
   private final @Nullable Path file;
   private final Worker thread;
-  private final Rounds sharing;
+  private final OnDemandTask sharing;
 
   // Confined to simulated-link, once that has started.
   private int mbits;

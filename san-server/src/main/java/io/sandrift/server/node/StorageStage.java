@@ -184,7 +184,7 @@ record StorageStage(
     try (CuratorFramework client =
         ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT))) {
       wait.connect(settings, ensemble, client);
-      ensemble.settleAgain(client);
+      ensemble.recheckAccess(client);
       if (!isKnownByItsDisks) {
         DataIdentity.requireMayBeginEmpty(client, settings);
       }
@@ -203,10 +203,10 @@ record StorageStage(
             .getBytes(StandardCharsets.UTF_8);
     try {
       if (Files.exists(note) && Arrays.equals(Files.readAllBytes(note), access)) {
-        ensemble.settleAgain(client);
+        ensemble.recheckAccess(client);
       } else {
         Files.deleteIfExists(note);
-        ensemble.settle(client);
+        ensemble.prepareAccess(client);
         Files.write(note, access);
       }
     } catch (IOException e) {

@@ -68,7 +68,7 @@ public final class CounterRounds implements AutoCloseable {
   }
 
   public void start() {
-    thread.every(PAUSE, this::round);
+    thread.every(PAUSE, this::runOnce);
   }
 
   /** Completes when a raise that began after this call has succeeded. */
@@ -87,7 +87,7 @@ public final class CounterRounds implements AutoCloseable {
     return true;
   }
 
-  private void round() {
+  private void runOnce() {
     long now = activity.getAsLong();
     if (now != lastActivity || ++idleRounds >= IDLE_ROUNDS) {
       try {

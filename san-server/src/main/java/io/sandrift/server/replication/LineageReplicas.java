@@ -6,7 +6,7 @@ import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
-import io.sandrift.server.block.OwedNotices;
+import io.sandrift.server.block.PendingLossNotices;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.disks.SpreadLineage;
 import io.sandrift.server.replication.protocol.CloseReadiness;
@@ -68,7 +68,7 @@ public final class LineageReplicas {
   private volatile @Nullable PartitionMap withLosses;
 
   private final BatchedTask saves;
-  private final OwedNotices notices;
+  private final PendingLossNotices notices;
   private final BatchedTask noticeListings;
   private final BatchedTask cacheLookups;
   private final Set<Reply> awaited = new HashSet<>();
@@ -128,7 +128,7 @@ public final class LineageReplicas {
                 epochs
                     .logins(volume)
                     .thenCombine(
-                        owned.lineageGate().refreshForTakeover(), (logins, refreshed) -> logins)
+                        owned.snapshotGate().refreshForTakeover(), (logins, refreshed) -> logins)
                     .thenCombine(context.checks().save(volume.id()), (logins, saved) -> logins)
                     .orTimeout(
                         FENCE_LIMIT.toMillis() * ProcessorLag.SYSTEM.stretch(),
@@ -203,7 +203,7 @@ public final class LineageReplicas {
   }
 
   /** The nexuses that have yet to be notified of lost writes. */
-  public OwedNotices notices() {
+  public PendingLossNotices notices() {
     return notices;
   }
 

@@ -34,7 +34,7 @@ public interface ReplicaControl {
   }
 
   /** Sets the rate limiter of all resyncs. */
-  void paceBy(ResyncPace pace);
+  void setThrottle(ResyncPace pace);
 
   /** Sets the listener for changes of a map or of a replica's role. It must not block. */
   void onChange(Runnable listener);

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.LentPartition;
+import io.sandrift.server.block.ExclusivePartitionAccess;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.LineageLedger;
@@ -58,7 +58,7 @@ final class ReplicaLifecycle {
 
   private PartitionEntry entry;
   private int changedBy;
-  private @Nullable LentPartition lent;
+  private @Nullable ExclusivePartitionAccess lent;
   private volatile @Nullable ReplicatedPartition partition;
 
   /** Whether a step is in progress; {@link #resume} follows it. */
@@ -78,7 +78,7 @@ final class ReplicaLifecycle {
     Location usable = usableLocation();
     if (usable != null) {
       this.location = volume.onDisk(usable);
-      this.lent = usable.ledger().record(number).isNone() ? null : volume.owned().lend(number);
+      this.lent = usable.ledger().record(number).isNone() ? null : volume.owned().acquireForReplica(number);
     }
   }
 
@@ -177,7 +177,7 @@ final class ReplicaLifecycle {
         && lent == null
         && !entry.replicas().contains(context.self())
         && !usable.ledger().record(number).isNone()) {
-      lent = volume.owned().lend(number);
+      lent = volume.owned().acquireForReplica(number);
     }
   }
 
@@ -223,7 +223,7 @@ final class ReplicaLifecycle {
   private void keep(LineageReplicas.OnDisk at) {
     FaultPoint.reach(context.self(), "placed");
     if (lent == null) {
-      lent = volume.owned().lend(number);
+      lent = volume.owned().acquireForReplica(number);
       if (isPrimary()) {
         // While the partition was unreplicated, its writes bypassed the ledger.
         at.storage().ledger().setDirty();
@@ -237,7 +237,7 @@ final class ReplicaLifecycle {
     StoredCopy copy =
         new StoredCopy(
             at.storage(),
-            volume.owned().lineageGate(),
+            volume.owned().snapshotGate(),
             number,
             context.loop(),
             this::isHeldBack,
@@ -284,7 +284,7 @@ final class ReplicaLifecycle {
     boolean isOutdated = !record.isNone() && record.member() <= entry.epoch();
     if (lent != null && (!isOutdated || isPrimary())) {
       FaultPoint.reach(context.self(), "giving-back");
-      lent.giveBack();
+      lent.release();
       lent = null;
     }
     if (isOutdated) {
@@ -357,7 +357,7 @@ final class ReplicaLifecycle {
 
   void setLed(boolean isLed) {
     if (lent != null) {
-      lent.setLed(isLed);
+      lent.setPrimary(isLed);
     }
     if (isLed) {
       FaultPoint.reach(context.self(), "leading");

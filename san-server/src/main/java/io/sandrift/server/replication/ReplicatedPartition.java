@@ -3,7 +3,7 @@ package io.sandrift.server.replication;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LentPartition;
+import io.sandrift.server.block.ExclusivePartitionAccess;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.RetryToken;
 import io.sandrift.server.block.Stage;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicatedPartition implements Stage {
   private final Replica replica;
   private final StoredCopy copy;
-  private final LentPartition lent;
+  private final ExclusivePartitionAccess lent;
   private final LineageStorage store;
   private final ReplicaLoop loop;
   private final IntSupplier minInSync;
@@ -41,7 +41,7 @@ final class ReplicatedPartition implements Stage {
   ReplicatedPartition(
       Replica replica,
       StoredCopy copy,
-      LentPartition lent,
+      ExclusivePartitionAccess lent,
       LineageStorage store,
       ReplicaLoop loop,
       IntSupplier minInSync) {
@@ -123,7 +123,7 @@ final class ReplicatedPartition implements Stage {
     request.onEnd(
         (same, status) -> {
           read.close();
-          same.setReportsDoubts(false);
+          same.setReportsUnverified(false);
           same.end(status);
         });
     request.onEnd(
@@ -136,21 +136,21 @@ final class ReplicatedPartition implements Stage {
                 () -> read.confirm(outcome -> loop.afterTurn(() -> same.end(status(outcome)))));
           }
         });
-    request.setReportsDoubts(true);
+    request.setReportsUnverified(true);
     disk.read(store.extents(), request);
   }
 
   private void read(PrimaryRole primaryRole, BlockRequest request, boolean isRepaired) {
     request.onEnd(
         (same, status) -> {
-          same.setReportsDoubts(false);
+          same.setReportsUnverified(false);
           if (status == IoStatus.MEDIUM_ERROR && !isRepaired) {
             onLoop(same, () -> mendAndRead(primaryRole, same));
           } else {
             answerRead(primaryRole, same, status);
           }
         });
-    request.setReportsDoubts(!isRepaired);
+    request.setReportsUnverified(!isRepaired);
     store.location().disk().read(store.extents(), request);
   }
 
@@ -213,7 +213,7 @@ final class ReplicatedPartition implements Stage {
           primaryRole.change(
               epoch, epoch, range, new AtomicChange(request, minInSync.getAsInt()), null, reply);
       case COMPARE_AND_WRITE -> {
-        RetryToken ticket = request.ticket();
+        RetryToken ticket = request.retryToken();
         long first = ticket != null && ticket.isInDoubt() ? ticket.inDoubtSince() : epoch;
         RequestId id =
             ticket == null ? null : new RequestId(nexus.nexus(), nexus.epoch(), ticket.number());
@@ -261,7 +261,7 @@ final class ReplicatedPartition implements Stage {
    * An earlier attempt may have been carried out, so the request must not be said to have failed.
    */
   private static boolean isInDoubt(BlockRequest request) {
-    RetryToken ticket = request.ticket();
+    RetryToken ticket = request.retryToken();
     return ticket != null && ticket.isInDoubt();
   }
 

@@ -3,7 +3,7 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.net.StillQueuedException;
@@ -221,7 +221,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       return;
     }
     boolean isCostly =
-        context.replicas().awake() > MANY_REPLICAS || Stretch.isLagging(messages.stretch().own());
+        context.replicas().awake() > MANY_REPLICAS || StretchLevels.isLagging(messages.stretch().own());
     loop.after(isCostly ? SLOW_TICK : TICK, this::tick);
     boolean isWell = !store.health().isHung();
     if (isWell != wasWell) {
@@ -487,8 +487,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   @Override
-  public void paceBy(ResyncPace pace) {
-    turns.paceBy(pace);
+  public void setThrottle(ResyncPace pace) {
+    turns.setThrottle(pace);
   }
 
   @Override

@@ -108,7 +108,7 @@ final class ResyncScheduler {
     this.loop = loop;
   }
 
-  void paceBy(ResyncPace newPace) {
+  void setThrottle(ResyncPace newPace) {
     pace = newPace;
   }
 

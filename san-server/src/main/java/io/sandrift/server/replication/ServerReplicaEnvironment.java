@@ -5,7 +5,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.RunningClock;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
@@ -73,9 +73,9 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
-  public boolean isAside(PartitionId partition, ServerId server, int others) {
+  public boolean isExcludedAsSlow(PartitionId partition, ServerId server, int others) {
     LineageReplicas volume =
-        slowCopies.isAside(partition, server, others) ? volumes.get(partition.volume()) : null;
+        slowCopies.isExcludedAsSlow(partition, server, others) ? volumes.get(partition.volume()) : null;
     return volume != null && others >= volume.minInSync();
   }
 
@@ -88,7 +88,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void answeredAfter(ServerId server, long nanos) {
-    if (!Stretch.isLagging(stretch(server))) { // otherwise the delay says nothing about the link
+    if (!StretchLevels.isLagging(stretch(server))) { // otherwise the delay says nothing about the link
       slowCopies.answeredAfter(server, nanos);
     }
     turns.answeredAfter(server, nanos);

@@ -15,7 +15,7 @@ public interface SlowCopies {
    *
    * @param others how many copies are in sync without it
    */
-  boolean isAside(PartitionId partition, ServerId server, int others);
+  boolean isExcludedAsSlow(PartitionId partition, ServerId server, int others);
 
   /** Whether this server's copy, or that of the other server, is on a slow disk or behind a slow link. */
   default boolean isEitherSlow(PartitionId partition, ServerId other) {

@@ -457,7 +457,7 @@ final class StoredCopy implements LocalCopy {
               done);
       request.setView(view);
       if (operation == Operation.READ) {
-        request.setReportsDoubts(true);
+        request.setReportsUnverified(true);
         store.watch().read(store.extents(), request);
       } else {
         store.watch().submit(unlogged, request);

@@ -91,14 +91,14 @@ final class ChecksumMarkClearer implements AutoCloseable {
       } else {
         boolean clears = now - lastClearing >= CLEARING_NANOS;
         isUrgent = false;
-        round(clears);
+        runOnce(clears);
         lastRound = System.nanoTime();
         lastClearing = clears ? lastRound : lastClearing;
       }
     }
   }
 
-  synchronized void round(boolean clears) {
+  synchronized void runOnce(boolean clears) {
     if (clears) {
       hasWork = false;
       if (tendVolumes.getAsBoolean()) {

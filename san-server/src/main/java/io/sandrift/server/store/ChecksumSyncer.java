@@ -1,6 +1,6 @@
 package io.sandrift.server.store;
 
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.CheckedFile;
@@ -33,7 +33,7 @@ public final class ChecksumSyncer {
 
   private final ExtentStore store;
   private final Worker thread = new Worker("store-sums");
-  private final Rounds looks = thread.whileNeeded(() -> this.pause, this::look);
+  private final OnDemandTask looks = thread.whileNeeded(() -> this.pause, this::look);
   private final Set<LineageStore> toSeal = ConcurrentHashMap.newKeySet();
   private volatile Duration pause = PAUSE;
   private volatile boolean isStarted;

@@ -1,6 +1,6 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.block.LoopDiskCalls;
 import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
@@ -57,7 +57,7 @@ final class DirectReads {
   boolean wantsNext() {
     return isCold
         && System.nanoTime() - retryAtNanos >= 0
-        && LoopCalls.ofThisThread() != null
+        && LoopDiskCalls.ofThisThread() != null
         && ++offered % SAMPLE_EVERY != 0;
   }
 

@@ -2,7 +2,7 @@ package io.sandrift.server.store;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.block.LoopDiskCalls;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a store's I/O on the calling thread, which saves the hand-off to a thread pool. Safe for all threads.
  *
- * <p>An isolated store does that only through {@link LoopCalls}, so that a hung disk stops no event loop. While a loop has abandoned a hung call of this store, all of the store's I/O goes to the store's own threads.
+ * <p>An isolated store does that only through {@link LoopDiskCalls}, so that a hung disk stops no event loop. While a loop has abandoned a hung call of this store, all of the store's I/O goes to the store's own threads.
  *
  * <p>See docs/decisions/0002-io-on-the-event-loop.md.
  */
@@ -53,7 +53,7 @@ final class InlineIo {
   void attemptOnLoop(
       Object subject, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
     Call call = new Call(() -> guarded(subject, work), then);
-    LoopCalls loop = LoopCalls.ofThisThread();
+    LoopDiskCalls loop = LoopDiskCalls.ofThisThread();
     if (loop == null) {
       call.ended(false);
     } else {
@@ -102,7 +102,7 @@ final class InlineIo {
     return underWay.get() == 0;
   }
 
-  private final class Call implements LoopCalls.Call {
+  private final class Call implements LoopDiskCalls.Call {
     private final Supplier<@Nullable IoStatus> work;
     private final Consumer<@Nullable IoStatus> then;
     private @Nullable IoStatus status;

@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.BadSectors;
@@ -56,7 +56,7 @@ public final class StoreLog {
   private final Path path;
   private final StoreOptions options;
   private final Worker thread = new Worker("store-checkpoint");
-  private final Rounds timely = thread.whileNeeded(CHECKPOINT_PAUSE, this::tend);
+  private final OnDemandTask timely = thread.whileNeeded(CHECKPOINT_PAUSE, this::tend);
   private final AtomicBoolean isOpening = new AtomicBoolean();
   private final AtomicBoolean isHurried = new AtomicBoolean();
   private final CheckpointStalls stalls = new CheckpointStalls(System.nanoTime());

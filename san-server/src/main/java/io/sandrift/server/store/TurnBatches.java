@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.block.LoopDiskCalls;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ final class TurnBatches<R> {
   private final Consumer<List<R>> then;
 
   /** A thread adds nothing while it is in a call, so a batch needs no lock. */
-  private final Map<LoopCalls, List<R>> batches = new ConcurrentHashMap<>();
+  private final Map<LoopDiskCalls, List<R>> batches = new ConcurrentHashMap<>();
 
   /**
    * @param inCall may block, and removes the reads that it handles. It is skipped where {@link
@@ -32,7 +32,7 @@ final class TurnBatches<R> {
   }
 
   void add(VolumeId volume, R read) {
-    LoopCalls loop = LoopCalls.ofThisThread();
+    LoopDiskCalls loop = LoopDiskCalls.ofThisThread();
     if (loop == null) {
       then.accept(List.of(read));
       return;

@@ -223,7 +223,7 @@ final class UnitIo {
           request.offset(),
           destination,
           wasTried,
-          request.reportsDoubts());
+          request.reportsUnverified());
     } finally {
       lock.unlockRead(stamp);
     }

@@ -1,6 +1,6 @@
 package io.sandrift.server.store;
 
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.file.FileLayer;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class WriteProbe implements AutoCloseable {
   private final Path path;
   private final DiskWatch watch;
   private final Worker thread = new Worker("store-probe");
-  private final Rounds probes = thread.whileNeeded(Duration.ofMillis(250), this::probe);
+  private final OnDemandTask probes = thread.whileNeeded(Duration.ofMillis(250), this::probe);
 
   WriteProbe(FileLayer layer, Path path, DiskWatch watch) {
     this.layer = layer;

@@ -16,10 +16,10 @@ import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.server.replication.ResyncPace;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.volume.balance.BalanceState;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.file.Path;
@@ -69,13 +69,13 @@ class BalanceAgentTest {
         public void handOver(VolumeId volume, int partition, ServerId to) {}
 
         @Override
-        public void paceBy(ResyncPace pace) {}
+        public void setThrottle(ResyncPace pace) {}
 
         @Override
         public void onChange(Runnable listener) {}
 
         @Override
-        public List<ReplicaStatus> standings(VolumeId volume) {
+        public List<ReplicaStatus> statuses(VolumeId volume) {
           return List.of();
         }
 
@@ -101,7 +101,7 @@ class BalanceAgentTest {
     db = server.add("db", 2);
     server.write(db, 0);
     PeerCalls calls = peers.at(A);
-    table = new BalanceTable(ENSEMBLE.client(), Mode.FULL);
+    table = new BalanceTable(ENSEMBLE.client(), BalanceMode.FULL);
     table.start(true);
     qos =
         new Qos(
@@ -112,7 +112,7 @@ class BalanceAgentTest {
         new BalanceAgent.Service(() -> entries, disk -> "ssd", disk -> List.of(), () -> false);
     agent =
         new BalanceAgent(
-            new BalanceAgent.Local(A, server.disks, service, server, replicas, qos, () -> false),
+            new BalanceAgent.LocalComponents(A, server.disks, service, server, replicas, qos, () -> false),
             table,
             new LinkGauge(calls, PeerTraffic::new, any -> false),
             () -> Set.of(A, B),
@@ -132,7 +132,7 @@ class BalanceAgentTest {
 
   @Test
   void aMissingDiskIsReportedAsNotWorking() {
-    assertThat(ask(Orders.NONE).report().disks())
+    assertThat(ask(PlannerOrders.NONE).report().disks())
         .extracting(DiskLoad::works)
         .containsExactly(true, false);
   }
@@ -140,24 +140,24 @@ class BalanceAgentTest {
   @Test
   @Tag("D7")
   void aDisturbedServerSaysSo() {
-    assertThat(ask(Orders.NONE).report().isDisturbed()).isFalse();
+    assertThat(ask(PlannerOrders.NONE).report().isDisturbed()).isFalse();
 
     isDisturbed = true;
 
-    assertThat(ask(Orders.NONE).report().isDisturbed()).isTrue();
+    assertThat(ask(PlannerOrders.NONE).report().isDisturbed()).isTrue();
   }
 
   @Test
   void copiesAreListedOnlyOnRequest() {
-    Orders wanting = new Orders(Set.of(), List.of(), List.of(), true, true, null, null);
+    PlannerOrders wanting = new PlannerOrders(Set.of(), List.of(), List.of(), true, true, null, null);
 
-    assertThat(ask(Orders.NONE).report().disks().get(0).copies()).isEmpty();
+    assertThat(ask(PlannerOrders.NONE).report().disks().get(0).copies()).isEmpty();
     assertThat(ask(wanting).report().disks().get(0).copies()).hasSize(2);
   }
 
   @Test
   void aCopyIsAwaitedAtItsPlannedDiskUntilItIsInSync() {
-    Shift shift = OneServer.shift(db, 1, OneServer.THERE, OneServer.HERE, Shift.Goal.SPACE);
+    ReplicaMove shift = OneServer.shift(db, 1, OneServer.THERE, OneServer.HERE, ReplicaMove.Goal.SPACE);
     server.place(db, 1, List.of(B, A), List.of(B));
     assertThat(order(shift).awaited()).containsExactly(shift);
     assertThat(server.disks.planned()).isEqualTo(Map.of(db, Map.of(1, Disk.FIRST)));
@@ -171,14 +171,14 @@ class BalanceAgentTest {
     server.delete(db);
 
     assertThat(
-            order(OneServer.shift(db, 1, OneServer.THERE, OneServer.HERE, Shift.Goal.SPACE))
+            order(OneServer.shift(db, 1, OneServer.THERE, OneServer.HERE, ReplicaMove.Goal.SPACE))
                 .awaited())
         .isEmpty();
   }
 
   @Test
   void theLeadGoesOnlyToACopyThatIsInSync() {
-    Shift lead = OneServer.shift(db, 0, OneServer.HERE, OneServer.THERE, Shift.Goal.LEAD);
+    ReplicaMove lead = OneServer.shift(db, 0, OneServer.HERE, OneServer.THERE, ReplicaMove.Goal.LEAD);
     server.place(db, 0, List.of(A, B), List.of(A));
     order(lead);
     assertThat(placed).isEmpty();
@@ -191,26 +191,26 @@ class BalanceAgentTest {
   @Test
   void aLimitHoldsOnlyWhileOrdersRepeatIt() {
     NeighbourLimit limit = new NeighbourLimit("noisy", 100, "db");
-    ask(new Orders(Set.of(), List.of(), List.of(limit), false, true, null, null));
+    ask(new PlannerOrders(Set.of(), List.of(), List.of(limit), false, true, null, null));
     assertThat(qos.loweredFor("noisy")).contains(limit);
 
-    ask(Orders.NONE);
+    ask(PlannerOrders.NONE);
     assertThat(qos.loweredFor("noisy")).isEmpty();
   }
 
   @Test
   void aMissingCopyIsReportedByItsPrimary() {
     server.place(db, 0, List.of(A, B), List.of(B));
-    assertThat(ask(Orders.NONE).report().lacksCopies()).isFalse();
+    assertThat(ask(PlannerOrders.NONE).report().lacksCopies()).isFalse();
 
     server.place(db, 0, List.of(A, B), List.of(A));
-    assertThat(ask(Orders.NONE).report().lacksCopies()).isTrue();
+    assertThat(ask(PlannerOrders.NONE).report().lacksCopies()).isTrue();
   }
 
   @Test
   void aCopyThatHasLeftCountsAsFreeBeforeItIsErased() {
     long used =
-        order(OneServer.shift(db, 0, OneServer.HERE, OneServer.THERE, Shift.Goal.SPACE))
+        order(OneServer.shift(db, 0, OneServer.HERE, OneServer.THERE, ReplicaMove.Goal.SPACE))
             .report()
             .disks()
             .get(0)
@@ -218,7 +218,7 @@ class BalanceAgentTest {
 
     server.place(db, 0, List.of(B), List.of(B));
 
-    assertThat(ask(Orders.NONE).report().disks().get(0).usedBytes())
+    assertThat(ask(PlannerOrders.NONE).report().disks().get(0).usedBytes())
         .isEqualTo(used - OneServer.UNIT);
   }
 
@@ -228,7 +228,7 @@ class BalanceAgentTest {
     BalanceState.SlowPart slow =
         new BalanceState.SlowPart(OneServer.HERE, Standing.AVOIDED, "", Instant.EPOCH, 6, 60);
 
-    table.replace(before, new BalanceState(Mode.FULL, false, List.of(slow), List.of()));
+    table.replace(before, new BalanceState(BalanceMode.FULL, false, List.of(slow), List.of()));
 
     await().atMost(Duration.ofMinutes(1)).until(server.disk::isSlow);
   }
@@ -237,13 +237,13 @@ class BalanceAgentTest {
     return new DiskList.Entry(number, new UUID(1, number), name, "", DiskList.Use.ACTIVE, null);
   }
 
-  private Orders.Answer order(Shift shift) {
-    return ask(new Orders(Set.of(), List.of(shift), List.of(), false, true, null, null));
+  private PlannerOrders.Answer order(ReplicaMove shift) {
+    return ask(new PlannerOrders(Set.of(), List.of(shift), List.of(), false, true, null, null));
   }
 
-  private Orders.Answer ask(Orders orders) {
+  private PlannerOrders.Answer ask(PlannerOrders orders) {
     return master
-        .ask(A, Orders.TOPIC, orders, Duration.ofMinutes(1))
+        .ask(A, PlannerOrders.TOPIC, orders, Duration.ofMinutes(1))
         .orTimeout(1, TimeUnit.MINUTES)
         .join();
   }

@@ -12,8 +12,8 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.repartition.PlannerMoves;
-import io.sandrift.volume.balance.Mode;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
@@ -44,14 +44,14 @@ class DataBalancerTest {
   private static final VolumeId DB = VolumeId.random();
   private static final long GIB = 1L << 30;
 
-  private volatile Orders lastOrders = Orders.NONE;
+  private volatile PlannerOrders lastOrders = PlannerOrders.NONE;
   private long laggingServers;
 
   @Test
   void noMoveBeginsWhileMostServersLag() {
     try (MemoryPeers peers = new MemoryPeers(any -> true);
         Membership membership = new Membership(ENSEMBLE.client());
-        BalanceTable table = new BalanceTable(ENSEMBLE.client(), Mode.FULL)) {
+        BalanceTable table = new BalanceTable(ENSEMBLE.client(), BalanceMode.FULL)) {
       membership.register(
           new Member(
               A,
@@ -80,13 +80,13 @@ class DataBalancerTest {
   /** Enough to ask for the copies, to plan, and to send the orders. */
   private static void runRounds(DataBalancer balancer) {
     for (int i = 0; i < 3; i++) {
-      balancer.round();
+      balancer.runOnce();
     }
   }
 
   private DataBalancer balancer(Membership membership, BalanceTable table, PeerCalls calls) {
     new PeerRpc(calls)
-        .serve(Orders.TOPIC, (from, orders) -> CompletableFuture.completedFuture(answer(orders)));
+        .serve(PlannerOrders.TOPIC, (from, orders) -> CompletableFuture.completedFuture(answer(orders)));
     DataBalancer.Cluster cluster =
         new DataBalancer.Cluster(
             membership,
@@ -97,12 +97,12 @@ class DataBalancerTest {
     return new DataBalancer(A, cluster, table, new NoPlans(), calls, InstantSource.system());
   }
 
-  private Orders.Answer answer(Orders orders) {
+  private PlannerOrders.Answer answer(PlannerOrders orders) {
     lastOrders = orders;
     ServerReport report =
         new ServerReport(
             A, List.of(disk(1, 90), disk(2, 0)), List.of(), null, List.of(), false, null);
-    return new Orders.Answer(report, orders.shifts(), true, false);
+    return new PlannerOrders.Answer(report, orders.shifts(), true, false);
   }
 
   private static DiskLoad disk(int number, int copies) {
@@ -113,7 +113,7 @@ class DataBalancerTest {
                     new CopyLoad(DB, new VolumeName("db"), p, GIB, 0, 0, List.of(A), true, "", GIB))
             .toList();
     return new DiskLoad(
-        new Part(A, number, "d" + number),
+        new DiskOrServer(A, number, "d" + number),
         "ssd",
         true,
         true,

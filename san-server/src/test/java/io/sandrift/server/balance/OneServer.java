@@ -18,9 +18,9 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.OneDisk;
 import io.sandrift.server.store.StoreOptions;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
-import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
@@ -45,8 +45,8 @@ import java.util.function.Consumer;
 final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
   static final ServerId A = new ServerId("a");
   static final ServerId B = new ServerId("b");
-  static final Part HERE = new Part(A, Disk.FIRST, DiskList.DATA_DIRECTORY);
-  static final Part THERE = new Part(B, 1, "d1");
+  static final DiskOrServer HERE = new DiskOrServer(A, Disk.FIRST, DiskList.DATA_DIRECTORY);
+  static final DiskOrServer THERE = new DiskOrServer(B, 1, "d1");
   static final int UNIT = 64 << 10;
 
   final Disks disks;
@@ -55,7 +55,7 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
 
   private record Open(LineageSpec spec, PartitionMap map) implements HostedLineage {
     @Override
-    public LineageGates owned() {
+    public LineageGates gates() {
       throw new UnsupportedOperationException();
     }
 
@@ -133,8 +133,8 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
     buffer.release();
   }
 
-  static Shift shift(VolumeId id, int partition, Part from, Part to, Shift.Goal goal) {
-    return new Shift(
+  static ReplicaMove shift(VolumeId id, int partition, DiskOrServer from, DiskOrServer to, ReplicaMove.Goal goal) {
+    return new ReplicaMove(
         new CopyLoad(
             id, new VolumeName("db"), partition, UNIT, 0, 0, List.of(A, B), true, "", UNIT),
         from,

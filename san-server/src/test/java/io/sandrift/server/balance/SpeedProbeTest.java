@@ -18,7 +18,7 @@ class SpeedProbeTest {
 
   private final AtomicLong done = new AtomicLong();
   private volatile boolean isDisturbed;
-  private final SpeedProbe.Exercise counting =
+  private final SpeedProbe.Workload counting =
       (lane, takesAStep) -> {
         while (takesAStep.getAsBoolean()) {
           done.incrementAndGet();
@@ -98,13 +98,13 @@ class SpeedProbeTest {
     assertThat(disturbed.result().wasDisturbed()).isTrue();
   }
 
-  private boolean hasRun(SpeedProbe<Long> probe, SpeedProbe.Exercise exercise) throws Exception {
+  private boolean hasRun(SpeedProbe<Long> probe, SpeedProbe.Workload exercise) throws Exception {
     SpeedProbe.Result<Long> before = probe.result();
     run(probe, exercise);
     return probe.result() != before;
   }
 
-  private void run(SpeedProbe<Long> probe, SpeedProbe.Exercise exercise) throws Exception {
+  private void run(SpeedProbe<Long> probe, SpeedProbe.Workload exercise) throws Exception {
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     probe.begin(exercise, done::get, () -> isDisturbed, () -> ended.complete(true));
     ended.get(1, TimeUnit.MINUTES);

@@ -7,8 +7,8 @@ import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
-import io.sandrift.volume.balance.Mode;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -23,9 +23,9 @@ class StoredBalanceTest {
   @Test
   void anEarlierServerReadsAvoidedWhereSomeCopiesAreAside() throws IOException {
     List<BalanceState.Copy> aside = List.of(new BalanceState.Copy(VolumeId.random(), 3));
-    Part part = Part.of(new ServerId("a"));
+    DiskOrServer part = DiskOrServer.of(new ServerId("a"));
     SlowPart slow = new SlowPart(part, Standing.ASIDE, "", Instant.EPOCH, 1, 60, true, 2, aside);
-    BalanceState state = new BalanceState(Mode.FULL, true, List.of(slow), List.of());
+    BalanceState state = new BalanceState(BalanceMode.FULL, true, List.of(slow), List.of());
 
     byte[] stored = BalanceTable.stored(state);
 

@@ -49,7 +49,7 @@ class VolumeGaugeTest {
             usage("starving", 500, 100, 0)));
 
     assertThat(twoSeconds(after.stream().map(each -> usage(each.name(), 0, 0, 0)).toList(), after))
-        .hasSize(VolumeGauge.MOST_VOLUMES)
+        .hasSize(VolumeGauge.MAX_VOLUMES)
         .extracting(VolumeLoad::name)
         .startsWith("starving", "limited", "content", "v99");
   }
@@ -60,11 +60,11 @@ class VolumeGaugeTest {
   }
 
   /** Each command has taken 10 ms. */
-  private static Qos.Usage usage(String name, int minIops, int commands, int underWay) {
+  private static Qos.Usage usage(String name, int minIops, int commands, int inFlight) {
     return new Qos.Usage(
         name,
         new Limits(0, 0, Limits.NONE.burst(), minIops),
         new Traffic(commands, 0, commands / 100.0, 0, 0),
-        underWay);
+        inFlight);
   }
 }

@@ -89,7 +89,7 @@ class GateInterleavingsTest {
     private final Inside inside = new Inside();
 
     Lending() {
-      gate.own(1);
+      gate.openAsSoleOwner(1);
     }
 
     @Override
@@ -103,7 +103,7 @@ class GateInterleavingsTest {
           },
           () -> {
             gate.shut(2, 1);
-            if (gate.lend()) {
+            if (gate.tryAcquire()) {
               inside.forbid();
             }
           });
@@ -111,7 +111,7 @@ class GateInterleavingsTest {
 
     @Override
     public void check() {
-      assertThat(gate.isLent() || gate.lend()).isTrue();
+      assertThat(gate.isHeldExclusively() || gate.tryAcquire()).isTrue();
     }
   }
 

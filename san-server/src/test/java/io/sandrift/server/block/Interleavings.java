@@ -91,7 +91,7 @@ public final class Interleavings {
       int choice = next < order.size() ? Math.min(order.get(next), stopped.size() - 1) : 0;
       taken.add(choice);
       options.add(stopped.size());
-      stopped.get(choice).goOn();
+      stopped.get(choice).proceed();
     }
     for (Side side : sides) {
       if (side.failure != null) {
@@ -149,7 +149,7 @@ public final class Interleavings {
       turn.acquireUninterruptibly();
     }
 
-    void goOn() {
+    void proceed() {
       isStopped = false;
       turn.release();
     }

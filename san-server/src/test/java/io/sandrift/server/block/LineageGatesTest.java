@@ -79,10 +79,10 @@ class LineageGatesTest {
 
   @Test
   void aPartitionThatComesBackOpensOnlyWhenNoLeftoverIsBeingFreed() {
-    LentPartition leftovers = volume.lendLeftovers(2);
+    ExclusivePartitionAccess leftovers = volume.acquireOrphaned(2);
     volume.follow(map.moved(2, List.of(HERE), List.of(HERE)));
     assertThat(volume.owns(2)).isFalse();
-    leftovers.giveBack();
+    leftovers.release();
     assertThat(volume.owns(2)).isTrue();
   }
 
@@ -111,7 +111,7 @@ class LineageGatesTest {
   }
 
   @Test
-  void aFlushUnderWayWhenAPartitionLeavesEndsAsTheStoreSays() {
+  void aFlushInFlightWhenAPartitionLeavesEndsAsTheStoreSays() {
     store.hold();
     ProbeRequest flush = flush(map.version());
     volume.follow(elsewhere(0));

@@ -40,7 +40,7 @@ class ManyLoginsTest {
   @Test
   void anOldLoginThatIsStillValidGetsIn() {
     long epoch = take("server/b");
-    comeAndGo(3 * NexusGates.REMEMBERED);
+    comeAndGo(3 * NexusGates.MAX_REMEMBERED_EPOCHS);
     assertThat(isAdmitted("server/b", epoch)).isTrue();
   }
 
@@ -48,7 +48,7 @@ class ManyLoginsTest {
   void anOldLoginThatWasReplacedStaysOut() {
     long replaced = take("host");
     assertThat(isAdmitted("host", take("host"))).isTrue();
-    comeAndGo(3 * NexusGates.REMEMBERED);
+    comeAndGo(3 * NexusGates.MAX_REMEMBERED_EPOCHS);
     assertThat(isAdmitted("host", replaced)).isFalse();
   }
 
@@ -56,7 +56,7 @@ class ManyLoginsTest {
   void anOldLoginIsDecidedOnceZooKeeperIsBack() {
     long epoch = take("server/b");
     isZooKeeperUp = false;
-    comeAndGo(2 * NexusGates.REMEMBERED);
+    comeAndGo(2 * NexusGates.MAX_REMEMBERED_EPOCHS);
     assertThat(gates.isUndecided("server/b", epoch)).isTrue();
 
     isZooKeeperUp = true;

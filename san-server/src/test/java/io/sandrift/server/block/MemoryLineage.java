@@ -89,7 +89,7 @@ public final class MemoryLineage implements HostedLineage, AllOpenLineages {
   }
 
   @Override
-  public LineageGates owned() {
+  public LineageGates gates() {
     return owned;
   }
 

@@ -39,7 +39,7 @@ class NexusGatesTest {
   }
 
   @Test
-  void noOtherNexusReadsOrWritesWhileAWriteOfOneThatHasLeftIsUnderWay() {
+  void noOtherNexusReadsOrWritesWhileAWriteOfOneThatHasLeftIsInFlight() {
     NexusGate left = open(5);
     NexusGate other = openOther();
     left.submit(Requests.zero(0, 0, 1, status -> {}));
@@ -147,7 +147,7 @@ class NexusGatesTest {
 
   @Test
   void aForgottenNexusIsRefusedBelowTheEpochFloor() {
-    for (int i = 0; i <= NexusGates.REMEMBERED; i++) {
+    for (int i = 0; i <= NexusGates.MAX_REMEMBERED_EPOCHS; i++) {
       gates.open("n" + i, 100 + i, 0, null, gates::close);
     }
     List<NexusGate> answers = new ArrayList<>();

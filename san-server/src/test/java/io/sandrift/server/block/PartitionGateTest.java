@@ -15,48 +15,48 @@ class PartitionGateTest {
 
   @Test
   void ownedPartitionAdmitsRequestsWithItsEpoch() {
-    gate.own(3);
+    gate.openAsSoleOwner(3);
     assertThat(gate.enter(3)).isTrue();
-    assertThat(gate.underWay()).isOne();
+    assertThat(gate.inFlight()).isOne();
   }
 
   @Test
   void ownedPartitionRefusesOtherEpochs() {
-    gate.own(3);
+    gate.openAsSoleOwner(3);
     assertThat(gate.enter(2)).isFalse();
     assertThat(gate.enter(4)).isFalse();
-    assertThat(gate.underWay()).isZero();
+    assertThat(gate.inFlight()).isZero();
   }
 
   @Test
   void partitionIsLentOnceItsRequestsHaveEnded() {
-    gate.own(1);
+    gate.openAsSoleOwner(1);
     gate.enter(1);
     gate.shut(2, 5);
-    assertThat(gate.lend()).isFalse();
+    assertThat(gate.tryAcquire()).isFalse();
     gate.leave();
-    assertThat(gate.lend()).isTrue();
+    assertThat(gate.tryAcquire()).isTrue();
   }
 
   @Test
   void aPartitionIsLentToOneAtATime() {
-    gate.lend();
-    assertThat(gate.lend()).isFalse();
-    gate.takeBack();
-    assertThat(gate.lend()).isTrue();
+    gate.tryAcquire();
+    assertThat(gate.tryAcquire()).isFalse();
+    gate.release();
+    assertThat(gate.tryAcquire()).isTrue();
   }
 
   @Test
   void rangeRequestPassesAPartitionThatIsHereOrWasNeverHere() {
     assertThat(gate.passes(4)).isTrue();
-    gate.own(1);
+    gate.openAsSoleOwner(1);
     assertThat(gate.passes(0)).isTrue();
-    assertThat(gate.underWay()).isZero();
+    assertThat(gate.inFlight()).isZero();
   }
 
   @Test
   void rangeRequestByAnOlderMapIsRefusedByAMovedPartition() {
-    gate.own(1);
+    gate.openAsSoleOwner(1);
     gate.shut(2, 5);
     assertThat(gate.passes(4)).isFalse();
     assertThat(gate.passes(5)).isTrue();

@@ -161,7 +161,7 @@ class RouteTest {
   }
 
   @Test
-  void patienceHasAnEnd() throws Exception {
+  void timeoutHasAnEnd() throws Exception {
     owner(B).always = IoStatus.UNAVAILABLE;
     assertThat(write(routed(Duration.ofMillis(50)), 1)).isEqualTo(IoStatus.UNAVAILABLE);
     assertThat(owner(B).requests).isNotEmpty();
@@ -169,12 +169,12 @@ class RouteTest {
 
   @Test
   void aFlushThatWaitedLongForACopyThatHasMovedIsTriedAgain() throws Exception {
-    Duration patience = Duration.ofMillis(300);
+    Duration timeout = Duration.ofMillis(300);
     CompletableFuture<Void> slowDisk =
         new CompletableFuture<Void>().completeOnTimeout(null, 600, TimeUnit.MILLISECONDS);
     owner(B).before = request -> slowDisk.join();
     owner(B).answer(IoStatus.MOVED);
-    assertThat(flush(routed(patience))).isEqualTo(IoStatus.OK);
+    assertThat(flush(routed(timeout))).isEqualTo(IoStatus.OK);
   }
 
   @Test
@@ -485,10 +485,10 @@ class RouteTest {
     return get(ended);
   }
 
-  private CompletableFuture<IoStatus> beginWrite(WriteLease host, Duration patience) {
+  private CompletableFuture<IoStatus> beginWrite(WriteLease host, Duration timeout) {
     lease = host;
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
-    routed(patience).submit(Requests.write(1, 0, Unpooled.buffer(1), 0, 1, ended::complete));
+    routed(timeout).submit(Requests.write(1, 0, Unpooled.buffer(1), 0, 1, ended::complete));
     return ended;
   }
 
@@ -524,7 +524,7 @@ class RouteTest {
   }
 
   @Test
-  void aWriteWaitsForSpaceNoLongerThanTheRoutesPatience() throws Exception {
+  void aWriteWaitsForSpaceNoLongerThanTheRoutesTimeout() throws Exception {
     owner(B).always = IoStatus.NO_SPACE;
     assertThat(writeAskingForSpace(Duration.ofMillis(300), (servers, since) -> true))
         .isEqualTo(IoStatus.NO_SPACE);
@@ -555,15 +555,15 @@ class RouteTest {
     return get(ended);
   }
 
-  private IoStatus writeAskingForSpace(Duration patience, SpaceSource source) throws Exception {
-    Route routed = routed(patience);
+  private IoStatus writeAskingForSpace(Duration timeout, SpaceReclaimer source) throws Exception {
+    Route routed = routed(timeout);
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
-    new SpaceWait(routed, routed, source)
+    new NoSpaceRetry(routed, routed, source)
         .submit(Requests.write(1, 0, Unpooled.buffer(1), 0, 1, ended::complete));
     return ended.get(20, TimeUnit.SECONDS);
   }
 
-  private Route routed(Duration patience) {
+  private Route routed(Duration timeout) {
     return new Route(
         new Route.Destination(
             new StripeLayout(StripeLayout.MIN_UNIT_BYTES, 3), maps, 0, new ReadCounts()),
@@ -571,7 +571,7 @@ class RouteTest {
         owner(HERE),
         this::owner,
         loop,
-        patience,
+        timeout,
         lease,
         fenced::incrementAndGet);
   }

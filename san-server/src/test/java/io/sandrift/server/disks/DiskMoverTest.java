@@ -12,7 +12,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.HostingServer;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -103,7 +103,7 @@ class DiskMoverTest {
     start("a", "b");
     use(Disk.FIRST, DiskList.Use.DRAINING);
 
-    assertThat(thread.submit(() -> mover.round(id -> List.of(), false, Mode.FULL)))
+    assertThat(thread.submit(() -> mover.runOnce(id -> List.of(), false, BalanceMode.FULL)))
         .succeedsWithin(SOON);
 
     assertIsDrained();
@@ -184,7 +184,7 @@ class DiskMoverTest {
     start("a");
     assertThat(server.write(volume, DiskServer.UNITS + 1)).isNotEqualTo(IoStatus.OK);
 
-    assertThat(thread.submit(mover::makeRoom)).succeedsWithin(SOON).isEqualTo(true);
+    assertThat(thread.submit(mover::freeUpSpace)).succeedsWithin(SOON).isEqualTo(true);
 
     assertThat(server.locations(volume)).contains(0, 1);
     server.assertHas(volume, DiskServer.UNITS / 2);
@@ -231,7 +231,7 @@ class DiskMoverTest {
         .atMost(SOON)
         .until(
             () -> {
-              thread.submit(() -> mover.round(id -> survey, false, Mode.FULL)).join();
+              thread.submit(() -> mover.runOnce(id -> survey, false, BalanceMode.FULL)).join();
               return !server.locations(volume).contains(1);
             });
 
@@ -248,7 +248,7 @@ class DiskMoverTest {
   }
 
   private boolean round() {
-    return thread.submit(() -> mover.round(id -> List.of(), false, Mode.FULL)).join();
+    return thread.submit(() -> mover.runOnce(id -> List.of(), false, BalanceMode.FULL)).join();
   }
 
   private void pass(Duration time) {

@@ -21,8 +21,8 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.Candidates;
-import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.placement.PlacementCandidates;
+import io.sandrift.volume.placement.FreeSpaceByClass;
 import io.sandrift.volume.space.ClusterSpace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +116,7 @@ final class DiskServer implements AutoCloseable {
     List.of(names).forEach(name -> weights.put(new ServerId(name), 1.0));
     return new HostingServer.Cluster(
         new ConcurrentHashMap<>(),
-        new Candidates(weights, false, Set.of(), ClassSpace.UNKNOWN, ClusterSpace.UNKNOWN),
+        new PlacementCandidates(weights, false, Set.of(), FreeSpaceByClass.UNKNOWN, ClusterSpace.UNKNOWN),
         false);
   }
 

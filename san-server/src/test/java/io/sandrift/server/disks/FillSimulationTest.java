@@ -11,14 +11,14 @@ import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.placement.FirstPlacement;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.InitialPlacement;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.PartitionFacts;
 import io.sandrift.volume.repartition.PlanMaker;
 import io.sandrift.volume.repartition.PlanRequest;
-import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.Rebalance;
 import io.sandrift.volume.repartition.ServerFacts;
 import io.sandrift.volume.repartition.VolumeFacts;
@@ -167,11 +167,11 @@ class FillSimulationTest {
       long bytes = (long) (allowed / VOLUMES * (0.2 + 1.6 * random.nextDouble())) >> 20 << 20;
       VolumeName name = new VolumeName("v");
       VolumeId id = new VolumeId(new UUID(random.nextLong(), random.nextLong()));
-      Map<ServerId, Topology.Site> sites = new HashMap<>();
+      Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
       servers.forEach(
-          (server, its) -> sites.put(server, new Topology.Site("", Math.max(1, its.free()))));
+          (server, its) -> sites.put(server, new PlacementTopology.Site("", Math.max(1, its.free()))));
       List<PartitionEntry> entries =
-          FirstPlacement.byFreeSpace(
+          InitialPlacement.byFreeSpace(
               new LineageSpec(
                   id, name, name, false, bytes, 1 << 20, PARTITIONS, 2, 1, "", Locality.STRIPED),
               2,
@@ -208,10 +208,10 @@ class FillSimulationTest {
                               its.id, 1, its.capacity(), its.free(), 0, false, "", Map.of()))
                   .toList(),
               volumes.stream().map(Cluster::standing).toList());
-      Planning planning =
+      PlanResult planning =
           PlanMaker.plan(
               standing, new PlanRequest(Set.of(), Set.of(), Rebalance.CAPACITY, Set.of()), 0);
-      for (Move move : ((Planning.Planned) planning).plan().moves()) {
+      for (Move move : ((PlanResult.Planned) planning).plan().moves()) {
         Volume volume =
             volumes.stream()
                 .filter(its -> its.id().equals(move.volumeId()))

@@ -7,7 +7,7 @@ import io.sandrift.server.disks.MovePolicy.Duty;
 import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
 import io.sandrift.server.disks.MovePolicy.Step;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +53,7 @@ class MovePolicyTest {
           DEAD,     OFF,     false,   false,     PASS
           GIVEN_UP, OFF,     false,   false,     PASS
           """)
-  void eachStateHasItsDuty(State state, Mode mode, boolean isResting, boolean isInPass, Duty duty) {
+  void eachStateHasItsDuty(State state, BalanceMode mode, boolean isResting, boolean isInPass, Duty duty) {
     assertThat(MovePolicy.duty(state, mode, isResting, isInPass)).isEqualTo(duty);
   }
 

@@ -25,8 +25,8 @@ class ClientLinksTest {
 
   private static final ServerId B = new ServerId("server-b");
   private static final TargetAddress ADDRESS = new TargetAddress("127.0.0.1", 3260);
-  private static final DistributionMessages.Who WHO =
-      new DistributionMessages.Who(
+  private static final DistributionMessages.SessionRef WHO =
+      new DistributionMessages.SessionRef(
           "s", "iqn.2026-11.com.example:c", "800000000001", "iqn.2026-11.io.sandrift:v", "");
   private static final DistributionLimits LIMITS =
       new DistributionLimits(
@@ -39,7 +39,7 @@ class ClientLinksTest {
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private Instant now = Instant.EPOCH;
   private final ClientLinks links =
-      new ClientLinks(new Alone(B), new Worker(thread), LIMITS, new Moved());
+      new ClientLinks(new FakeDistributionEnvironment(B), new Worker(thread), LIMITS, new Moved());
 
   /** A clock that the test sets. */
   private final class Moved extends Clock {

@@ -29,7 +29,7 @@ class ExpiringMapTest {
 
   @Test
   void aFullMapDropsItsOldestEntry() {
-    for (int i = 0; i <= BoundedMaps.MOST; i++) {
+    for (int i = 0; i <= BoundedMaps.MAX_ENTRIES; i++) {
       values.put("key " + i, "value", now);
     }
     assertThat(values.contains("key 0")).isFalse();

@@ -60,7 +60,7 @@ class IntakeTableTest {
     IntakeState second = first.takenBy(B, NOW);
     table.change(change(free, first));
     assertThat(table.change(change(first, second))).isTrue();
-    assertThat(table.change(change(first, first.givenUp(NOW)))).isFalse();
+    assertThat(table.change(change(first, first.vacated(NOW)))).isFalse();
   }
 
   @Test

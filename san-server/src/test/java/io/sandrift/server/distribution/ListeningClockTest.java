@@ -64,7 +64,7 @@ class ListeningClockTest {
   void aProcessPauseResetsTheListeningTime() {
     ListeningClock listeningClock = new ListeningClock(client("127.0.0.1:1"), new Moved());
     look(listeningClock, 10);
-    now = now.plus(ListeningClock.STANDSTILL).plusMillis(1);
+    now = now.plus(ListeningClock.MAX_CHECK_GAP).plusMillis(1);
     Instant awake = now;
     look(listeningClock, 0);
     assertThat(listeningClock.since()).isEqualTo(awake);

@@ -36,10 +36,10 @@ class LoginNewsTest {
 
   private final PresentedTargets targets = new PresentedTargets();
   private final ScriptedPeers peers = new ScriptedPeers();
-  private final Alone environment = new Alone(OTHERS);
+  private final FakeDistributionEnvironment environment = new FakeDistributionEnvironment(OTHERS);
   private final SessionOfTest session = new SessionOfTest(1);
-  private final DistributionMessages.Who who =
-      new DistributionMessages.Who(session.id(), "host", "1", SessionOfTest.TARGET, "");
+  private final DistributionMessages.SessionRef who =
+      new DistributionMessages.SessionRef(session.id(), "host", "1", SessionOfTest.TARGET, "");
   private Distribution distribution;
 
   @BeforeEach
@@ -81,7 +81,7 @@ class LoginNewsTest {
 
   @Test
   void nobodyHearsOfALoginThatStaysAtTheContactedServer() {
-    reserve(Assignment.Kind.ALLOCATION, Alone.SELF);
+    reserve(Assignment.Kind.ALLOCATION, FakeDistributionEnvironment.SELF);
     assertThat(callsAtLogin()).isEmpty();
   }
 
@@ -170,7 +170,7 @@ class LoginNewsTest {
   }
 
   private CompletableFuture<Boolean> isAnotherUsers() {
-    return distribution.isAnotherUsers(
+    return distribution.belongsToAnotherUser(
         new SessionIdentity("host", new Isid(1), SessionOfTest.TARGET, 1, 1, 0, "id", "alice"));
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(90)
 class MasterElectionTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ServerId A = new ServerId("server-a");
   private static final ServerId B = new ServerId("server-b");
 
@@ -42,7 +42,7 @@ class MasterElectionTest {
     try (MasterElection first = started(A);
         MasterElection second = mastership(B)) {
       second.start();
-      Awaitility.await().atMost(PATIENCE).until(() -> second.current().isPresent());
+      Awaitility.await().atMost(TIMEOUT).until(() -> second.current().isPresent());
       assertThat(second.current().orElseThrow().server()).isEqualTo(A);
       assertThat(second.current().orElseThrow().epoch()).isEqualTo(first.ownEpoch());
       assertThat(second.ownEpoch()).isZero();
@@ -55,10 +55,10 @@ class MasterElectionTest {
     long before = first.ownEpoch();
     try (MasterElection second = mastership(B)) {
       second.start();
-      Awaitility.await().atMost(PATIENCE).until(() -> second.current().isPresent());
+      Awaitility.await().atMost(TIMEOUT).until(() -> second.current().isPresent());
       assertThat(second.accept(before)).isTrue();
       first.close();
-      Awaitility.await().atMost(PATIENCE).until(() -> second.ownEpoch() != 0);
+      Awaitility.await().atMost(TIMEOUT).until(() -> second.ownEpoch() != 0);
       assertThat(second.ownEpoch()).isGreaterThan(before);
       assertThat(second.accept(before)).isFalse();
     }
@@ -78,10 +78,10 @@ class MasterElectionTest {
     long before = first.ownEpoch();
     try (MasterElection second = mastership(B)) {
       second.start();
-      Awaitility.await().atMost(PATIENCE).until(() -> second.current().isPresent());
+      Awaitility.await().atMost(TIMEOUT).until(() -> second.current().isPresent());
       first.close();
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(elections)
@@ -105,7 +105,7 @@ class MasterElectionTest {
   private MasterElection started(ServerId id) throws Exception {
     MasterElection election = mastership(id);
     election.start();
-    Awaitility.await().atMost(PATIENCE).until(() -> election.ownEpoch() != 0);
+    Awaitility.await().atMost(TIMEOUT).until(() -> election.ownEpoch() != 0);
     return election;
   }
 }

@@ -26,7 +26,7 @@ class MoveMethodTest {
   })
   void eachInitiatorIsMovedByTheMethodThatItTolerates(
       String kind, String name, String isid, MoveMethod how) {
-    assertThat(MoveMethod.to(session(name, Long.parseLong(isid, 16)), Set.of()))
+    assertThat(MoveMethod.forSession(session(name, Long.parseLong(isid, 16)), Set.of()))
         .as(kind)
         .isEqualTo(how);
   }
@@ -34,8 +34,8 @@ class MoveMethodTest {
   @Test
   void initiatorThatWasLostAfterALogoutIsDroppedTheNextTime() {
     String name = "iqn.2026-11.com.example:unknown";
-    assertThat(MoveMethod.to(session(name, RANDOM), Set.of(name))).isEqualTo(MoveMethod.DROP);
-    assertThat(MoveMethod.to(session(name, RANDOM), Set.of())).isEqualTo(MoveMethod.LOGOUT_REQUEST);
+    assertThat(MoveMethod.forSession(session(name, RANDOM), Set.of(name))).isEqualTo(MoveMethod.DROP);
+    assertThat(MoveMethod.forSession(session(name, RANDOM), Set.of())).isEqualTo(MoveMethod.LOGOUT_REQUEST);
   }
 
   private static SessionIdentity session(String name, long isid) {

@@ -35,7 +35,7 @@ class ReservationTest {
 
   private final PresentedTargets targets = new PresentedTargets();
   private final Line line = new Line();
-  private final Alone environment = new Alone();
+  private final FakeDistributionEnvironment environment = new FakeDistributionEnvironment();
   private CuratorFramework zookeeper;
   private Distribution distribution;
 
@@ -111,7 +111,7 @@ class ReservationTest {
   @Test
   @Tag("M5")
   void noPlaceIsKeptWhileTheServerStarts() throws Exception {
-    assertThat(reserve(0).detail()).isEqualTo(Alone.SELF + " is starting");
+    assertThat(reserve(0).detail()).isEqualTo(FakeDistributionEnvironment.SELF + " is starting");
     assertThat(environment.expected).isEmpty();
   }
 
@@ -125,14 +125,14 @@ class ReservationTest {
             "v",
             "default",
             MASTER.value(),
-            Alone.SELF.value(),
+            FakeDistributionEnvironment.SELF.value(),
             "master",
             MASTER.value(),
             "a test",
             Map.of(),
             "");
-    DistributionMessages.Who who =
-        new DistributionMessages.Who("s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
+    DistributionMessages.SessionRef who =
+        new DistributionMessages.SessionRef("s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
     byte[] answer =
         line.ask(
             DistributionMessages.RESERVE.name(),

@@ -14,11 +14,11 @@ class SessionDirectoryTest {
     ServerId silent = new ServerId("server-b");
     ScriptedPeers peers = new ScriptedPeers();
     peers.answer(
-        Alone.SELF,
+        FakeDistributionEnvironment.SELF,
         DistributionMessages.SESSIONS,
         which -> new DistributionMessages.Sessions(List.of()));
-    SessionSurvey survey =
-        new SessionDirectory(new Alone(silent), new PeerRpc(peers)).survey("").join();
-    assertThat(survey).isEqualTo(new SessionSurvey(List.of(), List.of(silent)));
+    ClusterSessions survey =
+        new SessionDirectory(new FakeDistributionEnvironment(silent), new PeerRpc(peers)).find("").join();
+    assertThat(survey).isEqualTo(new ClusterSessions(List.of(), List.of(silent)));
   }
 }

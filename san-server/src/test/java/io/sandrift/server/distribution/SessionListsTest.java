@@ -25,7 +25,7 @@ class SessionListsTest {
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
   private static final ServerId C = new ServerId("c");
-  private static final int SESSIONS = 2 * SessionLists.PER_ANSWER + 100;
+  private static final int SESSIONS = 2 * SessionLists.MAX_SESSIONS_PER_RESPONSE + 100;
 
   private final Map<ServerId, PeerCalls.Handler> handlers = new HashMap<>();
   private final List<Integer> answerSizes = new ArrayList<>();
@@ -52,8 +52,8 @@ class SessionListsTest {
 
   @Test
   void sessionsThatExceedOneAnswerAreFetchedInSeveral() {
-    assertThat(lists.survey(SessionQuery.ALL).join().sessions()).hasSize(SESSIONS);
-    assertThat(answerSizes).allMatch(size -> size <= SessionLists.PER_ANSWER);
+    assertThat(lists.listAll(SessionQuery.ALL).join().sessions()).hasSize(SESSIONS);
+    assertThat(answerSizes).allMatch(size -> size <= SessionLists.MAX_SESSIONS_PER_RESPONSE);
   }
 
   @ParameterizedTest
@@ -78,7 +78,7 @@ class SessionListsTest {
             .ask(
                 A,
                 DistributionMessages.SESSIONS,
-                new DistributionMessages.Which("", Integer.MAX_VALUE),
+                new DistributionMessages.SessionSelector("", Integer.MAX_VALUE),
                 Duration.ZERO)
             .join();
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.DistributionMessages.Done;
-import io.sandrift.server.distribution.DistributionMessages.Who;
+import io.sandrift.server.distribution.DistributionMessages.SessionRef;
 import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.time.Instant;
@@ -91,7 +91,7 @@ class SessionLocatorTest {
   @Test
   void aMoveThatThisServerGivesUpStaysAnnouncedUntilTheSessionArrives() {
     move("1");
-    locator.giveUp("id-1");
+    locator.abandonMove("id-1");
     assertThat(locator.wasAnnounced("id-1")).isTrue();
 
     locator.arrived(login("1"), HERE);
@@ -117,8 +117,8 @@ class SessionLocatorTest {
     return locator.recognise(login(isid)).join().session();
   }
 
-  private static Who login(String isid) {
-    return new Who(
+  private static SessionRef login(String isid) {
+    return new SessionRef(
         "id-" + isid, "iqn.2026-11.com.example:qemu", isid, "iqn.2026-11.io.sandrift:v", "");
   }
 }

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 /** What a server decides about a login, and what it leaves to the master. */
 class SlaveRoleTest {
 
-  private static final ServerId SELF = Alone.SELF;
+  private static final ServerId SELF = FakeDistributionEnvironment.SELF;
   private static final ServerId B = new ServerId("server-b");
   private static final ServerId C = new ServerId("server-c");
-  private static final DistributionMessages.Who WHO =
-      new DistributionMessages.Who(
+  private static final DistributionMessages.SessionRef WHO =
+      new DistributionMessages.SessionRef(
           "s", "iqn.2026-11.com.example:c", "800000000001", SessionOfTest.TARGET, "");
   private static final Target TARGET =
       new Target(
@@ -46,7 +46,7 @@ class SlaveRoleTest {
           100);
 
   private final ScriptedPeers peers = new ScriptedPeers();
-  private final Alone environment = new Alone(B, C);
+  private final FakeDistributionEnvironment environment = new FakeDistributionEnvironment(B, C);
   private final AssignmentLog log = new AssignmentLog(100);
   private final List<String> reviewed = new ArrayList<>();
   private String policy = "round-robin";
@@ -71,8 +71,8 @@ class SlaveRoleTest {
     Clock clock = Clock.systemUTC();
     PeerRpc rpc = new PeerRpc(peers);
     environment.hearAll(Instant.now());
-    Allocator allocator =
-        new Allocator(
+    SessionAllocator allocator =
+        new SessionAllocator(
             environment,
             service -> new ServicePolicy(new PolicySpec(policy, Map.of()), ClientLink.AUTO),
             clock);
@@ -163,7 +163,7 @@ class SlaveRoleTest {
   @Test
   @Tag("S6")
   @Tag("M6")
-  void whenTheMasterIsGoneTheTurnGoesOnFromWhomItSelectedLast() {
+  void whenTheMasterIsGoneTheTurnContinuesFromWhomItSelectedLast() {
     masterSelects(B, 7);
     decided();
     peers.silence(B, DistributionMessages.SELECT);

@@ -450,7 +450,7 @@ final class ClusterScenario implements Scenario {
             Host.UNIT,
             (same, status) -> read.complete(status));
     request.setView(view);
-    request.setReportsDoubts(true);
+    request.setReportsUnverified(true);
     before.extents().submit(request);
     IoStatus status = read.completeOnTimeout(IoStatus.UNAVAILABLE, 10, TimeUnit.SECONDS).join();
     return status == IoStatus.OK && server.isUp() && before.equals(locationOf(server, unit))

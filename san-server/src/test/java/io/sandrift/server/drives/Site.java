@@ -15,8 +15,8 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.Candidates;
-import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.placement.PlacementCandidates;
+import io.sandrift.volume.placement.FreeSpaceByClass;
 import io.sandrift.volume.space.ClusterSpace;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -77,8 +77,8 @@ final class Site {
         holders.put(id, 1.0);
       }
     }
-    Candidates places =
-        new Candidates(holders, false, Set.of(), ClassSpace.UNKNOWN, ClusterSpace.UNKNOWN);
+    PlacementCandidates places =
+        new PlacementCandidates(holders, false, Set.of(), FreeSpaceByClass.UNKNOWN, ClusterSpace.UNKNOWN);
     cluster = new HostingServer.Cluster(new ConcurrentHashMap<>(), places, random.nextBoolean());
 
     zookeeper = newClient();

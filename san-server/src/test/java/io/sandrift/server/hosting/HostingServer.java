@@ -35,7 +35,7 @@ import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.mirror.MirroredCatalog;
 import io.sandrift.volume.partition.EntryChanges;
-import io.sandrift.volume.placement.Candidates;
+import io.sandrift.volume.placement.PlacementCandidates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -62,7 +62,7 @@ public final class HostingServer implements AutoCloseable {
    * @param places where a new volume goes
    */
   public record Cluster(
-      Map<ServerId, InetSocketAddress> addresses, Candidates places, boolean hasLeases) {}
+      Map<ServerId, InetSocketAddress> addresses, PlacementCandidates places, boolean hasLeases) {}
 
   public final Hosting hosting;
   public final OnlineVolumes online;

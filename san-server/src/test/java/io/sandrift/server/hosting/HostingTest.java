@@ -52,8 +52,8 @@ import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.Candidates;
-import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.placement.PlacementCandidates;
+import io.sandrift.volume.placement.FreeSpaceByClass;
 import io.sandrift.volume.space.ClusterSpace;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
@@ -666,7 +666,7 @@ class HostingTest {
   /** It takes one round to confirm, one to see the marks, and one to remove them. */
   private static void settle(DeletionSweep sweep) {
     for (int i = 0; i < 3; i++) {
-      sweep.round();
+      sweep.runOnce();
     }
   }
 
@@ -722,11 +722,11 @@ class HostingTest {
                 zookeeper,
                 List::of,
                 () ->
-                    new Candidates(
+                    new PlacementCandidates(
                         Map.of(SELF, 1.0),
                         false,
                         Set.of(),
-                        ClassSpace.UNKNOWN,
+                        FreeSpaceByClass.UNKNOWN,
                         ClusterSpace.UNKNOWN),
                 new TrustedCatalog()),
             lineage -> {},

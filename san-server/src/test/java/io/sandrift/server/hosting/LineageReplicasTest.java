@@ -270,7 +270,7 @@ class LineageReplicasTest {
     write(0, 2 * UNIT);
     Replication source = servers.get(A).replication;
     AtomicInteger allowed = new AtomicInteger(3);
-    source.paceBy(onlyPieces(allowed));
+    source.setThrottle(onlyPieces(allowed));
     soon(
         () -> {
           source.place(volume.id(), 0, 1, List.of(A, B));
@@ -292,7 +292,7 @@ class LineageReplicasTest {
     write(0, SIZE);
     Replication source = servers.get(A).replication;
     AtomicInteger allowed = new AtomicInteger(20);
-    source.paceBy(onlyPieces(allowed));
+    source.setThrottle(onlyPieces(allowed));
     soon(
         () -> {
           source.place(volume.id(), 0, 1, List.of(A, B));
@@ -380,12 +380,12 @@ class LineageReplicasTest {
   @Test
   void extentsOfAReplicaCanBeFreedOnlyAfterItIsDropped() {
     place(A, B);
-    LineageGates owned = servers.get(B).volume().owned();
-    assertThat(owned.lendLeftovers(0)).isNull();
+    LineageGates owned = servers.get(B).volume().gates();
+    assertThat(owned.acquireOrphaned(0)).isNull();
 
     place(A);
 
-    soon(() -> owned.lendLeftovers(0) != null);
+    soon(() -> owned.acquireOrphaned(0) != null);
   }
 
   @Test
@@ -506,7 +506,7 @@ class LineageReplicasTest {
             servers.get(map().entry(p).primary()).replication.handOver(volume.id(), p, leader);
           }
           return IntStream.range(0, PARTITIONS)
-              .allMatch(servers.get(leader).volume().owned()::owns);
+              .allMatch(servers.get(leader).volume().gates()::owns);
         });
   }
 
@@ -523,7 +523,7 @@ class LineageReplicasTest {
     long epoch =
         new NexusEpochZnodes(zookeeper, "elsewhere").take(LineageSpec.of(volume), nexus).join();
     CompletableFuture<NexusGate> gate = new CompletableFuture<>();
-    servers.get(server).volume().owned().open(nexus, epoch, 0, null, gate::complete);
+    servers.get(server).volume().gates().open(nexus, epoch, 0, null, gate::complete);
     return gate.join();
   }
 

@@ -30,8 +30,8 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.EntryChanges;
-import io.sandrift.volume.placement.Candidates;
-import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.placement.PlacementCandidates;
+import io.sandrift.volume.placement.FreeSpaceByClass;
 import io.sandrift.volume.space.ClusterSpace;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -157,11 +157,11 @@ public final class StorageServer implements AutoCloseable {
                 zookeeper,
                 List::of,
                 () ->
-                    new Candidates(
+                    new PlacementCandidates(
                         Map.of(first, 1.0),
                         false,
                         Set.of(),
-                        ClassSpace.UNKNOWN,
+                        FreeSpaceByClass.UNKNOWN,
                         ClusterSpace.UNKNOWN),
                 new TrustedCatalog()),
             lineage -> {},

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.block.LoopDiskCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,10 +88,10 @@ class DiskLoopTest {
   }
 
   private void add(TestCall... calls) {
-    loop.execute(() -> List.of(calls).forEach(LoopCalls.ofThisThread()::add));
+    loop.execute(() -> List.of(calls).forEach(LoopDiskCalls.ofThisThread()::add));
   }
 
-  private final class TestCall implements LoopCalls.Call {
+  private final class TestCall implements LoopDiskCalls.Call {
     private final CompletableFuture<Boolean> answer;
     private final CompletableFuture<Boolean> ranOnLoop = new CompletableFuture<>();
     private final CompletableFuture<Boolean> leftBehind = new CompletableFuture<>();

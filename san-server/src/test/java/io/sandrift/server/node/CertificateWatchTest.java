@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.alert.AlertType;
@@ -72,7 +72,7 @@ class CertificateWatchTest {
             Roster.of(STATE.machine()),
             List.of(),
             1,
-            Map.of(1, new Presence(true, START.toEpochMilli(), "")));
+            Map.of(1, new MemberStatus(true, START.toEpochMilli(), "")));
 
     assertThat(MachineRounds.findings(state, STATE.cluster(), Set.of(), START))
         .extracting(Finding::type)

@@ -96,7 +96,7 @@ class ResyncSchedulerTest {
   @Test
   void aPausedResyncHoldsNoOtherUp() {
     time.freezeTime();
-    turns.paceBy((volume, partition, to, bytes) -> bytes);
+    turns.setThrottle((volume, partition, to, bytes) -> bytes);
     add(0, 1);
     time.runPendingTasks();
     ends.get(0).accept(new CopiedPart(CopiedPart.EMPTY_UNIT.history(), null, 512));

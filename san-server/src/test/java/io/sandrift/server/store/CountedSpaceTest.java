@@ -208,7 +208,7 @@ class CountedSpaceTest {
     ByteBuffer beforeTheEnd = ByteBuffer.allocate(BLOCK);
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, failingCounts())) {
       scatter(store);
-      store.clearer().round(true);
+      store.clearer().runOnce(true);
       try (FileLayer.ExtentFile file = files.open(sums)) {
         file.read(beforeTheEnd, 0);
       }

@@ -3,7 +3,7 @@ package io.sandrift.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LoopCalls.Call;
+import io.sandrift.server.block.LoopDiskCalls.Call;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayList;
 import java.util.List;

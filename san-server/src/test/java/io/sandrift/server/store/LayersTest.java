@@ -144,7 +144,7 @@ class LayersTest {
   @Test
   void pendingBlocksBecomeDurableThoughNoHostFlushes() throws Exception {
     store.write(now(), 0, filled(GRAIN, 2));
-    store.store.clearer().round(true);
+    store.store.clearer().runOnce(true);
     await().atMost(Duration.ofSeconds(20)).until(store.volume.dirty()::isDurable);
     store.restart(End.POWER_CUT, random);
     assertThat(store.read(now(), GRAIN)).isEqualTo(filled(GRAIN, 2));

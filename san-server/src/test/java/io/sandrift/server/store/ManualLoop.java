@@ -1,6 +1,6 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.block.LoopDiskCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 /**
  * A fake event loop thread, whose queued calls the test runs by hand.
  */
-final class ManualLoop extends Thread implements LoopCalls {
+final class ManualLoop extends Thread implements LoopDiskCalls {
   private final List<Call> calls = new ArrayList<>();
 
   private ManualLoop(Runnable turn) {

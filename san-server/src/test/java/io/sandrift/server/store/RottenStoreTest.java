@@ -177,8 +177,8 @@ class RottenStoreTest {
 
   @Test
   void onlyTheFirstWriteToARegionAtRestLeavesItsThread() {
-    store.clearer().round(true);
-    store.clearer().round(true);
+    store.clearer().runOnce(true);
+    store.clearer().runOnce(true);
 
     assertThat(threadThatWrites()).isNotSameAs(Thread.currentThread());
     assertThat(threadThatWrites()).isSameAs(Thread.currentThread());

@@ -187,7 +187,7 @@ class StoreStartTest {
     disk(View.PLAIN).read(0, 0, BLOCK);
 
     for (int i = 0; i < 10; i++) {
-      store.clearer().round(true);
+      store.clearer().runOnce(true);
     }
 
     assertThat(store.clearer().isIdle()).isTrue();

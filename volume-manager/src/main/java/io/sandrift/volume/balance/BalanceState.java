@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param decisions the latest, the newest first
  */
 public record BalanceState(
-    @Nullable Mode mode, boolean allowsAside, List<SlowPart> slow, List<Decision> decisions) {
+    @Nullable BalanceMode mode, boolean allowsAside, List<SlowPart> slow, List<PlannerDecision> decisions) {
 
   public static final BalanceState EMPTY = new BalanceState(null, false, List.of(), List.of());
 
@@ -32,7 +32,7 @@ public record BalanceState(
    * @param aside those of them that may be taken out of their in-sync sets meanwhile
    */
   public record SlowPart(
-      Part part,
+      DiskOrServer part,
       Standing standing,
       String reason,
       Instant since,
@@ -52,7 +52,7 @@ public record BalanceState(
 
     /** A part that keeps its copies and its sessions. */
     public SlowPart(
-        Part part, Standing standing, String reason, Instant since, double speed, int holdSeconds) {
+        DiskOrServer part, Standing standing, String reason, Instant since, double speed, int holdSeconds) {
       this(part, standing, reason, since, speed, holdSeconds, false, 0, List.of());
     }
 
@@ -97,7 +97,7 @@ public record BalanceState(
       return new SlowPart(part, other, reason, since, speed, holdSeconds);
     }
 
-    SlowPart relieved(boolean sheds, int copies, List<Copy> left) {
+    SlowPart withShedding(boolean sheds, int copies, List<Copy> left) {
       return new SlowPart(part, standing, reason, since, speed, holdSeconds, sheds, copies, left);
     }
   }
@@ -108,7 +108,7 @@ public record BalanceState(
   }
 
   /** Also ends the standings that the mode doesn't allow, so that this needs no master. */
-  public BalanceState with(Mode other) {
+  public BalanceState with(BalanceMode other) {
     List<SlowPart> kept =
         switch (other) {
           case OFF -> List.of();
@@ -125,7 +125,7 @@ public record BalanceState(
         allows || !allowsAside
             ? slow
             : slow.stream()
-                .map(part -> part.relieved(part.shedsSessions, part.leaving, List.of()))
+                .map(part -> part.withShedding(part.shedsSessions, part.leaving, List.of()))
                 .toList();
     return new BalanceState(mode, allows, kept, decisions);
   }
@@ -136,11 +136,11 @@ public record BalanceState(
    *
    * @param others how many copies are in sync without it
    */
-  public boolean canSpareACopyBeside(int others) {
+  public boolean allowsAsideWith(int others) {
     return others >= (allowsAside ? 1 : 2);
   }
 
-  BalanceState next(List<SlowPart> parts, List<Decision> log) {
+  BalanceState next(List<SlowPart> parts, List<PlannerDecision> log) {
     return new BalanceState(mode, allowsAside, parts, log);
   }
 }

@@ -1,7 +1,7 @@
 package io.sandrift.volume.balance;
 
 import io.sandrift.volume.balance.BalanceState.SlowPart;
-import io.sandrift.volume.balance.Decision.Lever;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,38 +37,38 @@ public final class DataPlanner {
    */
   public record Outcome(
       BalanceState state,
-      Set<Part> tests,
-      List<Shift> shifts,
+      Set<DiskOrServer> tests,
+      List<ReplicaMove> shifts,
       List<NeighbourLimit> limits,
       boolean wantsCopies) {}
 
-  private final SlowParts slowParts = new SlowParts();
-  private final MoveRounds moves = new MoveRounds();
-  private final ZoneStays zones = new ZoneStays();
-  private final Minimums minimums = new Minimums();
+  private final SlowPartDetector slowParts = new SlowPartDetector();
+  private final MoveScheduler moves = new MoveScheduler();
+  private final ZoneAffinity zones = new ZoneAffinity();
+  private final MinIopsController minimums = new MinIopsController();
 
   /** When each decision's gain is to be measured. */
-  private final Map<Decision, Double> gainAt = new HashMap<>();
+  private final Map<PlannerDecision, Double> gainAt = new HashMap<>();
 
   /**
    * @param at the wall-clock time, used only for the timestamps that users see
    * @param uptime of this planner, by a monotonic clock
    */
-  public Outcome plan(Mode mode, BalanceState state, Survey survey, Instant at, Duration uptime) {
-    if (mode == Mode.OFF) {
+  public Outcome plan(BalanceMode mode, BalanceState state, PlannerInput survey, Instant at, Duration uptime) {
+    if (mode == BalanceMode.OFF) {
       return new Outcome(
           state.next(List.of(), state.decisions()), Set.of(), List.of(), List.of(), false);
     }
-    Round round = new Round(mode, survey, at, uptime.toMillis() / 1e3);
+    PlannerRun run = new PlannerRun(mode, survey, at, uptime.toMillis() / 1e3);
     List<SlowPart> slow =
-        Relief.next(slowParts.judge(state.slow(), round), slowParts.pressing(), state, round);
-    Set<Part> slowOnes = slow.stream().map(SlowPart::part).collect(Collectors.toSet());
-    List<Shift> shifts =
-        new ArrayList<>(moves.next(slowOnes, slowParts.pressing(), zones.note(round), round));
-    shifts.addAll(zones.next(slowOnes, shifts, round));
-    List<NeighbourLimit> limits = minimums.next(round);
+        LoadShedding.next(slowParts.detect(state.slow(), run), slowParts.pressing(), state, run);
+    Set<DiskOrServer> slowOnes = slow.stream().map(SlowPart::part).collect(Collectors.toSet());
+    List<ReplicaMove> shifts =
+        new ArrayList<>(moves.next(slowOnes, slowParts.pressing(), zones.note(run), run));
+    shifts.addAll(zones.next(slowOnes, shifts, run));
+    List<NeighbourLimit> limits = minimums.next(run);
     return new Outcome(
-        state.next(slow, log(state.decisions(), round)),
+        state.next(slow, log(state.decisions(), run)),
         slowParts.tests(),
         shifts,
         limits,
@@ -90,32 +90,32 @@ public final class DataPlanner {
     return minimums.unmet();
   }
 
-  private List<Decision> log(List<Decision> earlier, Round round) {
+  private List<PlannerDecision> log(List<PlannerDecision> earlier, PlannerRun run) {
     gainAt.keySet().retainAll(earlier);
-    Deque<Decision> all = new ArrayDeque<>();
-    earlier.forEach(decision -> all.add(withGain(decision, round)));
-    for (Decision decision : round.decisions) {
+    Deque<PlannerDecision> all = new ArrayDeque<>();
+    earlier.forEach(decision -> all.add(withGain(decision, run)));
+    for (PlannerDecision decision : run.decisions) {
       all.addFirst(decision);
       if (!decision.advice()) {
-        gainAt.put(decision, round.now + Round.PATIENCE_SECONDS);
+        gainAt.put(decision, run.now + PlannerRun.SETTLE_SECONDS);
       }
     }
     return all.stream().limit(DECISIONS_KEPT).toList();
   }
 
-  private Decision withGain(Decision decision, Round round) {
-    if (decision.lever() == Lever.MOVE && round.survey.isMoving()) {
-      gainAt.replace(decision, round.now + Round.PATIENCE_SECONDS);
+  private PlannerDecision withGain(PlannerDecision decision, PlannerRun run) {
+    if (decision.lever() == ActionKind.MOVE && run.survey.isMoving()) {
+      gainAt.replace(decision, run.now + PlannerRun.SETTLE_SECONDS);
     }
-    if (round.now < gainAt.getOrDefault(decision, Double.POSITIVE_INFINITY)) {
+    if (run.now < gainAt.getOrDefault(decision, Double.POSITIVE_INFINITY)) {
       return decision;
     }
-    Decision.Service now = round.survey.service(decision.volume());
-    if (decision.lever() == Lever.MOVE) {
+    PlannerDecision.HostPerformance now = run.survey.service(decision.volume());
+    if (decision.lever() == ActionKind.MOVE) {
       moves.noteGain(
           now.iops() > decision.before().iops()
               || now.waitMillis() < decision.before().waitMillis(),
-          round.now);
+          run.now);
     }
     return decision.withGain(now);
   }

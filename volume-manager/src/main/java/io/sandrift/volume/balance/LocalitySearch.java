@@ -1,9 +1,9 @@
 package io.sandrift.volume.balance;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.balance.Layout.Copy;
-import io.sandrift.volume.balance.Layout.Disk;
-import io.sandrift.volume.balance.Shift.Goal;
+import io.sandrift.volume.balance.PlannedLayout.Copy;
+import io.sandrift.volume.balance.PlannedLayout.Disk;
+import io.sandrift.volume.balance.ReplicaMove.Goal;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.placement.HomeServer;
@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 final class LocalitySearch {
 
   /** Batches are small, so that the home server's disks are measured again before they get more. */
-  private static final int MOST_SHIFTS = 16;
+  private static final int MAX_MOVES = 16;
 
   /** A new home server stays this far below the fill at which it would give copies away again. */
   private static final double MARGIN = 0.05;
@@ -33,38 +33,38 @@ final class LocalitySearch {
   /** Striping takes no further servers once the lineage has this many. */
   private static final int WIDTH = 6;
 
-  private record Held(Copy copy, Disk disk) {
+  private record PlacedReplica(Copy copy, Disk disk) {
     boolean leads() {
       return copy.load().replicas().get(0).equals(disk.server());
     }
   }
 
-  private final Layout layout;
+  private final PlannedLayout layout;
   private final MoveSearch search;
-  private final LateMoves late;
-  private final Growth growth;
-  private final List<Held> all = new ArrayList<>();
+  private final RecentReplicaMoves recentMoves;
+  private final DiskFillForecast growth;
+  private final List<PlacedReplica> all = new ArrayList<>();
 
   /** The copies of each partition, the preferred primary's first. */
-  private final Map<Integer, List<Held>> partitions = new TreeMap<>();
+  private final Map<Integer, List<PlacedReplica>> partitions = new TreeMap<>();
 
   // By server, after the moves so far.
   private final Map<ServerId, Integer> copies = new TreeMap<>();
   private final Map<ServerId, Integer> leads = new TreeMap<>();
 
   LocalitySearch(
-      VolumeId lineage, Layout layout, MoveSearch search, LateMoves late, Growth growth) {
+      VolumeId lineage, PlannedLayout layout, MoveSearch search, RecentReplicaMoves recentMoves, DiskFillForecast growth) {
     this.layout = layout;
     this.search = search;
-    this.late = late;
+    this.recentMoves = recentMoves;
     this.growth = growth;
     for (Disk disk : layout.disks) {
       disk.copies.stream()
           .filter(copy -> copy.load().lineage().equals(lineage))
-          .forEach(copy -> all.add(new Held(copy, disk)));
+          .forEach(copy -> all.add(new PlacedReplica(copy, disk)));
     }
     all.sort(Comparator.comparing(held -> !held.leads()));
-    for (Held held : all) {
+    for (PlacedReplica held : all) {
       partitions
           .computeIfAbsent(held.copy.load().partition(), first -> new ArrayList<>())
           .add(held);
@@ -74,7 +74,7 @@ final class LocalitySearch {
   }
 
   /** Whether all copies are in sync, and none has a better reason to move. */
-  boolean isAtRest() {
+  boolean isSettled() {
     return !all.isEmpty()
         && all.stream()
             .allMatch(
@@ -97,12 +97,12 @@ final class LocalitySearch {
         .allMatch(diskClass -> canHold(home, diskClass))) {
       return;
     }
-    for (List<Held> partition : partitions.values()) {
-      if (layout.shifts.size() < MOST_SHIFTS
+    for (List<PlacedReplica> partition : partitions.values()) {
+      if (layout.shifts.size() < MAX_MOVES
           && !partition.get(0).disk.server().equals(home)
           && !handOver(partition, home::equals)) {
         // The role moves with the primary's copy, but the zones may allow only another.
-        for (Held held : partition) {
+        for (PlacedReplica held : partition) {
           if (move(held, home::equals)) {
             break;
           }
@@ -127,7 +127,7 @@ final class LocalitySearch {
     long free = (long) capacity - disks.stream().mapToLong(disk -> disk.report.usedBytes()).sum();
     long missing = 0;
     long size = 0;
-    for (List<Held> partition : partitions.values()) {
+    for (List<PlacedReplica> partition : partitions.values()) {
       Copy copy = partition.get(0).copy;
       size += Math.max(copy.bytes(), copy.load().fullBytes());
       if (copy.load().replicas().contains(home)) {
@@ -138,11 +138,11 @@ final class LocalitySearch {
     }
     boolean lacksCopies = copies.getOrDefault(home, 0) < partitions.size();
     for (Disk disk : disks) {
-      boolean hasRoom =
+      boolean hasSpace =
           growth.expectedFill(disk, 0) + missing / capacity
                   <= search.fullestHomeServer(disk) - MARGIN
-              && HomeServer.hasRoom(free, size);
-      if (disk.busy() >= MoveSearch.HALF_BUSY || (lacksCopies && !hasRoom)) {
+              && HomeServer.hasFreeSpace(free, size);
+      if (disk.busy() >= MoveSearch.HALF_BUSY || (lacksCopies && !hasSpace)) {
         return false;
       }
     }
@@ -156,9 +156,9 @@ final class LocalitySearch {
     Predicate<ServerId> lacksCopies =
         server ->
             hasFewer(copies, server, home) && (copies.containsKey(server) || copies.size() < WIDTH);
-    for (List<Held> partition : partitions.values()) {
-      Held primary = partition.get(0);
-      if (layout.shifts.size() < MOST_SHIFTS
+    for (List<PlacedReplica> partition : partitions.values()) {
+      PlacedReplica primary = partition.get(0);
+      if (layout.shifts.size() < MAX_MOVES
           && primary.disk.server().equals(home)
           && layout.mayLeave(primary.copy, primary.disk)
           && !move(primary, lacksCopies.and(lacksLeads))) {
@@ -171,19 +171,19 @@ final class LocalitySearch {
     return counts.getOrDefault(server, 0) + 1 < counts.getOrDefault(than, 0);
   }
 
-  private boolean handOver(List<Held> partition, Predicate<ServerId> isWanted) {
+  private boolean handOver(List<PlacedReplica> partition, Predicate<ServerId> isWanted) {
     Optional<Disk> to =
         partition.stream()
-            .filter(held -> layout.mayLead(held.copy, held.disk))
-            .map(Held::disk)
+            .filter(held -> layout.mayBePrimary(held.copy, held.disk))
+            .map(PlacedReplica::disk)
             .filter(disk -> isWanted.test(disk.server()))
             .findFirst();
-    to.ifPresent(disk -> shift(partition.get(0), disk, Goal.LEAD));
+    to.ifPresent(disk -> planMove(partition.get(0), disk, Goal.LEAD));
     return to.isPresent();
   }
 
   /** Spreads the replicas evenly over the disks, since those of a thin volume don't show in the disks' fill yet. */
-  private boolean move(Held held, Predicate<ServerId> isWanted) {
+  private boolean move(PlacedReplica held, Predicate<ServerId> isWanted) {
     Optional<Disk> to =
         layout.disks.stream()
             .filter(disk -> isWanted.test(disk.server()) && suits(held, disk))
@@ -192,21 +192,21 @@ final class LocalitySearch {
                     disk ->
                         (1.0 + disk.arrivals + MoveSearch.siblings(held.copy, disk))
                             / disk.report.capacityBytes()));
-    to.ifPresent(disk -> shift(held, disk, Goal.LOCALITY));
+    to.ifPresent(disk -> planMove(held, disk, Goal.LOCALITY));
     return to.isPresent();
   }
 
-  private boolean suits(Held held, Disk to) {
+  private boolean suits(PlacedReplica held, Disk to) {
     return layout.mayLeave(held.copy, held.disk)
         && to.report.diskClass().equals(held.disk.report.diskClass())
         && to.busy() <= MoveSearch.OVERLOADED
-        && layout.mayLead(held.copy, to)
-        && late.allows(held.copy, held.disk, to)
-        && search.staysRoomy(held.copy, to)
+        && layout.mayBePrimary(held.copy, to)
+        && recentMoves.allows(held.copy, held.disk, to)
+        && search.keepsFreeSpace(held.copy, to)
         && layout.suits(held.copy, held.disk, to, Admission.BALANCE);
   }
 
-  private void shift(Held held, Disk to, Goal goal) {
+  private void planMove(PlacedReplica held, Disk to, Goal goal) {
     layout.shift(held.copy, held.disk, to, goal);
     if (held.leads()) {
       count(leads, held.disk, to);

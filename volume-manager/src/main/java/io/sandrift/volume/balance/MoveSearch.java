@@ -1,8 +1,8 @@
 package io.sandrift.volume.balance;
 
-import io.sandrift.volume.balance.Layout.Copy;
-import io.sandrift.volume.balance.Layout.Disk;
-import io.sandrift.volume.balance.Shift.Goal;
+import io.sandrift.volume.balance.PlannedLayout.Copy;
+import io.sandrift.volume.balance.PlannedLayout.Disk;
+import io.sandrift.volume.balance.ReplicaMove.Goal;
 import io.sandrift.volume.repartition.GreedySearch;
 import io.sandrift.volume.repartition.GreedySearch.Choice;
 import io.sandrift.volume.repartition.GreedySearch.Gain;
@@ -33,13 +33,13 @@ final class MoveSearch {
   private static final double EVEN = 0.10;
 
   /** A slow disk's replicas may fill other disks only up to this, or they would be moved straight back. */
-  private static final double ROOMY = FULL - EVEN;
+  private static final double MAX_DESTINATION_FILL = FULL - EVEN;
 
   /** A home server's disks may be this much fuller than the emptiest of their class. */
   private static final double HOME_SERVER_GAP = 0.3;
 
   /** Space is kept for a thin volume to grow to this many times its data, if its size allows that. */
-  private static final int MOST_GROWTH = 3;
+  private static final int MAX_GROWTH = 3;
 
   /** A slow disk takes about this share of its capacity in one batch, so that space is freed soon. */
   private static final double SLOW_BATCH = 0.05;
@@ -55,19 +55,19 @@ final class MoveSearch {
   private static final int TINY = 16;
   private static final int DESTINATIONS = 24;
 
-  private final Layout layout;
-  private final LateMoves late;
-  private final Growth growth;
-  private final SessionStays stays;
-  private final int most;
+  private final PlannedLayout layout;
+  private final RecentReplicaMoves recentMoves;
+  private final DiskFillForecast growth;
+  private final SessionLocality stays;
+  private final int maxMoves;
   private final Map<String, Double> emptiestAtFirst;
 
-  MoveSearch(Layout layout, LateMoves late, Growth growth, SessionStays stays, int most) {
+  MoveSearch(PlannedLayout layout, RecentReplicaMoves recentMoves, DiskFillForecast growth, SessionLocality stays, int maxMoves) {
     this.layout = layout;
-    this.late = late;
+    this.recentMoves = recentMoves;
     this.growth = growth;
     this.stays = stays;
-    this.most = most;
+    this.maxMoves = maxMoves;
     this.emptiestAtFirst = emptiest();
   }
 
@@ -80,7 +80,7 @@ final class MoveSearch {
         (copy, from, to) ->
             copy.heat() > 0
                     && to.busy() <= OVERLOADED
-                    && staysRoomy(copy, to)
+                    && keepsFreeSpace(copy, to)
                     && layout.suits(copy, from, to, Admission.BALANCE)
                 ? urgency(copy) + 1 / (1 + to.load(copy.heat())) / 1e6
                 : 0);
@@ -89,19 +89,19 @@ final class MoveSearch {
   /**
    * Whether a disk can take a copy, and still has free space once its volume and the others have grown.
    */
-  boolean staysRoomy(Copy copy, Disk to) {
+  boolean keepsFreeSpace(Copy copy, Disk to) {
     long more = to.leaving + copy.bytes();
-    if (growth.expectedFill(to, more) > ROOMY) {
+    if (growth.expectedFill(to, more) > MAX_DESTINATION_FILL) {
       return false;
     }
-    long each = Math.min(copy.load().fullBytes(), MOST_GROWTH * copy.bytes()) - copy.bytes();
+    long each = Math.min(copy.load().fullBytes(), MAX_GROWTH * copy.bytes()) - copy.bytes();
     return each <= 0 || to.fill(more + each * (1 + to.arrivals + siblings(copy, to))) <= FULL;
   }
 
   /** Up to this fill, a disk keeps the copies that its own server's sessions read. */
   double fullestHomeServer(Disk disk) {
     return Math.min(
-        ROOMY, emptiestAtFirst.getOrDefault(disk.report.diskClass(), 1.0) + HOME_SERVER_GAP);
+        MAX_DESTINATION_FILL, emptiestAtFirst.getOrDefault(disk.report.diskClass(), 1.0) + HOME_SERVER_GAP);
   }
 
   private boolean staysWithItsSession(Copy copy, Disk from, Disk to) {
@@ -122,7 +122,7 @@ final class MoveSearch {
   }
 
   /** Frees space on the disks that are filling up, by moving replicas to fast disks that keep enough free space, or else to slow ones. The layout must treat no disk as slow. */
-  void makeRoom(Predicate<Disk> isSlow) {
+  void freeUpSpace(Predicate<Disk> isSlow) {
     search(
         Goal.SPACE,
         isSlow.negate().and(disk -> growth.expectedFill(disk, 0) > FULL),
@@ -132,17 +132,17 @@ final class MoveSearch {
                         ? to.arriving < SLOW_BATCH * to.report.capacityBytes()
                         : growth.expectedFill(to, copy.bytes()) <= FULL)
                     && freesEnough(copy, from, to)
-                    && growth.expectedFill(from, 0) > ROOMY
+                    && growth.expectedFill(from, 0) > MAX_DESTINATION_FILL
                     && to.fill(copy.bytes()) <= from.fill(-copy.bytes())
                     && layout.suits(copy, from, to, Admission.toRelieve(from.fullness(0)))
-                ? (isSlow.test(to) ? 0 : 1) + (1 - to.fill(0)) * fitnessToMakeRoom(copy, from)
+                ? (isSlow.test(to) ? 0 : 1) + (1 - to.fill(0)) * fitnessToFreeSpace(copy, from)
                 : 0);
   }
 
   /**
    * From 0 to 1. A disk that hosts are filling gives a copy that they write; others an unused one.
    */
-  private double fitnessToMakeRoom(Copy copy, Disk from) {
+  private double fitnessToFreeSpace(Copy copy, Disk from) {
     if (growth.expectedFill(from, 0) <= FULL) {
       return 1 / (1 + copy.heat());
     }
@@ -154,7 +154,7 @@ final class MoveSearch {
   /** Space may undo another move, but not for a copy that is tiny beside the others. */
   private boolean freesEnough(Copy copy, Disk from, Disk to) {
     return copy.bytes() > 0
-        && (late.allows(copy, from, to)
+        && (recentMoves.allows(copy, from, to)
             || from.copies.stream().allMatch(other -> other.bytes() < TINY * copy.bytes()));
   }
 
@@ -216,7 +216,7 @@ final class MoveSearch {
             || (isSameClass
                 && !layout.areWeighted(from, to)
                 && !staysWithItsSession(copy, from, to)
-                && late.allows(copy, from, to)
+                && recentMoves.allows(copy, from, to)
                 && to.leaving == 0
                 && (isCalm || to.load(0) < from.load(0) || copy.heat() == 0));
     if (!mayMove
@@ -232,7 +232,7 @@ final class MoveSearch {
         + (isSameClass || copy.belongsOn(to) ? 8 : 0)
         + (evensHeat
             ? 2 + heatGain(copy, from, to) / (1 + heatGain(copy, from, to))
-            : fitnessToMakeRoom(copy, from) + evened);
+            : fitnessToFreeSpace(copy, from) + evened);
   }
 
   /**
@@ -259,7 +259,7 @@ final class MoveSearch {
         disk -> disk.load(0),
         (copy, from, to) ->
             evensHeat(copy, from, to)
-                    && late.allows(copy, from, to)
+                    && recentMoves.allows(copy, from, to)
                     && to.busy() <= OVERLOADED
                     && growth.expectedFill(to, to.leaving + copy.bytes())
                         <= Math.max(FULL, from.fill(-copy.bytes()))
@@ -284,16 +284,16 @@ final class MoveSearch {
   }
 
   /** Hands primary roles to the copies on disks that answer fewer reads. This copies nothing. */
-  void spreadLeads(Predicate<Disk> isHot) {
+  void spreadPrimaries(Predicate<Disk> isHot) {
     for (Disk from : layout.disks.stream().filter(isHot).toList()) {
       for (Copy copy : from.copies) {
-        if (copy.led() > 0 && layout.mayLeave(copy, from) && layout.shifts.size() < most) {
+        if (copy.led() > 0 && layout.mayLeave(copy, from) && layout.shifts.size() < maxMoves) {
           layout.holders(copy).stream()
               .filter(
                   to ->
                       to.takesCopies
                           && layout.isFree(copy, from, to)
-                          && layout.mayLead(copy, to)
+                          && layout.mayBePrimary(copy, to)
                           && (to.led + MARGIN * copy.led()) / to.speed < from.led / from.speed)
               .min(Comparator.comparingDouble(to -> to.led / to.speed))
               .ifPresent(to -> layout.shift(copy, from, to, Goal.LEAD));
@@ -308,10 +308,10 @@ final class MoveSearch {
 
     List<Disk> takers =
         new ArrayList<>(layout.disks.stream().filter(disk -> disk.takesCopies).toList());
-    GreedySearch.relieve(
+    GreedySearch.balance(
         layout.disks.stream().filter(isSource).toList(),
         order,
-        most - layout.shifts.size(),
+        maxMoves - layout.shifts.size(),
         from -> {
           takers.sort(order);
           Optional<Choice<Copy, Disk>> best =
@@ -335,7 +335,7 @@ final class MoveSearch {
   }
 
   /**
-   * A replica goes to another server if a disk there is nearly as good; see {@link Layout#batch}.
+   * A replica goes to another server if a disk there is nearly as good; see {@link PlannedLayout#batch}.
    */
   private Optional<Choice<Copy, Disk>> choose(
       Disk from, List<Disk> destinations, ToDoubleFunction<Disk> badness, Gain<Copy, Disk> gain) {

@@ -132,7 +132,7 @@ public record ServerReport(
    * @param copies its hottest and some others; empty unless the planner has asked for them
    */
   public record DiskLoad(
-      Part part,
+      DiskOrServer part,
       String diskClass,
       boolean works,
       boolean takesCopies,
@@ -209,7 +209,7 @@ public record ServerReport(
         List<PartitionEntry> partitions,
         @Nullable InZone zone) {
       Map<ServerId, Integer> leads =
-          locality == Locality.STRIPED ? Map.of() : HomeServer.leads(partitions);
+          locality == Locality.STRIPED ? Map.of() : HomeServer.primaryCounts(partitions);
       int all = partitions.size();
       return new Mount(
           sessions,

@@ -26,17 +26,17 @@ public final class HomeServer {
   private HomeServer() {}
 
   /** Whether a server has enough free space to be the home server of a volume of this full size. */
-  public static boolean hasRoom(long freeBytes, long sizeBytes) {
+  public static boolean hasFreeSpace(long freeBytes, long sizeBytes) {
     return sizeBytes <= freeBytes / VOLUMES_TO_FIT;
   }
 
   /** Empty for a striped volume. */
   public static Optional<ServerId> of(List<PartitionEntry> partitions) {
-    return of(leads(partitions), partitions.size());
+    return of(primaryCounts(partitions), partitions.size());
   }
 
-  public static Optional<ServerId> of(Map<ServerId, Integer> leads, int partitions) {
-    return leads.entrySet().stream()
+  public static Optional<ServerId> of(Map<ServerId, Integer> primaryCounts, int partitions) {
+    return primaryCounts.entrySet().stream()
         .filter(led -> 4 * led.getValue() > 3 * partitions)
         .map(Map.Entry::getKey)
         .findAny();
@@ -47,7 +47,7 @@ public final class HomeServer {
    * to have been gathered, or has one partition, is at one server only by chance, and may be meant
    * for many hosts.
    */
-  public static boolean drawsSessions(Locality locality, int partitions, Duration age) {
+  public static boolean attractsSessions(Locality locality, int partitions, Duration age) {
     return locality == Locality.LOCAL
         || (locality == Locality.AUTO && partitions > 1 && age.compareTo(LONG_STAY) >= 0);
   }
@@ -66,7 +66,7 @@ public final class HomeServer {
   }
 
   /** Of how many partitions each server is the preferred primary. */
-  public static Map<ServerId, Integer> leads(List<PartitionEntry> partitions) {
+  public static Map<ServerId, Integer> primaryCounts(List<PartitionEntry> partitions) {
     Map<ServerId, Integer> counts = new HashMap<>();
     partitions.forEach(entry -> counts.merge(entry.preferredPrimary(), 1, Integer::sum));
     return counts;

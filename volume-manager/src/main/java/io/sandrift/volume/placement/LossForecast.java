@@ -37,14 +37,14 @@ public final class LossForecast {
   public final Set<VolumeId> waiting = new HashSet<>();
 
   /** The lineages whose copies can't be rebuilt, for lack of space or of servers. */
-  public final Set<VolumeId> unmended = new HashSet<>();
+  public final Set<VolumeId> unrepairable = new HashSet<>();
 
   /** The bytes that would be copied to each server. */
   public final Map<ServerId, Long> arriving = new HashMap<>();
 
   private record Arrival(ServerId server, CopySize copy) {}
 
-  private final Topology servers;
+  private final PlacementTopology servers;
   private final ClusterSpace space;
   private final Ranking ranking;
 
@@ -52,7 +52,7 @@ public final class LossForecast {
    * @param servers after the loss
    * @param space after the loss; a server that isn't in it takes nothing
    */
-  public LossForecast(List<Stored> volumes, Topology servers, ClusterSpace space) {
+  public LossForecast(List<Stored> volumes, PlacementTopology servers, ClusterSpace space) {
     this.servers = servers.afterRemovals(space.servers().keySet());
     this.space = space;
     this.ranking = servers.ranking(space);
@@ -98,7 +98,7 @@ public final class LossForecast {
       }
     }
     if (entries.stream().anyMatch(entry -> lacksCopies(entry, volume)) || !fits) {
-      unmended.add(volume.spec.id());
+      unrepairable.add(volume.spec.id());
     }
   }
 
@@ -141,10 +141,10 @@ public final class LossForecast {
     }
     entries.set(partition, entry);
     while (entry.inSync().size() < wanted) {
-      Shares shares =
-          new Shares(new PartitionMap(volume.map.volume(), 0, entries), wanted, servers, space);
-      Situation situation =
-          new Situation(
+      ReplicaShares shares =
+          new ReplicaShares(new PartitionMap(volume.map.volume(), 0, entries), wanted, servers, space);
+      PartitionPlacementState situation =
+          new PartitionPlacementState(
               partition, entry, wanted, Set.of(), false, List.of(), Set.of(), Set.of(), copy);
       Optional<PlacementStep.Build> build =
           ReplicaPolicy.repair(situation, servers, shares, ranking);

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaPolicy {
 
-  private final Situation situation;
+  private final PartitionPlacementState situation;
   private final PartitionEntry entry;
-  private final Topology servers;
-  private final Shares shares;
+  private final PlacementTopology servers;
+  private final ReplicaShares shares;
   private final Ranking ranking;
 
   /** The plan's current move. */
@@ -44,7 +44,7 @@ public final class ReplicaPolicy {
 
   private final List<ServerId> target;
 
-  private ReplicaPolicy(Situation situation, Topology servers, Shares shares, Ranking ranking) {
+  private ReplicaPolicy(PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, Ranking ranking) {
     this.situation = situation;
     this.entry = situation.entry();
     this.servers = servers;
@@ -57,7 +57,7 @@ public final class ReplicaPolicy {
 
   /** Returns the primary's next action. */
   public static PlacementStep next(
-      Situation situation, Topology servers, Shares shares, Ranking ranking) {
+      PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, Ranking ranking) {
     ReplicaPolicy policy = new ReplicaPolicy(situation, servers, shares, ranking);
     return policy
         .arrange()
@@ -70,7 +70,7 @@ public final class ReplicaPolicy {
 
   /** Returns the replica that the primary makes next for one that is missing. */
   static Optional<PlacementStep.Build> repair(
-      Situation situation, Topology servers, Shares shares, Ranking ranking) {
+      PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, Ranking ranking) {
     return new ReplicaPolicy(situation, servers, shares, ranking).repair();
   }
 
@@ -135,16 +135,16 @@ public final class ReplicaPolicy {
   private boolean shouldLeadReturn() {
     ServerId preferred = target.get(0);
     return !preferred.equals(entry.primary())
-        && mayLead(preferred)
+        && mayBePrimary(preferred)
         && !isMovingOut(preferred)
         && !isSlow(preferred);
   }
 
   private Optional<ServerId> successor() {
-    return target.stream().filter(this::mayLead).min(Comparator.comparing(this::isSlow));
+    return target.stream().filter(this::mayBePrimary).min(Comparator.comparing(this::isSlow));
   }
 
-  private boolean mayLead(ServerId server) {
+  private boolean mayBePrimary(ServerId server) {
     return isInSync(server) && servers.isAvailable(server);
   }
 
@@ -186,17 +186,17 @@ public final class ReplicaPolicy {
   }
 
   private Optional<PlacementStep> spread() {
-    if (!isWhole() || !situation.moves().isEmpty() || servers.isOutage()) {
+    if (!areAllInSync() || !situation.moves().isEmpty() || servers.isOutage()) {
       return Optional.empty();
     }
     for (int place = target.size() - 1; place > 0; place--) {
       if (ranking.sharesZone(target.get(place), target)) {
         List<ServerId> elsewhere =
             candidates(null).stream().filter(id -> !ranking.sharesZone(id, target)).toList();
-        List<ServerId> roomy =
+        List<ServerId> withFreeSpace =
             elsewhere.stream().filter(id -> ranking.isRoomy(id, situation.size())).toList();
-        if (!roomy.isEmpty()) {
-          return Optional.of(new PlacementStep.Build(Cause.ZONE, roomy, place));
+        if (!withFreeSpace.isEmpty()) {
+          return Optional.of(new PlacementStep.Build(Cause.ZONE, withFreeSpace, place));
         }
         return elsewhere.isEmpty() ? Optional.empty() : Optional.of(new PlacementStep.Wait());
       }
@@ -241,14 +241,14 @@ public final class ReplicaPolicy {
   }
 
   private PlacementStep idle() {
-    return isWhole() && move.isEmpty() && !shouldLeadReturn()
+    return areAllInSync() && move.isEmpty() && !shouldLeadReturn()
         ? new PlacementStep.Rest()
         : new PlacementStep.Wait();
   }
 
   // ---- The state of a replica.
 
-  private boolean isWhole() {
+  private boolean areAllInSync() {
     return order.stream().allMatch(this::isInSync);
   }
 

@@ -23,11 +23,11 @@ public record ClusterFacts(List<ServerFacts> servers, List<VolumeFacts> volumes)
 
   /** The space of some of the live servers. */
   public ClusterSpace spaceOf(List<ServerFacts> some) {
-    Map<ServerId, Long> promised = new HashMap<>();
+    Map<ServerId, Long> provisioned = new HashMap<>();
     for (VolumeFacts volume : volumes) {
       for (PartitionFacts partition : volume.partitions()) {
         long bytes = volume.copyOf(partition).fullBytes();
-        partition.replicas().forEach(server -> promised.merge(server, bytes, Long::sum));
+        partition.replicas().forEach(server -> provisioned.merge(server, bytes, Long::sum));
       }
     }
     Map<ServerId, ClusterSpace.Server> space = new HashMap<>();
@@ -35,9 +35,9 @@ public record ClusterFacts(List<ServerFacts> servers, List<VolumeFacts> volumes)
       Fullness fullness =
           new Fullness(server.capacityBytes(), server.capacityBytes() - server.freeBytes());
       space.put(
-          server.id(), new ClusterSpace.Server(fullness, promised.getOrDefault(server.id(), 0L)));
+          server.id(), new ClusterSpace.Server(fullness, provisioned.getOrDefault(server.id(), 0L)));
     }
-    return new ClusterSpace(space, promised.values().stream().mapToLong(Long::longValue).sum());
+    return new ClusterSpace(space, provisioned.values().stream().mapToLong(Long::longValue).sum());
   }
 
   /** The live server of that id. */

@@ -24,7 +24,7 @@ public final class GreedySearch {
    * @param order the worst last; a move may change it
    * @param moveFrom makes one move, or returns false if that holder has none left
    */
-  public static <H> void relieve(
+  public static <H> void balance(
       Collection<H> holders, Comparator<H> order, int mostMoves, Predicate<H> moveFrom) {
     List<H> left = new ArrayList<>(holders);
     int moves = 0;

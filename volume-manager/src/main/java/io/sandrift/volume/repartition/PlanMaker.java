@@ -3,7 +3,7 @@ package io.sandrift.volume.repartition;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.repartition.Draft.Place;
+import io.sandrift.volume.repartition.PlanDraft.Place;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,19 +33,19 @@ public final class PlanMaker {
   /** Up to this many servers, no volume counts as narrow. */
   private static final int SMALL_CLUSTER = 12;
 
-  private final ClusterFacts standing;
+  private final ClusterFacts cluster;
   private final PlanRequest request;
-  private final Draft draft;
+  private final PlanDraft draft;
 
   /** The bytes of narrow volumes that servers give to joining ones. */
   private final Map<ServerId, Long> givenAway = new HashMap<>();
 
   private long leastBytes;
 
-  private PlanMaker(ClusterFacts standing, PlanRequest request) {
-    this.standing = standing;
+  private PlanMaker(ClusterFacts cluster, PlanRequest request) {
+    this.cluster = cluster;
     this.request = request;
-    this.draft = new Draft(standing, request);
+    this.draft = new PlanDraft(cluster, request);
   }
 
   /**
@@ -54,20 +54,20 @@ public final class PlanMaker {
    * @param bytesPerSecond the rate at which the plan would run, for weighing a move's cost; 0 or
    *     less when unknown
    */
-  public static Planning plan(ClusterFacts standing, PlanRequest request, double bytesPerSecond) {
-    return new PlanMaker(standing, request).plan(bytesPerSecond);
+  public static PlanResult plan(ClusterFacts cluster, PlanRequest request, double bytesPerSecond) {
+    return new PlanMaker(cluster, request).plan(bytesPerSecond);
   }
 
-  private Planning plan(double bytesPerSecond) {
+  private PlanResult plan(double bytesPerSecond) {
     Optional<String> refusal = check().or(this::removeServers);
     if (refusal.isPresent()) {
-      return new Planning.Refused(refusal.get());
+      return new PlanResult.Refused(refusal.get());
     }
     for (ServerId server : request.add().stream().sorted().toList()) {
       addServer(server);
     }
     RebalanceGoals goals =
-        new RebalanceGoals(draft, Pressures.after(standing, draft), bytesPerSecond);
+        new RebalanceGoals(draft, PressureForecast.after(cluster, draft), bytesPerSecond);
     switch (request.rebalance()) {
       case CAPACITY -> leastBytes += goals.evenSpace();
       case LOAD -> goals.evenLoad();
@@ -80,26 +80,26 @@ public final class PlanMaker {
       // plans.
       leastBytes = bytes;
     }
-    return new Planning.Planned(
+    return new PlanResult.Planned(
         new Plan(
             request.toString(),
             moves,
             leastBytes,
-            draft.effects(new Pressures(standing), Pressures.after(standing, draft))));
+            draft.effects(new PressureForecast(cluster), PressureForecast.after(cluster, draft))));
   }
 
   private Optional<String> check() {
     for (ServerId server : request.add()) {
-      if (standing.server(server).isEmpty()) {
+      if (cluster.server(server).isEmpty()) {
         return Optional.of(
             "server '" + server + "' is not alive; start it, then repeat" + alternatives());
       }
-      if (standing.server(server).get().isDraining()) {
+      if (cluster.server(server).get().isDraining()) {
         return Optional.of(drains(server));
       }
     }
     for (ServerId server : request.remove()) {
-      if (standing.server(server).isEmpty() && isIrreplaceable(server)) {
+      if (cluster.server(server).isEmpty() && isIrreplaceable(server)) {
         return Optional.of(
             "server '"
                 + server
@@ -107,12 +107,12 @@ public final class PlanMaker {
                 + " again, then repeat; if its data directory is lost for good, start it anew with"
                 + " store.replaces");
       }
-      if (standing.server(server).isEmpty() && !isKnown(server)) {
+      if (cluster.server(server).isEmpty() && !isKnown(server)) {
         return Optional.of("there is no server '" + server + "'" + alternatives());
       }
     }
     for (VolumeName volume : request.volumes()) {
-      if (standing.volumes().stream().noneMatch(known -> known.name().equals(volume))) {
+      if (cluster.volumes().stream().noneMatch(known -> known.name().equals(volume))) {
         return Optional.of("there is no volume '" + volume + "'");
       }
     }
@@ -134,9 +134,9 @@ public final class PlanMaker {
   }
 
   private String alternatives() {
-    return standing.servers().isEmpty()
+    return cluster.servers().isEmpty()
         ? ""
-        : standing.servers().stream()
+        : cluster.servers().stream()
             .map(server -> server.id().value())
             .sorted()
             .collect(Collectors.joining(", ", " (alive: ", ")"));
@@ -144,7 +144,7 @@ public final class PlanMaker {
 
   /** Whether the server holds partitions of any volume, even of a volume outside the plan. */
   private boolean isKnown(ServerId server) {
-    return standing.volumes().stream()
+    return cluster.volumes().stream()
         .flatMap(volume -> volume.partitions().stream())
         .anyMatch(partition -> partition.isAt(server));
   }
@@ -153,32 +153,32 @@ public final class PlanMaker {
   private boolean isIrreplaceable(ServerId server) {
     return IntStream.range(0, draft.volumes())
         .filter(draft::mayMove)
-        .mapToObj(standing.volumes()::get)
+        .mapToObj(cluster.volumes()::get)
         .flatMap(volume -> volume.partitions().stream())
         .anyMatch(
-            partition -> partition.isAt(server) && standing.server(partition.owner()).isEmpty());
+            partition -> partition.isAt(server) && cluster.server(partition.owner()).isEmpty());
   }
 
   // ---- Servers that leave.
 
   private Optional<String> removeServers() {
-    List<Place> homeless = new ArrayList<>();
+    List<Place> displaced = new ArrayList<>();
     for (ServerId server : request.remove()) {
-      homeless.addAll(draft.movable(server));
+      displaced.addAll(draft.movable(server));
     }
     // The largest first, as they are the hardest to place.
-    homeless.sort(
+    displaced.sort(
         Comparator.comparingLong(draft::bytes)
             .reversed()
             .thenComparingInt(Place::volume)
             .thenComparingInt(Place::partition)
             .thenComparingInt(Place::copy));
-    long bytes = draft.bytesOf(homeless);
+    long bytes = draft.bytesOf(displaced);
     List<ServerFacts> before = draft.staying();
     record Part(int volume, ServerId server) {}
     Map<Part, ServerId> successors = new HashMap<>();
     List<Place> stuck = new ArrayList<>();
-    for (Place place : homeless) {
+    for (Place place : displaced) {
       Part part = new Part(place.volume(), draft.owner(place));
       if (before.stream().noneMatch(server -> draft.isFree(place, server.id()))) {
         return Optional.of(tooFewServers(place, before.size()));
@@ -186,7 +186,7 @@ public final class PlanMaker {
       Map<ServerId, Double> wants = new HashMap<>();
       before.stream()
           .filter(server -> draft.fits(place, server.id()))
-          .forEach(server -> wants.put(server.id(), want(place.volume(), server)));
+          .forEach(server -> wants.put(server.id(), missingShare(place.volume(), server)));
       if (wants.isEmpty()) {
         stuck.add(place);
         continue;
@@ -195,11 +195,11 @@ public final class PlanMaker {
       byShare.sort(
           Comparator.<ServerId, Boolean>comparing(id -> !id.equals(successors.get(part)))
               .thenComparingDouble(id -> -wants.getOrDefault(id, 0.0))
-              .thenComparingLong(id -> -draft.room(id))
+              .thenComparingLong(id -> -draft.freeSpace(id))
               .thenComparing(Comparator.naturalOrder()));
       Comparator<ServerId> byClass =
           Comparator.<ServerId, Boolean>comparing(id -> !draft.hasClass(place, id))
-              .thenComparing(id -> !draft.hasSpareRoom(place, id));
+              .thenComparing(id -> !draft.hasSpareSpace(place, id));
       ServerId best = draft.rank(place, byShare, byClass).get(0);
       draft.move(place, best);
       if (isNarrow(place.volume())) {
@@ -207,25 +207,25 @@ public final class PlanMaker {
       }
     }
     if (!stuck.isEmpty()) {
-      return Optional.of(noRoom(bytes, stuck, before));
+      return Optional.of(noSpaceMessage(bytes, stuck, before));
     }
     leastBytes += bytes;
     return Optional.empty();
   }
 
   private boolean isNarrow(int volume) {
-    int servers = standing.servers().size();
+    int servers = cluster.servers().size();
     return servers > SMALL_CLUSTER && 2 * draft.origins(volume).size() < servers;
   }
 
   /** How many of the volume's partitions a server lacks to reach its share. */
-  private double want(int volume, ServerFacts server) {
+  private double missingShare(int volume, ServerFacts server) {
     return draft.share(server.id()) * draft.copies(volume).size()
         - draft.owned(volume, server.id()).size();
   }
 
   private String tooFewServers(Place stuck, int left) {
-    VolumeName volume = standing.volumes().get(stuck.volume()).name();
+    VolumeName volume = cluster.volumes().get(stuck.volume()).name();
     int replicas = draft.partition(stuck).replicas().size();
     if (replicas <= left) {
       return "copies of volume '" + volume + "' are being moved or dropped; repeat after that";
@@ -243,7 +243,7 @@ public final class PlanMaker {
         + "'";
   }
 
-  private String noRoom(long bytes, List<Place> all, List<ServerFacts> servers) {
+  private String noSpaceMessage(long bytes, List<Place> all, List<ServerFacts> servers) {
     Place stuck = all.get(0);
     return "the plan doesn't fit: "
         + new ByteSize(bytes)
@@ -253,14 +253,14 @@ public final class PlanMaker {
                 server ->
                     server.id()
                         + " has room for "
-                        + new ByteSize(server.roomBytes())
+                        + new ByteSize(server.usableBytes())
                         + " of "
                         + new ByteSize(server.capacityBytes()))
             .collect(Collectors.joining(", "))
         + "; none could take partition "
         + stuck.partition()
         + " of volume '"
-        + standing.volumes().get(stuck.volume()).name()
+        + cluster.volumes().get(stuck.volume()).name()
         + "' ("
         + new ByteSize(draft.bytes(stuck))
         + ") any more. Room is missing for "
@@ -276,7 +276,7 @@ public final class PlanMaker {
     long moved = 0;
     double carried = 0;
     for (int volume = 0; volume < draft.volumes(); volume++) {
-      if (!draft.mayMove(volume) || standing.volumes().get(volume).withoutClass().contains(id)) {
+      if (!draft.mayMove(volume) || cluster.volumes().get(volume).withoutClass().contains(id)) {
         continue;
       }
       List<Place> has = draft.owned(volume, id);
@@ -291,7 +291,7 @@ public final class PlanMaker {
         long bytes = draft.bytesOf(part);
         if (part.size() <= carried + 1e-9
             && bytes <= least - moved
-            && bytes <= draft.spareRoom(volume, id)) {
+            && bytes <= draft.spareSpace(volume, id)) {
           for (Place place : part) {
             givenAway.merge(draft.owner(place), draft.bytes(place), Long::sum);
             draft.move(place, id);
@@ -319,15 +319,15 @@ public final class PlanMaker {
   private List<Place> wholePart(int volume, ServerId to) {
     return draft.origins(volume).stream()
         .filter(server -> !request.add().contains(server))
-        .sorted(Comparator.comparingLong(this::roomAfterPlan))
+        .sorted(Comparator.comparingLong(this::freeSpaceAfterPlan))
         .map(server -> draft.owned(volume, server))
         .filter(part -> !part.isEmpty() && part.stream().allMatch(place -> draft.suits(place, to)))
         .findFirst()
         .orElse(List.of());
   }
 
-  private long roomAfterPlan(ServerId server) {
-    return draft.room(server) + givenAway.getOrDefault(server, 0L);
+  private long freeSpaceAfterPlan(ServerId server) {
+    return draft.freeSpace(server) + givenAway.getOrDefault(server, 0L);
   }
 
   /**
@@ -338,8 +338,8 @@ public final class PlanMaker {
     List<ServerFacts> donors =
         draft.staying().stream()
             .filter(server -> !request.add().contains(server.id()))
-            .filter(server -> want(volume, server) < 0)
-            .sorted(Comparator.comparingDouble(server -> want(volume, server)))
+            .filter(server -> missingShare(volume, server) < 0)
+            .sorted(Comparator.comparingDouble(server -> missingShare(volume, server)))
             .toList();
     boolean lacksLeads = lacksLeads(volume, to);
     for (ServerFacts donor : donors) {
@@ -364,7 +364,7 @@ public final class PlanMaker {
   private boolean lacksLeads(int volume, ServerId server) {
     List<Place> owned = draft.owned(volume, server);
     long leads = owned.stream().filter(place -> place.copy() == 0).count();
-    long partitions = standing.volumes().get(volume).partitions().size();
+    long partitions = cluster.volumes().get(volume).partitions().size();
     return leads * draft.copies(volume).size() <= owned.size() * partitions;
   }
 }

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class PlanReader {
 
   /** More moves than fit into ZooKeeper, where a running plan is kept. */
-  static final int MOST_MOVES = 100_000;
+  static final int MAX_MOVES = 100_000;
 
   /** The most servers for which a plan lists its effects. */
-  static final int MOST_SERVERS = 10_000;
+  static final int MAX_SERVERS = 10_000;
 
   private final JsonParser parser;
   private final Map<String, VolumeName> volumes = new HashMap<>();
@@ -51,8 +51,8 @@ final class PlanReader {
               }
               case "purpose" -> purpose = text();
               case "leastBytes" -> leastBytes = number(0);
-              case "moves" -> moves = list("moves", MOST_MOVES, this::move);
-              case "servers" -> effects = list("servers", MOST_SERVERS, this::effect);
+              case "moves" -> moves = list("moves", MAX_MOVES, this::move);
+              case "servers" -> effects = list("servers", MAX_SERVERS, this::effect);
               default -> parser.skipChildren();
             }
           });

@@ -111,7 +111,7 @@ public final class PlanRecords implements AutoCloseable {
           makeRoot();
           Stat stat = new Stat();
           byte[] counted = zookeeper.getData().storingStatIn(stat).forPath(ROOT);
-          Optional<PlanRecord> other = inTheWayOf(plan);
+          Optional<PlanRecord> other = conflictingWith(plan);
           if (other.isPresent()) {
             return new Beginning.Busy(other.get());
           }
@@ -139,7 +139,7 @@ public final class PlanRecords implements AutoCloseable {
   }
 
   /** A plan that isn't over, and moves one of the same volumes. */
-  public Optional<PlanRecord> inTheWayOf(Plan plan) {
+  public Optional<PlanRecord> conflictingWith(Plan plan) {
     Set<VolumeId> volumes = plan.moves().stream().map(Move::volumeId).collect(Collectors.toSet());
     return list().stream()
         .filter(record -> !record.state().isOver())

@@ -1,7 +1,7 @@
 package io.sandrift.volume.repartition;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.repartition.Draft.Place;
+import io.sandrift.volume.repartition.PlanDraft.Place;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ final class RebalanceGoals {
   /** Load is moved off a server while its pressure is at least this many times the mean. */
   private static final double IMBALANCE = 1.15;
 
-  private static final double LEAST_GAIN = 0.01;
+  private static final double MIN_GAIN = 0.01;
 
   /** For how long the present load is trusted to last. */
   private static final double HORIZON_SECONDS = 600;
@@ -28,7 +28,7 @@ final class RebalanceGoals {
   private static final double COPYING = 0.4;
 
   private static final double DEFAULT_BYTES_PER_SECOND = 50e6;
-  private static final int MOST_EXCHANGES = 256;
+  private static final int MAX_EXCHANGES = 256;
 
   /** How many destinations, hot partitions and cold partitions are tried for one exchange. */
   private static final int CANDIDATES = 32;
@@ -36,15 +36,15 @@ final class RebalanceGoals {
   /** A hot partition leaves its server, and a colder one may take its place. */
   private record Exchange(Place hot, @Nullable Place cold) {}
 
-  private final Draft draft;
-  private final Pressures pressures;
+  private final PlanDraft draft;
+  private final PressureForecast pressures;
   private final double bytesPerSecond;
   private final List<ServerId> servers;
 
   /**
    * @param pressures those that the draft leads to so far
    */
-  RebalanceGoals(Draft draft, Pressures pressures, double bytesPerSecond) {
+  RebalanceGoals(PlanDraft draft, PressureForecast pressures, double bytesPerSecond) {
     this.draft = draft;
     this.pressures = pressures;
     this.bytesPerSecond = bytesPerSecond > 0 ? bytesPerSecond : DEFAULT_BYTES_PER_SECOND;
@@ -65,7 +65,7 @@ final class RebalanceGoals {
     }
     double least = excess.values().stream().mapToDouble(bytes -> Math.max(0, bytes)).sum();
     Comparator<ServerId> order = Comparator.comparingDouble(id -> excess.getOrDefault(id, 0.0));
-    GreedySearch.relieve(
+    GreedySearch.balance(
         servers,
         order,
         Integer.MAX_VALUE,
@@ -96,16 +96,16 @@ final class RebalanceGoals {
   /** Lowers the highest pressures, as far as that repays the copying. */
   void evenLoad() {
     Comparator<ServerId> order = Comparator.comparingDouble(pressures::of);
-    GreedySearch.relieve(
+    GreedySearch.balance(
         servers,
         order,
-        MOST_EXCHANGES,
+        MAX_EXCHANGES,
         from ->
-            isPressed(from)
+            isOverloaded(from)
                 && betterThan(from, order).limit(CANDIDATES).anyMatch(to -> exchange(from, to)));
   }
 
-  private boolean isPressed(ServerId server) {
+  private boolean isOverloaded(ServerId server) {
     return pressures.of(server) >= LOW
         && pressures.of(server)
             >= IMBALANCE * servers.stream().mapToDouble(pressures::of).average().orElse(0);
@@ -141,7 +141,7 @@ final class RebalanceGoals {
     double gain =
         Math.min(load(step.hot, from) - load(step.cold, from), pressures.of(from) - there);
     long bytes = draft.bytes(step.hot) + (step.cold == null ? 0 : draft.bytes(step.cold));
-    return gain >= LEAST_GAIN && gain * HORIZON_SECONDS > COPYING * bytes / bytesPerSecond
+    return gain >= MIN_GAIN && gain * HORIZON_SECONDS > COPYING * bytes / bytesPerSecond
         ? gain
         : 0;
   }
@@ -152,7 +152,7 @@ final class RebalanceGoals {
 
   private void move(@Nullable Place copy, ServerId to) {
     if (copy != null) {
-      pressures.shift(draft.partition(copy), draft.owner(copy), to);
+      pressures.transferLoad(draft.partition(copy), draft.owner(copy), to);
       draft.move(copy, to);
     }
   }

@@ -38,7 +38,7 @@ public record ServerFacts(
   }
 
   /** The bytes a plan may add to the server, which leaves the hosts their reserve. */
-  public long roomBytes() {
+  public long usableBytes() {
     return Math.max(0, freeBytes - Level.RESERVE.headroom(capacityBytes));
   }
 }

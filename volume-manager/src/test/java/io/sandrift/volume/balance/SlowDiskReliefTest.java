@@ -3,7 +3,7 @@ package io.sandrift.volume.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.json.Json;
-import io.sandrift.volume.balance.Decision.Lever;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** What becomes of the copies on a slow disk. */
 @Tag("D2")
 class SlowDiskReliefTest {
-  private final ThreeDisks cluster = new ThreeDisks();
+  private final PlannerHarness cluster = new PlannerHarness();
 
   @Test
   void copiesAreReplacedTheMostWrittenFirstAndNoneIsSetAside() {
@@ -21,7 +21,7 @@ class SlowDiskReliefTest {
 
     cluster.run(40);
 
-    assertThat(cluster.underWay)
+    assertThat(cluster.inFlight)
         .extracting(shift -> shift.copy().partition())
         .containsExactly(1, 3, 0, 2);
     assertThat(cluster.named().standing()).isEqualTo(Standing.AVOIDED);
@@ -42,11 +42,11 @@ class SlowDiskReliefTest {
 
     cluster.slow.isDisturbed = true;
     cluster.run(60);
-    assertThat(cluster.underWay).isEmpty();
+    assertThat(cluster.inFlight).isEmpty();
 
     cluster.slow.isDisturbed = false;
     cluster.run(60);
-    assertThat(cluster.underWay).isNotEmpty();
+    assertThat(cluster.inFlight).isNotEmpty();
   }
 
   @Test
@@ -54,8 +54,8 @@ class SlowDiskReliefTest {
     setAside();
 
     assertThat(cluster.aside()).containsExactly(0);
-    assertThat(cluster.named().standingOf(ThreeDisks.VOLUME, 0)).isEqualTo(Standing.ASIDE);
-    assertThat(cluster.named().standingOf(ThreeDisks.VOLUME, 1)).isEqualTo(Standing.AVOIDED);
+    assertThat(cluster.named().standingOf(PlannerHarness.VOLUME, 0)).isEqualTo(Standing.ASIDE);
+    assertThat(cluster.named().standingOf(PlannerHarness.VOLUME, 1)).isEqualTo(Standing.AVOIDED);
   }
 
   @Test
@@ -67,7 +67,7 @@ class SlowDiskReliefTest {
     cluster.run(40);
 
     assertThat(cluster.aside()).containsExactly(0);
-    assertThat(cluster.state.canSpareACopyBeside(1)).as("after a second fault").isFalse();
+    assertThat(cluster.state.allowsAsideWith(1)).as("after a second fault").isFalse();
   }
 
   @Test
@@ -85,7 +85,7 @@ class SlowDiskReliefTest {
   void aCopyIsBackOnceItsMoveIsBrokenOff() {
     setAside();
 
-    cluster.underWay.clear();
+    cluster.inFlight.clear();
     cluster.run(2);
 
     assertThat(cluster.aside()).isEmpty();
@@ -121,7 +121,7 @@ class SlowDiskReliefTest {
     cluster.state = Json.readStored(stored.getBytes(StandardCharsets.UTF_8), 1, BalanceState.class);
 
     assertThat(cluster.state.allowsAside()).isFalse();
-    assertThat(cluster.named().standingOf(ThreeDisks.VOLUME, 0)).isEqualTo(Standing.AVOIDED);
+    assertThat(cluster.named().standingOf(PlannerHarness.VOLUME, 0)).isEqualTo(Standing.AVOIDED);
   }
 
   @Test
@@ -131,7 +131,7 @@ class SlowDiskReliefTest {
 
     cluster.run(600);
 
-    assertThat(cluster.levers()).containsExactly(Lever.AVOID);
+    assertThat(cluster.levers()).containsExactly(ActionKind.AVOID);
   }
 
   @Test
@@ -171,7 +171,7 @@ class SlowDiskReliefTest {
       cluster.run(2);
     }
 
-    assertThat(cluster.underWay).extracting(Shift::to).containsExactly(cluster.disks.get(3).part);
+    assertThat(cluster.inFlight).extracting(ReplicaMove::to).containsExactly(cluster.disks.get(3).part);
   }
 
   @Test
@@ -182,7 +182,7 @@ class SlowDiskReliefTest {
 
     cluster.run(60);
 
-    assertThat(cluster.levers()).containsExactly(Lever.AVOID);
+    assertThat(cluster.levers()).containsExactly(ActionKind.AVOID);
   }
 
   @Test
@@ -195,7 +195,7 @@ class SlowDiskReliefTest {
 
     cluster.run(60);
 
-    assertThat(cluster.levers()).contains(Lever.AVOID).doesNotContain(Lever.MOVE);
+    assertThat(cluster.levers()).contains(ActionKind.AVOID).doesNotContain(ActionKind.MOVE);
   }
 
   @Test
@@ -208,7 +208,7 @@ class SlowDiskReliefTest {
       cluster.run(2);
     }
 
-    assertThat(cluster.levers()).contains(Lever.AVOID).doesNotContain(Lever.MOVE);
+    assertThat(cluster.levers()).contains(ActionKind.AVOID).doesNotContain(ActionKind.MOVE);
   }
 
   @Test
@@ -221,14 +221,14 @@ class SlowDiskReliefTest {
     cluster.run(6);
 
     assertThat(cluster.state.slow()).hasSize(1);
-    assertThat(cluster.underWay).extracting(Shift::to).containsExactly(cluster.slow.part);
+    assertThat(cluster.inFlight).extracting(ReplicaMove::to).containsExactly(cluster.slow.part);
   }
 
   @Test
   void aDiskThatGaveAVolumesCopiesAwayGetsNoneBackForEvenness() {
     addTwoCopies(10, 5);
     cluster.run(40);
-    cluster.underWay.clear();
+    cluster.inFlight.clear();
     cluster.slow.copies.clear();
     cluster.disks.get(1).copies.clear();
     cluster.partition(1, 0, 10, 1, 2);
@@ -239,7 +239,7 @@ class SlowDiskReliefTest {
     cluster.run(600);
 
     assertThat(cluster.state.slow()).isEmpty();
-    assertThat(cluster.underWay).isEqualTo(List.of());
+    assertThat(cluster.inFlight).isEqualTo(List.of());
   }
 
   private void setAside() {

@@ -32,7 +32,7 @@ class SlowServersTest {
   void aServerThatOthersWaitForIsSlowIfItsLinkCarriesLittle() {
     assertThat(slowAfterAMinute(Set.of("a", "b"), 10e6))
         .extracting(SlowPart::part)
-        .containsExactly(Part.of(C));
+        .containsExactly(DiskOrServer.of(C));
   }
 
   @Test
@@ -105,12 +105,12 @@ class SlowServersTest {
       }
       DataPlanner.Outcome outcome =
           planner.plan(
-              Mode.FULL,
+              BalanceMode.FULL,
               state,
-              new Survey(reports, Map.of(), Set.of(), false),
+              new PlannerInput(reports, Map.of(), Set.of(), false),
               Instant.EPOCH,
               Duration.ofSeconds(second));
-      for (Part part : outcome.tests()) {
+      for (DiskOrServer part : outcome.tests()) {
         testedAt.put(part.server(), second);
       }
       state = outcome.state();

@@ -32,7 +32,7 @@ class HomeServerTest {
   @Test
   void aLocalVolumeHasAllPrimariesAtOneServerAndTheRestEvenlyStriped() {
     List<PartitionEntry> entries = place(1, 12, 100);
-    assertThat(HomeServer.leads(entries)).hasSize(1);
+    assertThat(HomeServer.primaryCounts(entries)).hasSize(1);
     assertThat(
             entries.stream()
                 .collect(Collectors.groupingBy(entry -> entry.replicas().get(1)))
@@ -78,19 +78,19 @@ class HomeServerTest {
 
   @Test
   void aYoungAutoVolumeAttractsNoSessions() {
-    assertThat(HomeServer.drawsSessions(Locality.AUTO, 64, Duration.ZERO)).isFalse();
-    assertThat(HomeServer.drawsSessions(Locality.AUTO, 64, HomeServer.LONG_STAY)).isTrue();
+    assertThat(HomeServer.attractsSessions(Locality.AUTO, 64, Duration.ZERO)).isFalse();
+    assertThat(HomeServer.attractsSessions(Locality.AUTO, 64, HomeServer.LONG_STAY)).isTrue();
   }
 
   @Test
   void anAutoVolumeOfOnePartitionDrawsNoSessions() {
-    assertThat(HomeServer.drawsSessions(Locality.AUTO, 1, HomeServer.LONG_STAY)).isFalse();
+    assertThat(HomeServer.attractsSessions(Locality.AUTO, 1, HomeServer.LONG_STAY)).isFalse();
   }
 
   @Test
   void onlyAVolumeThatAsksAndIsNotSharedAttractsSessions() {
     assertThat(Locality.values())
-        .filteredOn(each -> HomeServer.drawsSessions(each, 64, Duration.ofDays(1)))
+        .filteredOn(each -> HomeServer.attractsSessions(each, 64, Duration.ofDays(1)))
         .containsExactlyInAnyOrder(Locality.LOCAL, Locality.AUTO);
   }
 
@@ -123,7 +123,7 @@ class HomeServerTest {
             1,
             "",
             Locality.LOCAL);
-    return new Candidates(weights, true, Set.of(), new ClassSpace(free), ClusterSpace.UNKNOWN)
+    return new PlacementCandidates(weights, true, Set.of(), new FreeSpaceByClass(free), ClusterSpace.UNKNOWN)
         .place(volume, 2, zones);
   }
 

@@ -42,7 +42,7 @@ class LossForecastTest {
             space);
 
     assertThat(forecast.arriving.keySet()).containsExactlyElementsOf(ids(heir));
-    assertThat(forecast.unmended).hasSize(heir.isEmpty() ? 1 : 0);
+    assertThat(forecast.unrepairable).hasSize(heir.isEmpty() ? 1 : 0);
   }
 
   private static ClusterSpace.Server empty(long capacity) {

@@ -25,7 +25,7 @@ final class ModelPartition {
 
   static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));
 
-  final Map<ServerId, Topology.Site> sites = new TreeMap<>();
+  final Map<ServerId, PlacementTopology.Site> sites = new TreeMap<>();
   final Set<ServerId> away = new HashSet<>();
   final Set<ServerId> draining = new HashSet<>();
   final Set<ServerId> removed = new HashSet<>();
@@ -40,7 +40,7 @@ final class ModelPartition {
    */
   ModelPartition(String zones, int wanted, String replicas, String inSync) {
     for (int i = 0; i < zones.length(); i++) {
-      sites.put(id('a' + i), new Topology.Site(zones.substring(i, i + 1), 1));
+      sites.put(id('a' + i), new PlacementTopology.Site(zones.substring(i, i + 1), 1));
     }
     this.wanted = wanted;
     this.entry = new PartitionEntry(1, ids(replicas), ids(inSync));
@@ -58,19 +58,19 @@ final class ModelPartition {
     moves = List.of(new Move(new VolumeName("v"), VOLUME, 0, from, to, 1));
   }
 
-  Topology servers() {
-    Map<ServerId, Topology.Site> present = new HashMap<>(sites);
+  PlacementTopology servers() {
+    Map<ServerId, PlacementTopology.Site> present = new HashMap<>(sites);
     present.keySet().removeAll(away);
-    return new Topology(present, away, draining, removed);
+    return new PlacementTopology(present, away, draining, removed);
   }
 
   /** Takes one step; false if there is none. */
   boolean step() {
     PlacementStep step =
         ReplicaPolicy.next(
-            new Situation(0, entry, wanted, overdue, isSteady, moves),
+            new PartitionPlacementState(0, entry, wanted, overdue, isSteady, moves),
             servers(),
-            new Shares(
+            new ReplicaShares(
                 new PartitionMap(VOLUME, 0, List.of(entry)),
                 wanted,
                 servers(),

@@ -88,19 +88,19 @@ class ReplicaPolicyPropertiesTest {
         draw -> {
           long seed = draw.seed();
           Map<ServerId, Double> weights = new HashMap<>();
-          Map<ServerId, Topology.Site> sites = new HashMap<>();
+          Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
           IntStream.range(0, 6).forEach(i -> weights.put(id('a' + i), 1.0 + i % 2));
-          weights.forEach((server, weight) -> sites.put(server, new Topology.Site("", weight)));
-          Topology servers = new Topology(sites, Set.of(), Set.of(), Set.of());
+          weights.forEach((server, weight) -> sites.put(server, new PlacementTopology.Site("", weight)));
+          PlacementTopology servers = new PlacementTopology(sites, Set.of(), Set.of(), Set.of());
           VolumeId volume = new VolumeId(new UUID(seed, 0));
           List<ServerId> copies =
               new ArrayList<>(new RendezvousPlacement(weights).place(volume, 2700));
           PartitionMap map =
               new PartitionMap(
                   volume, 0, copies.stream().map(List::of).map(PartitionEntry::first).toList());
-          Shares shares = new Shares(map, 2, servers, ClusterSpace.UNKNOWN);
+          ReplicaShares shares = new ReplicaShares(map, 2, servers, ClusterSpace.UNKNOWN);
           for (int p = 0; p < map.size(); p++) {
-            Situation situation = new Situation(p, map.entry(p), 2, Set.of(), true, List.of());
+            PartitionPlacementState situation = new PartitionPlacementState(p, map.entry(p), 2, Set.of(), true, List.of());
             copies.add(
                 ((PlacementStep.Build)
                         ReplicaPolicy.next(

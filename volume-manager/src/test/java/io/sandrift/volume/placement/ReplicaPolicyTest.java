@@ -108,7 +108,7 @@ class ReplicaPolicyTest {
   }
 
   @Test
-  void aMoveGoesOnAfterATakeover() {
+  void aMoveContinuesAfterATakeover() {
     ModelPartition partition = new ModelPartition("xxxx", 2, "dba", "b");
     partition.away.add(id('a'));
     partition.plan(id('a'), id('d'));

@@ -39,12 +39,12 @@ class SlowReplicasTest {
   }
 
   private static PlacementStep next(PartitionEntry entry, Set<ServerId> slow) {
-    Topology.Site site = new Topology.Site("", 1);
-    Topology servers = new Topology(Map.of(A, site, B, site), Set.of(), Set.of(), Set.of());
+    PlacementTopology.Site site = new PlacementTopology.Site("", 1);
+    PlacementTopology servers = new PlacementTopology(Map.of(A, site, B, site), Set.of(), Set.of(), Set.of());
     return ReplicaPolicy.next(
-        new Situation(0, entry, 2, Set.of(), true, List.of(), slow, Set.of(), CopySize.EMPTY),
+        new PartitionPlacementState(0, entry, 2, Set.of(), true, List.of(), slow, Set.of(), CopySize.EMPTY),
         servers,
-        new Shares(
+        new ReplicaShares(
             new PartitionMap(VolumeId.random(), 0, List.of(entry)),
             2,
             servers,

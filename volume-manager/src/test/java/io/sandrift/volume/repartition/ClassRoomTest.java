@@ -40,8 +40,8 @@ class ClassRoomTest {
                     Set.of(),
                     0)));
 
-    Planning planning = PlanMaker.plan(standing, rebalancing(Rebalance.CAPACITY), 0);
+    PlanResult planning = PlanMaker.plan(standing, rebalancing(Rebalance.CAPACITY), 0);
 
-    assertThat(((Planning.Planned) planning).plan().moves()).hasSize(moves);
+    assertThat(((PlanResult.Planned) planning).plan().moves()).hasSize(moves);
   }
 }

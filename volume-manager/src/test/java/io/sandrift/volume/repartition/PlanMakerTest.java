@@ -158,7 +158,7 @@ class PlanMakerTest {
                 case 2 -> rebalancing(Rebalance.CAPACITY);
                 default -> rebalancing(Rebalance.LOAD);
               };
-          if (!(PlanMaker.plan(standing, request, 1e8) instanceof Planning.Planned planned)) {
+          if (!(PlanMaker.plan(standing, request, 1e8) instanceof PlanResult.Planned planned)) {
             return;
           }
           Map<ServerId, Long> arriving = new HashMap<>();
@@ -170,7 +170,7 @@ class PlanMakerTest {
               (server, bytes) ->
                   assertThat(bytes)
                       .as("to %s, seed %d", server, seed)
-                      .isLessThanOrEqualTo(standing.server(server).orElseThrow().roomBytes()));
+                      .isLessThanOrEqualTo(standing.server(server).orElseThrow().usableBytes()));
         });
   }
 
@@ -268,10 +268,10 @@ class PlanMakerTest {
                     List.of(
                         single(servers.get(0).id(), 20 * GIB, 0),
                         single(servers.get(1).id(), GIB, 0)))));
-    Planning planning = PlanMaker.plan(standing, PlanRequest.removing(servers.get(0).id()), 0);
+    PlanResult planning = PlanMaker.plan(standing, PlanRequest.removing(servers.get(0).id()), 0);
     assertThat(planning)
         .isInstanceOfSatisfying(
-            Planning.Refused.class,
+            PlanResult.Refused.class,
             refused ->
                 assertThat(refused.reason())
                     .contains("doesn't fit", "20GiB", "s1 has room for", "'db'"));
@@ -284,7 +284,7 @@ class PlanMakerTest {
         new ClusterFacts(
             servers(1, GIB), List.of(volume("v", List.of(single(new ServerId("s0"), 0, 0)))));
     assertThat(PlanMaker.plan(standing, PlanRequest.removing(new ServerId("s0")), 0))
-        .isInstanceOf(Planning.Refused.class);
+        .isInstanceOf(PlanResult.Refused.class);
   }
 
   @Test
@@ -295,7 +295,7 @@ class PlanMakerTest {
             servers(2, GIB), List.of(volume("v", List.of(single(new ServerId("dead"), 0, 0)))));
     assertThat(PlanMaker.plan(standing, PlanRequest.removing(new ServerId("dead")), 0))
         .isInstanceOfSatisfying(
-            Planning.Refused.class,
+            PlanResult.Refused.class,
             refused -> assertThat(refused.reason()).contains("'dead' is not alive"));
   }
 
@@ -364,10 +364,10 @@ class PlanMakerTest {
                         single(hot, 500 * GIB, 900),
                         single(cold, GIB, 0)))));
     PlanRequest request = rebalancing(Rebalance.LOAD);
-    Planning slow = PlanMaker.plan(standing, request, 1e6);
-    assertThat(((Planning.Planned) slow).plan().moves()).isEmpty();
-    Planning fast = PlanMaker.plan(standing, request, 1e12);
-    assertThat(((Planning.Planned) fast).plan().moves()).isNotEmpty();
+    PlanResult slow = PlanMaker.plan(standing, request, 1e6);
+    assertThat(((PlanResult.Planned) slow).plan().moves()).isEmpty();
+    PlanResult fast = PlanMaker.plan(standing, request, 1e12);
+    assertThat(((PlanResult.Planned) fast).plan().moves()).isNotEmpty();
   }
 
   @Test
@@ -398,7 +398,7 @@ class PlanMakerTest {
 
     assertThat(PlanMaker.plan(standing, PlanRequest.adding(NEW), 0))
         .isInstanceOfSatisfying(
-            Planning.Refused.class,
+            PlanResult.Refused.class,
             refused -> assertThat(refused.reason()).contains("sandrift server undrain new"));
     assertThat(planned(standing, PlanRequest.removing(servers.get(0).id())).moves())
         .hasSize(4)
@@ -452,9 +452,9 @@ class PlanMakerTest {
   // ---- Standings.
 
   private static Plan planned(ClusterFacts standing, PlanRequest request) {
-    Planning planning = PlanMaker.plan(standing, request, 100e6);
-    assertThat(planning).isInstanceOf(Planning.Planned.class);
-    return ((Planning.Planned) planning).plan();
+    PlanResult planning = PlanMaker.plan(standing, request, 100e6);
+    assertThat(planning).isInstanceOf(PlanResult.Planned.class);
+    return ((PlanResult.Planned) planning).plan();
   }
 
   private static long partitionsOf(ClusterFacts standing, ServerId server) {

@@ -43,13 +43,13 @@ class ReplicaPlansTest {
   }
 
   @Test
-  void aReplacementThatIsUnderWayIsWaitedFor() {
+  void aReplacementThatIsInFlightIsWaitedFor() {
     assertThat(moves(plan("xx", removing("z"), "abz"))).containsExactly("0 z>b");
   }
 
   @Test
   void tooFewServersForTheReplicasAreRefusedWithARemedy() {
-    assertThat(((Planning.Refused) plan("xy", removing("a"), "ab")).reason())
+    assertThat(((PlanResult.Refused) plan("xy", removing("a"), "ab")).reason())
         .contains("has 2 copies", "only 1 server", "'sandrift volume replicas v 1'");
   }
 
@@ -81,7 +81,7 @@ class ReplicaPlansTest {
    * @param zones the zone of each server that is alive, from server a on
    * @param partitions the servers of each
    */
-  private static Planning plan(String zones, PlanRequest request, String... partitions) {
+  private static PlanResult plan(String zones, PlanRequest request, String... partitions) {
     List<ServerFacts> servers = new ArrayList<>();
     for (int i = 0; i < zones.length(); i++) {
       ServerId id = new ServerId(Character.toString('a' + i));
@@ -110,11 +110,11 @@ class ReplicaPlansTest {
     return letters.chars().mapToObj(Character::toString).map(ServerId::new).toList();
   }
 
-  private static Plan planned(Planning planning) {
-    return ((Planning.Planned) planning).plan();
+  private static Plan planned(PlanResult planning) {
+    return ((PlanResult.Planned) planning).plan();
   }
 
-  private static List<String> moves(Planning planning) {
+  private static List<String> moves(PlanResult planning) {
     return planned(planning).moves().stream()
         .map(move -> move.partition() + " " + move.from() + ">" + move.to())
         .toList();

@@ -5,7 +5,7 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.node.member.AddressMoves;
 import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.member.Site;
@@ -83,7 +83,7 @@ record AddressChange(
   }
 
   private void check() throws IOException, SettingsException {
-    List<String> known = local.directory.seats().stream().map(Seat::address).toList();
+    List<String> known = local.directory.seats().stream().map(QuorumMember::address).toList();
     requireOwn(wanted.machine().address(), "--address or --moved");
     wanted.hostAddresses().forEach(each -> requireOwn(each, "--host-address"));
     requireOwn(wanted.adminAddress(), "--admin-address");

@@ -3,7 +3,7 @@ package io.sandrift.deploy.machine;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.node.member.AddressMoves;
 import io.sandrift.server.node.member.MachineKeys;
 import io.sandrift.server.node.member.Secrets;
@@ -59,7 +59,7 @@ final class Founding {
       local.keys.renewIfDue(state);
       directory.setMemberDataAside();
       AddressMoves.forget(directory);
-      directory.saveSeats(List.of(new Seat(self.number(), self.address(), true)));
+      directory.saveSeats(List.of(new QuorumMember(self.number(), self.address(), true)));
       if (!self.witness()) {
         embedded.retire(directory);
         embedded.copyTo(directory);

@@ -5,7 +5,7 @@ import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.iscsi.access.PassSalt;
@@ -131,7 +131,7 @@ final class RotateKeysCommand implements Runnable {
           ensemble.roster().machines().stream()
               .filter(
                   each -> {
-                    Presence presence = ensemble.running().get(each.number());
+                    MemberStatus presence = ensemble.running().get(each.number());
                     return presence == null || !presence.keyStep().equals(step.mark());
                   })
               .map(Machine::name)

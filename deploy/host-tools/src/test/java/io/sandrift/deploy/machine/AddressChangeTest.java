@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.server.node.member.AddressMoves;
 import java.util.List;
@@ -38,7 +38,7 @@ class AddressChangeTest {
             new Roster(4, List.of(SELF, UP, DOWN), List.of()),
             List.of(),
             1,
-            Map.of(UP.number(), new Presence(true, 0, "")));
+            Map.of(UP.number(), new MemberStatus(true, 0, "")));
     AddressChange.requireMovable(
         ensemble, upgraded, new AddressMoves(Map.of(moved.address(), "10.0.0.1")), SELF);
   }

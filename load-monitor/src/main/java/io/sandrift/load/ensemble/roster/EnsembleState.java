@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
  * @param running the members that run, by number
  */
 public record EnsembleState(
-    Roster roster, List<Seat> seats, long version, Map<Integer, Presence> running) {
+    Roster roster, List<QuorumMember> seats, long version, Map<Integer, MemberStatus> running) {
 
   public Set<Integer> voters() {
-    return seats.stream().filter(Seat::voter).map(Seat::number).collect(Collectors.toSet());
+    return seats.stream().filter(QuorumMember::voter).map(QuorumMember::number).collect(Collectors.toSet());
   }
 
   public boolean votes(Machine machine) {
@@ -30,12 +30,12 @@ public record EnsembleState(
   }
 
   public boolean leads(Machine machine) {
-    Presence presence = running.get(machine.number());
+    MemberStatus presence = running.get(machine.number());
     return presence != null && presence.leader();
   }
 
   /** The members in the order in which a server tries them, witnesses first. When its site is cut off from the leader, each member at the other site would cost it seconds. */
-  public List<Seat> witnessesFirst() {
+  public List<QuorumMember> witnessesFirst() {
     List<Integer> witnesses =
         roster.machines().stream().filter(Machine::witness).map(Machine::number).toList();
     return seats.stream()

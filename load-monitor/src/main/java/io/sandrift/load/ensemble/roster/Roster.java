@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 /** The list of the machines that belong to the cluster, and of the tokens with which others may join. Both are in one znode, so that a token admits exactly one machine. */
 public record Roster(int nextNumber, List<Machine> machines, List<Invitation> invitations) {
 
-  static final int MOST_INVITATIONS = 1000;
+  static final int MAX_INVITATIONS = 1000;
 
   /** How long an expired token can be told from an unknown one. */
-  private static final Duration REMEMBERED = Duration.ofDays(7);
+  private static final Duration EXPIRED_TOKEN_RETENTION = Duration.ofDays(7);
 
   private static final String NEW_TOKEN = "; make a new one with 'sandrift cluster token'";
 
@@ -50,12 +50,12 @@ public record Roster(int nextNumber, List<Machine> machines, List<Invitation> in
     }
     Stream<Invitation> kept =
         invitations.stream()
-            .filter(each -> each.endMillis() > now.minus(REMEMBERED).toEpochMilli());
+            .filter(each -> each.endMillis() > now.minus(EXPIRED_TOKEN_RETENTION).toEpochMilli());
     return new Roster(
         nextNumber,
         machines,
         Stream.concat(Stream.of(new Invitation(hash, end.toEpochMilli(), "")), kept)
-            .limit(MOST_INVITATIONS)
+            .limit(MAX_INVITATIONS)
             .toList());
   }
 

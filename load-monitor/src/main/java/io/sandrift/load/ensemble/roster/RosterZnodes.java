@@ -42,7 +42,7 @@ public final class RosterZnodes {
 
   /** Returns empty for an ensemble that Sandrift doesn't run. */
   public Optional<EnsembleState> read() {
-    return table.read(ROSTER).map(roster -> asking(() -> stateWith(roster)));
+    return table.read(ROSTER).map(roster -> callZooKeeper(() -> stateWith(roster)));
   }
 
   private EnsembleState stateWith(Roster roster) throws Exception {
@@ -54,20 +54,20 @@ public final class RosterZnodes {
             .mapToLong(line -> Long.parseLong(line.substring("version=".length()), 16))
             .findFirst()
             .orElse(0);
-    Map<Integer, Presence> running = new HashMap<>();
+    Map<Integer, MemberStatus> running = new HashMap<>();
     for (Machine machine : roster.machines()) {
       try {
         byte[] data = zookeeper.getData().forPath(RUNNING + "/" + machine.number());
-        running.put(machine.number(), Json.readStored(data, FORMAT, Presence.class));
+        running.put(machine.number(), Json.readStored(data, FORMAT, MemberStatus.class));
       } catch (KeeperException.NoNodeException e) {
         // The member is down.
       }
     }
-    return new EnsembleState(roster, Seat.parse(configuration), version, running);
+    return new EnsembleState(roster, QuorumMember.parse(configuration), version, running);
   }
 
   /** Creates the roster, unless there is one. */
-  public void found(Machine founder) {
+  public void createRoster(Machine founder) {
     table.create(ROSTER, Roster.of(founder));
   }
 
@@ -79,10 +79,10 @@ public final class RosterZnodes {
   }
 
   /** Shows a member as running, for as long as this session lasts. */
-  public void announce(int number, Presence presence) {
+  public void announce(int number, MemberStatus presence) {
     String path = RUNNING + "/" + number;
     byte[] data = Json.stored(FORMAT, presence);
-    asking(
+    callZooKeeper(
         () -> {
           try {
             Stat stat = new Stat();
@@ -107,7 +107,7 @@ public final class RosterZnodes {
 
   /** Shows a member as down. One that runs announces itself again within a second. */
   public void withdraw(int number) {
-    asking(() -> zookeeper.delete().quietly().forPath(RUNNING + "/" + number));
+    callZooKeeper(() -> zookeeper.delete().quietly().forPath(RUNNING + "/" + number));
   }
 
   /**
@@ -116,13 +116,13 @@ public final class RosterZnodes {
    *
    * @return false if it has changed since that version, or the new voters don't follow yet
    */
-  public boolean reconfigure(List<Seat> seats, long version) {
-    return asking(
+  public boolean reconfigure(List<QuorumMember> seats, long version) {
+    return callZooKeeper(
         () -> {
           try {
             zookeeper
                 .reconfig()
-                .withNewMembers(seats.stream().map(Seat::line).toList())
+                .withNewMembers(seats.stream().map(QuorumMember::line).toList())
                 .fromConfig(version)
                 .forEnsemble();
             return true;
@@ -134,7 +134,7 @@ public final class RosterZnodes {
         });
   }
 
-  private static <T> T asking(Callable<T> request) {
+  private static <T> T callZooKeeper(Callable<T> request) {
     try {
       return request.call();
     } catch (Exception e) {

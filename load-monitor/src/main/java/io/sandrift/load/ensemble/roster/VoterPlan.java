@@ -22,22 +22,22 @@ public final class VoterPlan {
    *
    * @param lost the members that have been down for so long that they should be replaced
    */
-  public static Optional<List<Seat>> next(EnsembleState state, Set<Integer> lost) {
+  public static Optional<List<QuorumMember>> next(EnsembleState state, Set<Integer> lost) {
     Set<Integer> wanted = wantedVoters(state, lost);
     if (wanted.isEmpty()) {
       return Optional.empty();
     }
-    List<Seat> withoutPromoted =
+    List<QuorumMember> withoutPromoted =
         state.seats().stream()
             .filter(seat -> seat.voter() || !wanted.contains(seat.number()))
             .toList();
     if (withoutPromoted.size() < state.seats().size()) {
       return Optional.of(withoutPromoted);
     }
-    List<Seat> seats =
+    List<QuorumMember> seats =
         state.roster().machines().stream()
-            .map(each -> new Seat(each.number(), each.address(), wanted.contains(each.number())))
-            .sorted(Comparator.comparingInt(Seat::number))
+            .map(each -> new QuorumMember(each.number(), each.address(), wanted.contains(each.number())))
+            .sorted(Comparator.comparingInt(QuorumMember::number))
             .toList();
     return seats.equals(state.seats()) ? Optional.empty() : Optional.of(seats);
   }
@@ -77,7 +77,7 @@ public final class VoterPlan {
       boolean areThreeSafe =
           three.stream().allMatch(state::runs)
               || (hasMajority(state, three) && staying.stream().filter(state::votes).count() <= 3);
-      if (!outlastsAnyZone(chosen) && outlastsAnyZone(three) && areThreeSafe) {
+      if (!survivesAnyZoneLoss(chosen) && survivesAnyZoneLoss(three) && areThreeSafe) {
         return numbers(three);
       }
       if (hasMajority(state, chosen)) {
@@ -91,7 +91,7 @@ public final class VoterPlan {
     return voters.stream().filter(state::runs).count() * 2 > voters.size();
   }
 
-  private static boolean outlastsAnyZone(List<Machine> voters) {
+  private static boolean survivesAnyZoneLoss(List<Machine> voters) {
     return zoneSizes(voters).stream().allMatch(votes -> votes * 2 < voters.size());
   }
 

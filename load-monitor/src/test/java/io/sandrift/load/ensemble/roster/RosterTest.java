@@ -103,12 +103,12 @@ class RosterTest {
   @Test
   void theNumberOfTokensIsLimited() {
     Roster roster = invited;
-    for (int i = 0; i < Roster.MOST_INVITATIONS; i++) {
+    for (int i = 0; i < Roster.MAX_INVITATIONS; i++) {
       roster = roster.invite("token" + i, END, NOW);
     }
 
     assertThat(roster.invitations())
-        .hasSize(Roster.MOST_INVITATIONS)
+        .hasSize(Roster.MAX_INVITATIONS)
         .noneMatch(each -> each.hash().equals("one"));
   }
 }

@@ -48,8 +48,8 @@ class VoterPlanTest {
   })
   void votersAreChosen(String rule, String before, String after) {
     List<Machine> machines = new ArrayList<>();
-    List<Seat> seats = new ArrayList<>();
-    Map<Integer, Presence> running = new HashMap<>();
+    List<QuorumMember> seats = new ArrayList<>();
+    Map<Integer, MemberStatus> running = new HashMap<>();
     Set<Integer> lost = new HashSet<>();
     for (String word : before.split(" ")) {
       int number = machines.size() + 1;
@@ -63,9 +63,9 @@ class VoterPlanTest {
               false,
               "",
               word.contains("-")));
-      seats.add(new Seat(number, address, word.matches("[Vv].*")));
+      seats.add(new QuorumMember(number, address, word.matches("[Vv].*")));
       if (Character.isUpperCase(word.charAt(0))) {
-        running.put(number, new Presence(false, 0, ""));
+        running.put(number, new MemberStatus(false, 0, ""));
       }
       if (word.contains("!")) {
         lost.add(number);
@@ -74,11 +74,11 @@ class VoterPlanTest {
     EnsembleState state = new EnsembleState(new Roster(99, machines, List.of()), seats, 1, running);
 
     for (int step = 0; step < 2; step++) {
-      List<Seat> next = VoterPlan.next(state, lost).orElse(state.seats());
+      List<QuorumMember> next = VoterPlan.next(state, lost).orElse(state.seats());
       // ZooKeeper would refuse to promote an observer directly.
       assertThat(state.seats())
           .filteredOn(seat -> !seat.voter())
-          .noneMatch(seat -> next.contains(new Seat(seat.number(), seat.address(), true)));
+          .noneMatch(seat -> next.contains(new QuorumMember(seat.number(), seat.address(), true)));
       state = new EnsembleState(state.roster(), next, 1, running);
     }
 
@@ -95,7 +95,7 @@ class VoterPlanTest {
         seed -> {
           Random random = new Random(seed);
           List<Machine> machines = new ArrayList<>(List.of(machine(1, random)));
-          List<Seat> seats = List.of(new Seat(1, machines.get(0).address(), true));
+          List<QuorumMember> seats = List.of(new QuorumMember(1, machines.get(0).address(), true));
           for (int number = 2; number < 30; number++) {
             int index = random.nextInt(machines.size());
             if (machines.size() < 2 || random.nextInt(9) >= machines.size()) {
@@ -122,9 +122,9 @@ class VoterPlanTest {
     return new Machine(number, "m" + number, "192.0.2." + number, zone, false, "", false);
   }
 
-  private static EnsembleState planned(List<Machine> machines, List<Seat> seats) {
-    Map<Integer, Presence> running = new HashMap<>();
-    machines.forEach(each -> running.put(each.number(), new Presence(false, 0, "")));
+  private static EnsembleState planned(List<Machine> machines, List<QuorumMember> seats) {
+    Map<Integer, MemberStatus> running = new HashMap<>();
+    machines.forEach(each -> running.put(each.number(), new MemberStatus(false, 0, "")));
     Roster roster = new Roster(99, List.copyOf(machines), List.of());
     EnsembleState state = new EnsembleState(roster, seats, 1, running);
     for (int step = 0; step < 2; step++) {
@@ -138,10 +138,10 @@ class VoterPlanTest {
 
   @Test
   void aConfigurationIsReadAsItWasWritten() {
-    List<Seat> seats =
-        List.of(new Seat(1, "192.0.2.11", true), new Seat(2, "2001:db8:0:0:0:0:0:2", false));
+    List<QuorumMember> seats =
+        List.of(new QuorumMember(1, "192.0.2.11", true), new QuorumMember(2, "2001:db8:0:0:0:0:0:2", false));
 
-    assertThat(Seat.parse(seats.get(1).line() + "\n" + seats.get(0).line() + "\nversion=100000002"))
+    assertThat(QuorumMember.parse(seats.get(1).line() + "\n" + seats.get(0).line() + "\nversion=100000002"))
         .isEqualTo(seats);
   }
 
@@ -149,12 +149,12 @@ class VoterPlanTest {
   @CsvSource({"2, ''", "3, has no failover", "4, ''", "5, only one machine may fail", "6, ''"})
   void aRemovalNamesTheSafetyThatItCosts(int count, String cost) {
     List<Machine> machines = new ArrayList<>();
-    List<Seat> seats = new ArrayList<>();
-    Map<Integer, Presence> running = new HashMap<>();
+    List<QuorumMember> seats = new ArrayList<>();
+    Map<Integer, MemberStatus> running = new HashMap<>();
     for (int number = 1; number <= count; number++) {
       machines.add(new Machine(number, "m" + number, "192.0.2." + number, "", false, "", false));
-      seats.add(new Seat(number, "192.0.2." + number, number <= VoterPlan.votersAmong(count)));
-      running.put(number, new Presence(false, 0, ""));
+      seats.add(new QuorumMember(number, "192.0.2." + number, number <= VoterPlan.votersAmong(count)));
+      running.put(number, new MemberStatus(false, 0, ""));
     }
     EnsembleState state = new EnsembleState(new Roster(99, machines, List.of()), seats, 1, running);
 

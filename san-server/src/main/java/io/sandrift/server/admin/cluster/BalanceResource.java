@@ -11,7 +11,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.balance.DataBalancer;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import java.util.Map;
 
 /**
@@ -45,9 +45,9 @@ public final class BalanceResource implements AdminResource {
   private void set(Exchange exchange) {
     JsonNode before = view(table.mode(), table.state().allowsAside());
     RequestBody body = exchange.body("mode", ALLOW_ASIDE);
-    Mode mode = Problem.checked(422, () -> Mode.parse(body.text("mode")));
+    BalanceMode mode = Problem.checked(422, () -> BalanceMode.parse(body.text("mode")));
     boolean allowsAside = body.bool(ALLOW_ASIDE, false);
-    if (allowsAside && mode != Mode.FULL) {
+    if (allowsAside && mode != BalanceMode.FULL) {
       throw new Problem(
           422, "mode " + mode + " sets no copies aside; choose full, or leave out --allow-aside");
     }
@@ -56,7 +56,7 @@ public final class BalanceResource implements AdminResource {
     status(exchange);
   }
 
-  private static JsonNode view(Mode mode, boolean allowsAside) {
+  private static JsonNode view(BalanceMode mode, boolean allowsAside) {
     return Json.MAPPER.valueToTree(Map.of("mode", mode, ALLOW_ASIDE, allowsAside));
   }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
@@ -72,7 +72,7 @@ public final class EnsembleResource implements AdminResource {
           "ZooKeeper needs machine %s: while that is off, logins, failovers and changes wait"
               .formatted(machine.name()));
     }
-    Presence presence = state.running().get(machine.number());
+    MemberStatus presence = state.running().get(machine.number());
     if (presence != null) {
       view.put("certificateEnd", Instant.ofEpochMilli(presence.certificateEndMillis()).toString());
     }

@@ -25,7 +25,7 @@ import io.sandrift.volume.repartition.PlanJson;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanState;
-import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.Rebalance;
 import java.util.HashSet;
 import java.util.Locale;
@@ -76,11 +76,11 @@ public final class RepartitionResource implements AdminResource {
   }
 
   private Plan made(PlanRequest request) {
-    Planning planning = repartitioner.plan(request);
-    if (planning instanceof Planning.Refused refused) {
+    PlanResult planning = repartitioner.plan(request);
+    if (planning instanceof PlanResult.Refused refused) {
       throw new Problem(409, "plan-refused", refused.reason());
     }
-    return ((Planning.Planned) planning).plan();
+    return ((PlanResult.Planned) planning).plan();
   }
 
   private ObjectNode planView(Plan plan) {

@@ -13,7 +13,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.RemovalWords;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
-import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,15 +112,15 @@ public final class ServerRemoval implements OperationSource {
   private boolean moveAway(ServerId server, long bytesPerSecond, String by) {
     repartitioner.stopPlanner(); // it may be moving copies to this server
     PlanRequest request = PlanRequest.removing(server);
-    Planning planning =
+    PlanResult planning =
         planDespiteTrash(
             () -> repartitioner.plan(request),
             () -> repartitioner.planWithoutTrash(request),
             () -> trash.fitWithout(server, gone.running(), distribution::isRemoved));
-    if (planning instanceof Planning.Refused refused) {
+    if (planning instanceof PlanResult.Refused refused) {
       throw new Problem(409, "plan-refused", refused.reason());
     }
-    var plan = ((Planning.Planned) planning).plan();
+    var plan = ((PlanResult.Planned) planning).plan();
     if (plan.moves().isEmpty()) {
       return false;
     }
@@ -132,19 +132,19 @@ public final class ServerRemoval implements OperationSource {
   }
 
   /** If only volumes in the trash prevent a plan, lowers their replica count and plans again. Purging them is left to the user. */
-  static Planning planDespiteTrash(
-      Supplier<Planning> plan, Supplier<Planning> planWithoutTrash, Runnable fitTrash) {
-    Planning planning = plan.get();
-    if (planning instanceof Planning.Planned) {
+  static PlanResult planDespiteTrash(
+      Supplier<PlanResult> plan, Supplier<PlanResult> planWithoutTrash, Runnable fitTrash) {
+    PlanResult planning = plan.get();
+    if (planning instanceof PlanResult.Planned) {
       return planning;
     }
-    if (planWithoutTrash.get() instanceof Planning.Refused refused) {
+    if (planWithoutTrash.get() instanceof PlanResult.Refused refused) {
       return refused;
     }
     fitTrash.run();
     planning = plan.get();
-    return planning instanceof Planning.Refused refused
-        ? new Planning.Refused(
+    return planning instanceof PlanResult.Refused refused
+        ? new PlanResult.Refused(
             "deleted volumes are in the way ("
                 + refused.reason()
                 + "); see 'sandrift trash list', and restore them or run 'sandrift trash empty'")

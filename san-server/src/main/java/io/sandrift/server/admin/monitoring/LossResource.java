@@ -19,7 +19,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.placement.LossForecast;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.PartitionFacts;
 import io.sandrift.volume.repartition.ServerFacts;
@@ -45,7 +45,7 @@ public final class LossResource implements AdminResource {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final Supplier<ClusterFacts> survey;
-  private final Supplier<Topology> topology;
+  private final Supplier<PlacementTopology> topology;
   private final CatalogMirror mirror;
   private final DiskService disks;
   private final PeerQuestions peers;
@@ -55,7 +55,7 @@ public final class LossResource implements AdminResource {
    */
   public LossResource(
       Supplier<ClusterFacts> survey,
-      Supplier<Topology> topology,
+      Supplier<PlacementTopology> topology,
       CatalogMirror mirror,
       DiskService disks,
       PeerQuestions peers) {
@@ -74,7 +74,7 @@ public final class LossResource implements AdminResource {
 
   private void show(Exchange exchange) {
     String part = exchange.path("part").strip();
-    Topology before = topology.get();
+    PlacementTopology before = topology.get();
     String[] names = part.split(":", 2);
     boolean isDisk = names.length == 2 && knows(before, names[0]);
     // A server stops without its data directory.
@@ -85,7 +85,7 @@ public final class LossResource implements AdminResource {
     Set<ServerId> lost = diskless == null ? named(before, isDisk ? names[0] : part) : Set.of();
 
     ClusterFacts facts = survey.get();
-    Topology after = before.without(lost);
+    PlacementTopology after = before.without(lost);
     List<ServerFacts> left =
         facts.servers().stream().filter(its -> after.isPresent(its.id())).toList();
     ClusterSpace space = facts.spaceOf(left);
@@ -120,12 +120,12 @@ public final class LossResource implements AdminResource {
     exchange.answer(answer.set("lostServers", Views.names(new TreeSet<>(after.away()))));
   }
 
-  private static boolean knows(Topology servers, String name) {
+  private static boolean knows(PlacementTopology servers, String name) {
     return servers.all().stream().anyMatch(id -> id.value().equals(name));
   }
 
   /** A server, or else the servers of a zone. */
-  private static Set<ServerId> named(Topology servers, String name) {
+  private static Set<ServerId> named(PlacementTopology servers, String name) {
     if (knows(servers, name)) {
       return Set.of(new ServerId(name));
     }
@@ -192,7 +192,7 @@ public final class LossResource implements AdminResource {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     view.set("stopped", names(forecast.stopped));
     view.set("writesWait", names(forecast.waiting));
-    view.set("notRebuilt", names(forecast.unmended));
+    view.set("notRebuilt", names(forecast.unrepairable));
     view.put("copiedBytes", forecast.arriving.values().stream().mapToLong(Long::longValue).sum());
     ArrayNode servers = view.putArray("servers");
     new TreeMap<>(space.servers())

@@ -1,6 +1,6 @@
 package io.sandrift.server.admin.query;
 
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.server.distribution.TransferException;
@@ -19,7 +19,7 @@ public final class DistributionCalls {
    * Only a backstop. The calls behind a query have timeouts of a few seconds, which grow while
    * either server is short of processor time, and this one must not end before them.
    */
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5).multipliedBy(Stretch.MAX);
+  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5).multipliedBy(StretchLevels.MAX);
 
   private DistributionCalls() {}
 

@@ -19,7 +19,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.redundancy.Assessments;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.PartitionCopies;
@@ -69,7 +69,7 @@ public final class RedundancyQuery {
       Predicate<ServerId> isBehindFault,
       Supplier<Optional<Split>> split,
       Function<VolumeId, Optional<String>> unconfirmed,
-      Supplier<Topology> servers,
+      Supplier<PlacementTopology> servers,
       Supplier<ClusterSpace> space) {}
 
   private static final String TOPIC = "admin.replicas";
@@ -165,7 +165,7 @@ public final class RedundancyQuery {
   }
 
   private RedundancyWords.Rebuilds rebuilds() {
-    Topology servers = causes.servers.get();
+    PlacementTopology servers = causes.servers.get();
     return new RedundancyWords.Rebuilds(
         rebuildAfter,
         causes.isRemoved,
@@ -176,7 +176,7 @@ public final class RedundancyQuery {
 
   /** What keeps the copies of these volumes in one zone. */
   public String zoneAdvice(List<Redundancy> sharing) {
-    Topology servers = causes.servers.get();
+    PlacementTopology servers = causes.servers.get();
     ClusterSpace space = causes.space.get();
     Ranking ranking = servers.ranking(space);
     Set<String> unused = new TreeSet<>();

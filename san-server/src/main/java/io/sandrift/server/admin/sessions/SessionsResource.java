@@ -251,7 +251,7 @@ public final class SessionsResource implements AdminResource {
     return view;
   }
 
-  private static ObjectNode view(MoveGain.Service service) {
+  private static ObjectNode view(MoveGain.Performance service) {
     return JsonNodeFactory.instance
         .objectNode()
         .put("operationsPerSecond", Math.round(service.operationsPerSecond()))

@@ -6,7 +6,7 @@ import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.distribution.SessionLists;
 import io.sandrift.server.distribution.SessionQuery;
-import io.sandrift.server.distribution.SessionSurvey;
+import io.sandrift.server.distribution.ClusterSessions;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.text.Words;
@@ -22,10 +22,10 @@ public final class Mounts {
 
   private static final String FORCE = "repeat with --force (force=true in a request)";
 
-  private final Function<SessionQuery, CompletableFuture<SessionSurvey>> surveys;
+  private final Function<SessionQuery, CompletableFuture<ClusterSessions>> surveys;
 
   public Mounts(SessionLists lists) {
-    this.surveys = lists::survey;
+    this.surveys = lists::listAll;
   }
 
   /** Counts the target's sessions on the servers that answer. */
@@ -52,7 +52,7 @@ public final class Mounts {
   }
 
   private void requireNone(String target, String what, String type, String override) {
-    SessionSurvey survey = survey(target);
+    ClusterSessions survey = survey(target);
     List<String> clients = clients(survey, target);
     if (!clients.isEmpty()) {
       throw new Problem(
@@ -74,12 +74,12 @@ public final class Mounts {
     }
   }
 
-  private SessionSurvey survey(String target) {
+  private ClusterSessions survey(String target) {
     String name = target.substring(VolumeName.TARGET_PREFIX.length());
     return DistributionCalls.answerTo(surveys.apply(SessionQuery.ofVolume(name)));
   }
 
-  private static List<String> clients(SessionSurvey survey, String target) {
+  private static List<String> clients(ClusterSessions survey, String target) {
     return survey.sessions().stream()
         .filter(session -> session.target().equals(target))
         .map(SessionInfo::client)

@@ -17,7 +17,7 @@ import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.distribution.SessionQuery;
-import io.sandrift.server.distribution.SessionSurvey;
+import io.sandrift.server.distribution.ClusterSessions;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.AccessRule;
@@ -191,9 +191,9 @@ public final class AccessResource implements AdminResource {
     if (disconnects) {
       ending.spreadAccessLists();
     }
-    SessionSurvey survey =
+    ClusterSessions survey =
         DistributionCalls.answerTo(
-            distribution.lists().survey(SessionQuery.ofVolume(volume.status().target().value())));
+            distribution.lists().listAll(SessionQuery.ofVolume(volume.status().target().value())));
     List<SessionInfo> remaining =
         new ArrayList<>(
             survey.sessions().stream().filter(session -> !isAdmitted(volume, session)).toList());

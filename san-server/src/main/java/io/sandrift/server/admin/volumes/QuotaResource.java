@@ -9,7 +9,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.trend.Capacity;
-import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.placement.FreeSpaceByClass;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -21,14 +21,14 @@ public final class QuotaResource implements AdminResource {
 
   private final Quotas quotas;
   private final Capacity capacity;
-  private final Supplier<ClassSpace> classes;
+  private final Supplier<FreeSpaceByClass> classes;
   private final Supplier<Optional<UUID>> clusterId;
   private final ZooKeeperStatus coordination;
 
   public QuotaResource(
       Quotas quotas,
       Capacity capacity,
-      Supplier<ClassSpace> classes,
+      Supplier<FreeSpaceByClass> classes,
       Supplier<Optional<UUID>> clusterId,
       ZooKeeperStatus coordination) {
     this.quotas = quotas;
@@ -51,7 +51,7 @@ public final class QuotaResource implements AdminResource {
         Json.MAPPER.createObjectNode().put("freeBytes", isFull ? 0 : free).put("full", isFull);
     if (exchange.flag("classes")) {
       ObjectNode byClass = answer.putObject("freeBytesByClass");
-      ClassSpace space = classes.get();
+      FreeSpaceByClass space = classes.get();
       for (String name : space.classes()) {
         byClass.put(name, space.freeIn(name).values().stream().mapToLong(Long::longValue).sum());
       }

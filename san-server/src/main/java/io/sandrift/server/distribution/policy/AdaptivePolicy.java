@@ -6,7 +6,7 @@ import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
-import io.sandrift.server.distribution.policy.ServerTrack.Temperature;
+import io.sandrift.server.distribution.policy.LoadEstimate.Temperature;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The default distribution policy: sends new clients to servers that have low pressure and hold the clients' blocks. It also moves established sessions to such servers, away from servers whose pressure stays above the others'.
  *
- * <p>A host is preferably served on its own machine, or else in its zone, within the limits that {@link Homing} sets.
+ * <p>A host is preferably served on its own machine, or else in its zone, within the limits that {@link SessionAffinity} sets.
  *
  * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row, by more than the noise of its samples. A moved session stays for a while. The cluster has a budget of moves, and each move must gain more than it costs. A server from which moves didn't help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but not yet measured count as done, so that stale samples don't cause a second move.
  */
@@ -44,7 +44,7 @@ final class AdaptivePolicy implements BalancingPolicy {
           (values, random) -> new AdaptivePolicy(AdaptiveRules.of(values), random));
 
   /** How many of the servers that hold most of a session's blocks are considered. */
-  private static final int LOCAL_PLACES = 2;
+  private static final int LOCAL_CANDIDATES = 2;
 
   /** A server that has been silent for this long is not evaluated. */
   private static final Duration STALE = Duration.ofSeconds(30);
@@ -60,14 +60,14 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   private final AdaptiveRules rules;
   private final RandomGenerator random;
-  private final Candidates candidates = new Candidates();
-  private final PendingLoad ledger = new PendingLoad();
-  private final Map<ServerId, ServerTrack> tracks = new HashMap<>();
-  private final MovesUnderWay underWay = new MovesUnderWay();
+  private final CandidateServers candidates = new CandidateServers();
+  private final PendingLoad pendingLoad = new PendingLoad();
+  private final Map<ServerId, LoadEstimate> estimates = new HashMap<>();
+  private final PendingSessionMoves pendingMoves = new PendingSessionMoves();
   private final MoveBudget budget = new MoveBudget();
-  private final DataWaits dataWaits = new DataWaits();
+  private final BackendWaitDetector dataWaits = new BackendWaitDetector();
   private final MoveHistory history;
-  private final Homing homing;
+  private final SessionAffinity affinity;
   private Function<ServerId, String> zones = server -> "";
   private Predicate<ServerId> isStarved = server -> false;
 
@@ -75,7 +75,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     this.rules = rules;
     this.random = random;
     this.history = new MoveHistory(rules);
-    this.homing = new Homing(rules);
+    this.affinity = new SessionAffinity(rules);
   }
 
   @Override
@@ -101,17 +101,17 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
-    candidates.take(load, request.service());
+    candidates.analyze(load, request.service());
     List<ServerLoad> all = candidates.candidates(request.refused());
     if (all.isEmpty()) {
       return Optional.empty();
     }
     Map<String, Double> numbers = new TreeMap<>();
     ServerLoad anywhere = best(all, request, numbers, now);
-    int looked = numbers.size();
+    int compared = numbers.size();
     List<ServerLoad> inZone =
         all.stream()
-            .filter(server -> isIn(request.zone(), server) && draws(server, anywhere, request, now))
+            .filter(server -> isIn(request.zone(), server) && attracts(server, anywhere, request, now))
             .toList();
     ServerLoad otherwise = inZone.isEmpty() ? anywhere : best(inZone, request, numbers, now);
     ServerLoad best =
@@ -124,14 +124,14 @@ final class AdaptivePolicy implements BalancingPolicy {
                     inZone.isEmpty()
                         || near.server().equals(request.ownServer())
                         || isIn(request.zone(), near))
-            .filter(near -> draws(near, otherwise, request, now))
+            .filter(near -> attracts(near, otherwise, request, now))
             .findFirst()
             .orElse(otherwise);
-    double predicted = ledger.predicted(best, now);
+    double predicted = pendingLoad.predicted(best, now);
     double share = request.locality().getOrDefault(best.server(), 0.0);
     numbers.put("predicted." + best.server(), predicted);
     numbers.put("locality." + best.server(), share);
-    ledger.add(best.server(), arriving(best, request), now);
+    pendingLoad.add(best.server(), arriving(best, request), now);
     // Without String.format, which would cost more than the decision.
     String reason =
         best.server()
@@ -139,7 +139,7 @@ final class AdaptivePolicy implements BalancingPolicy {
                     best.server().equals(request.ownServer()),
                     best.server().equals(request.homeServer()),
                     isIn(request.zone(), best))
-                .orElse(" is the best of " + looked)
+                .orElse(" is the best of " + compared)
             + ": predicted pressure "
             + BigDecimal.valueOf(Math.round(100 * predicted), 2)
             + ", "
@@ -152,16 +152,16 @@ final class AdaptivePolicy implements BalancingPolicy {
   private ServerLoad best(
       List<ServerLoad> all, AllocationRequest request, Map<String, Double> numbers, Instant now) {
     // Not a set, because hashing a load would hash all its clients.
-    List<ServerLoad> looked = new ArrayList<>(Candidates.some(all, rules.choices(), random));
-    for (ServerId local : mostLocal(request.locality(), null)) {
+    List<ServerLoad> compared = new ArrayList<>(CandidateServers.some(all, rules.choices(), random));
+    for (ServerId local : bestByLocality(request.locality(), null)) {
       all.stream()
-          .filter(server -> server.server().equals(local) && !looked.contains(server))
+          .filter(server -> server.server().equals(local) && !compared.contains(server))
           .findFirst()
-          .ifPresent(looked::add);
+          .ifPresent(compared::add);
     }
     ServerLoad best = all.get(0);
     double lowest = Double.POSITIVE_INFINITY;
-    for (ServerLoad server : looked) {
+    for (ServerLoad server : compared) {
       double score = score(server, request, now);
       numbers.put("score." + server.server(), score);
       if (score < lowest) {
@@ -172,10 +172,10 @@ final class AdaptivePolicy implements BalancingPolicy {
     return best;
   }
 
-  private boolean draws(
+  private boolean attracts(
       ServerLoad near, ServerLoad otherwise, AllocationRequest request, Instant now) {
-    return Homing.admits(
-        near, request, ledger.predicted(near, now), ledger.predicted(otherwise, now));
+    return SessionAffinity.admits(
+        near, request, pendingLoad.predicted(near, now), pendingLoad.predicted(otherwise, now));
   }
 
   /** Why a session belongs at a server, in words. */
@@ -198,10 +198,10 @@ final class AdaptivePolicy implements BalancingPolicy {
   private double score(ServerLoad server, AllocationRequest request, Instant now) {
     double arriving = arriving(server, request);
     double share = request.locality().getOrDefault(server.server(), 0.0);
-    return ledger.predicted(server, now)
+    return pendingLoad.predicted(server, now)
         + arriving
         - rules.locality() * share * arriving
-        + rules.crowd() * candidates.crowd(server, ledger.sessions(server, now))
+        + rules.crowd() * candidates.crowd(server, pendingLoad.sessions(server, now))
         + (request.siblings().contains(server.server()) ? rules.sibling() : 0);
   }
 
@@ -209,7 +209,7 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   @Override
   public List<SessionMove> balance(String service, SystemLoad load, Instant now) {
-    List<ServerTrack> servers = observe(service, load, now);
+    List<LoadEstimate> servers = observe(service, load, now);
     history.observe(load, now);
     dataWaits.observe(load, now);
     if (servers.size() < 2) {
@@ -219,42 +219,42 @@ final class AdaptivePolicy implements BalancingPolicy {
     if (mean <= 0) {
       return List.of();
     }
-    boolean allLow = servers.stream().allMatch(each -> each.belief() < rules.low());
+    boolean allLow = servers.stream().allMatch(each -> each.smoothedPressure() < rules.low());
     // Waits tell saturated servers apart, so a difference in them is always worth a move.
     boolean allHigh =
-        servers.stream().allMatch(each -> each.belief() > rules.high() && !each.hasWaits());
+        servers.stream().allMatch(each -> each.smoothedPressure() > rules.high() && !each.hasWaits());
     boolean anyUnequal = false;
     long sessions = 0;
-    for (ServerTrack server : servers) {
-      boolean worthwhile = !allHigh || server.belief() > rules.highEnter() * mean;
-      server.judge(mean, !allLow && worthwhile, now);
-      server.judgeTrial(now);
+    for (LoadEstimate server : servers) {
+      boolean worthwhile = !allHigh || server.smoothedPressure() > rules.highEnter() * mean;
+      server.updateTemperature(mean, !allLow && worthwhile, now);
+      server.evaluateTrial(now);
       anyUnequal |= server.temperature() != Temperature.NORMAL;
       sessions += server.load().sessions();
     }
     double rate = Math.max(rules.movesPerSecond(), rules.moveShare() * sessions);
     budget.fill(rate, now);
 
-    int room = (int) Math.ceil(rate * UNFINISHED_SECONDS) - underWay.unfinished();
-    List<SessionMove> moves = anyUnequal ? search(service, servers, room, now) : List.of();
-    return moves.isEmpty() && room > 0 && !budget.isEmpty()
+    int freeMoveSlots = (int) Math.ceil(rate * UNFINISHED_SECONDS) - pendingMoves.unfinished();
+    List<SessionMove> moves = anyUnequal ? search(service, servers, freeMoveSlots, now) : List.of();
+    return moves.isEmpty() && freeMoveSlots > 0 && !budget.isEmpty()
         ? findReturn(service, servers, now).stream().toList()
         : moves;
   }
 
   /** Sends at most one session back to its home server, or into its host's zone. */
-  private Optional<SessionMove> findReturn(String service, List<ServerTrack> servers, Instant now) {
+  private Optional<SessionMove> findReturn(String service, List<LoadEstimate> servers, Instant now) {
     double lowest = servers.stream().mapToDouble(this::predicted).min().orElse(0);
-    Map<String, ServerTrack> calmest = calmestByZone(servers, service);
-    for (ServerTrack from : servers) {
+    Map<String, LoadEstimate> idlest = idlestByZone(servers, service);
+    for (LoadEstimate from : servers) {
       Sample sample = Objects.requireNonNull(from.load().sample());
       for (SessionLoad session : sample.clients()) {
-        for (ServerTrack home : homes(session, from, calmest.get(session.zone()))) {
+        for (LoadEstimate home : homes(session, from, idlest.get(session.zone()))) {
           double weight = from.weight(session.session());
-          double elsewhere = Math.max(0, Math.min(lowest, from.belief() - weight));
+          double elsewhere = Math.max(0, Math.min(lowest, from.smoothedPressure() - weight));
           if (mayMove(session, service, sample)
-              && history.mayGo(session.session(), from, home, now)
-              && homing.mayReturn(session, weight, predicted(home), elsewhere, now)) {
+              && history.allowsMove(session.session(), from, home, now)
+              && affinity.mayReturn(session, weight, predicted(home), elsewhere, now)) {
             return Optional.of(beginReturn(session, from, home, now));
           }
         }
@@ -268,14 +268,14 @@ final class AdaptivePolicy implements BalancingPolicy {
    *
    * @param inZone the least loaded server of its host's zone
    */
-  private List<ServerTrack> homes(
-      SessionLoad session, ServerTrack from, @Nullable ServerTrack inZone) {
-    List<ServerTrack> homes = new ArrayList<>();
+  private List<LoadEstimate> homes(
+      SessionLoad session, LoadEstimate from, @Nullable LoadEstimate inZone) {
+    List<LoadEstimate> homes = new ArrayList<>();
     boolean isInZone = isIn(session.zone(), from.load());
     if (inZone != null && !isInZone) {
       homes.add(inZone);
     }
-    ServerTrack home = session.homeServer() == null ? null : tracks.get(session.homeServer());
+    LoadEstimate home = session.homeServer() == null ? null : estimates.get(session.homeServer());
     if (home == null || home == from || home.isImpaired() || !takesMoves(home, session.service())) {
       return homes;
     }
@@ -290,20 +290,20 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   /** For each zone, the unimpaired server with the lowest pressure that takes sessions. */
-  private Map<String, ServerTrack> calmestByZone(List<ServerTrack> servers, String service) {
-    Map<String, ServerTrack> calmest = new HashMap<>();
-    for (ServerTrack server : servers) {
+  private Map<String, LoadEstimate> idlestByZone(List<LoadEstimate> servers, String service) {
+    Map<String, LoadEstimate> idlest = new HashMap<>();
+    for (LoadEstimate server : servers) {
       String zone = zones.apply(server.load().server());
       if (!zone.isEmpty() && !server.isImpaired() && takesMoves(server, service)) {
-        calmest.merge(
+        idlest.merge(
             zone, server, (one, other) -> predicted(other) < predicted(one) ? other : one);
       }
     }
-    return calmest;
+    return idlest;
   }
 
   private SessionMove beginReturn(
-      SessionLoad session, ServerTrack from, ServerTrack home, Instant now) {
+      SessionLoad session, LoadEstimate from, LoadEstimate home, Instant now) {
     double weight = from.weight(session.session());
     boolean isHome = home.load().server().equals(session.homeServer());
     SessionMove move =
@@ -316,39 +316,39 @@ final class AdaptivePolicy implements BalancingPolicy {
                         isHome && session.isHostAtHome(), isHome, isIn(session.zone(), home.load()))
                     .orElse("")
                 + ", and has capacity for the session",
-            Map.of("pressure.from", from.belief(), "pressure.to", home.belief()));
+            Map.of("pressure.from", from.smoothedPressure(), "pressure.to", home.smoothedPressure()));
     budget.take();
-    homing.noteReturn(session.session(), now);
-    underWay.begin(move, weight, weight, now);
+    affinity.noteReturn(session.session(), now);
+    pendingMoves.begin(move, weight, weight, now);
     history.decided(move, session, now);
-    from.takes(-weight);
-    home.takes(weight);
+    from.recordArrival(-weight);
+    home.recordArrival(weight);
     return move;
   }
 
   @Override
   public void moved(SessionMove move, boolean succeeded, Instant now) {
     if (succeeded) {
-      underWay.succeeded(move.session(), now);
+      pendingMoves.succeeded(move.session(), now);
       history.succeeded(move, now);
       return;
     }
-    MovesUnderWay.Failed failed = underWay.failed(move.session());
+    PendingSessionMoves.Failed failed = pendingMoves.failed(move.session());
     if (failed != null) {
-      ServerTrack from = tracks.get(move.from());
-      ServerTrack to = tracks.get(move.to());
+      LoadEstimate from = estimates.get(move.from());
+      LoadEstimate to = estimates.get(move.to());
       if (from != null) {
-        from.takes(failed.leaving());
+        from.recordArrival(failed.leaving());
       }
       if (to != null) {
-        to.takes(-failed.arriving());
+        to.recordArrival(-failed.arriving());
       }
       history.failed(move.session(), now);
     }
   }
 
   /** Updates and returns the load estimates of the servers to evaluate. */
-  private List<ServerTrack> observe(String service, SystemLoad load, Instant now) {
+  private List<LoadEstimate> observe(String service, SystemLoad load, Instant now) {
     List<ServerLoad> counted = new ArrayList<>();
     Map<ServerId, SampleWindow> measured = new HashMap<>();
     for (ServerLoad server : load.servers().values()) {
@@ -361,20 +361,20 @@ final class AdaptivePolicy implements BalancingPolicy {
         measured.put(server.server(), SampleWindow.of(server));
       }
     }
-    underWay.compare(measured, now);
-    tracks.keySet().retainAll(measured.keySet());
-    double mean = mean(tracks.values());
-    List<ServerTrack> servers = new ArrayList<>(counted.size());
+    pendingMoves.compare(measured, now);
+    estimates.keySet().retainAll(measured.keySet());
+    double mean = mean(estimates.values());
+    List<LoadEstimate> servers = new ArrayList<>(counted.size());
     for (ServerLoad server : counted) {
-      double change = underWay.change(server.server());
-      ServerTrack track = tracks.get(server.server());
-      if (track == null) {
-        track = new ServerTrack(rules, server, change, now);
-        tracks.put(server.server(), track);
+      double change = pendingMoves.change(server.server());
+      LoadEstimate estimate = estimates.get(server.server());
+      if (estimate == null) {
+        estimate = new LoadEstimate(rules, server, change, now);
+        estimates.put(server.server(), estimate);
       } else {
-        track.observe(server, change, mean);
+        estimate.observe(server, change, mean);
       }
-      servers.add(track);
+      servers.add(estimate);
     }
     return servers;
   }
@@ -383,17 +383,17 @@ final class AdaptivePolicy implements BalancingPolicy {
    * The mean pressure. It leaves out stuck servers, because one whose clients wait very long would
    * make all others look cold.
    */
-  private static double mean(Iterable<ServerTrack> servers) {
+  private static double mean(Iterable<LoadEstimate> servers) {
     double mean = mean(servers, false);
     return mean > 0 ? mean : mean(servers, true);
   }
 
-  private static double mean(Iterable<ServerTrack> servers, boolean countsStuck) {
+  private static double mean(Iterable<LoadEstimate> servers, boolean countsStuck) {
     double sum = 0;
     int count = 0;
-    for (ServerTrack server : servers) {
+    for (LoadEstimate server : servers) {
       if (countsStuck || !server.isStuck()) {
-        sum += server.belief();
+        sum += server.smoothedPressure();
         count++;
       }
     }
@@ -401,17 +401,17 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   private List<SessionMove> search(
-      String service, List<ServerTrack> servers, int room, Instant now) {
+      String service, List<LoadEstimate> servers, int freeMoveSlots, Instant now) {
     List<SessionMove> moves = new ArrayList<>();
-    Set<ServerTrack> done = new HashSet<>();
+    Set<LoadEstimate> done = new HashSet<>();
     boolean isOnlyHot = false;
-    while (moves.size() < room && !budget.isEmpty()) {
+    while (moves.size() < freeMoveSlots && !budget.isEmpty()) {
       double mean = mean(servers);
-      ServerTrack from = source(servers, done, mean, now);
+      LoadEstimate from = source(servers, done, mean, now);
       if (from == null || (isOnlyHot && from.temperature() != Temperature.HOT)) {
         return moves;
       }
-      Found found = find(service, from, servers, mean, now);
+      MoveCandidate found = find(service, from, servers, mean, now);
       if (found == null) {
         done.add(from);
         boolean isHot = from.temperature() == Temperature.HOT;
@@ -424,16 +424,16 @@ final class AdaptivePolicy implements BalancingPolicy {
       }
       budget.take();
       SessionMove move = found.move(from, mean, rules);
-      underWay.begin(move, found.leaving(), found.arriving(), now);
+      pendingMoves.begin(move, found.leaving(), found.arriving(), now);
       history.decided(move, found.session(), now);
-      from.gives(found.leaving(), mean, now);
-      found.to().takes(found.arriving());
+      from.recordDeparture(found.leaving(), mean, now);
+      found.to().recordArrival(found.arriving());
       moves.add(move);
     }
     return moves;
   }
 
-  private boolean hasSettlingSession(ServerTrack server, Instant now) {
+  private boolean hasSettlingSession(LoadEstimate server, Instant now) {
     Sample sample = server.load().sample();
     return sample != null
         && sample.clients().stream().anyMatch(each -> history.isSettling(each.session(), now));
@@ -443,26 +443,26 @@ final class AdaptivePolicy implements BalancingPolicy {
    * Returns the hottest server. If none is hot but some are cold, returns the server with the
    * highest pressure.
    */
-  private @Nullable ServerTrack source(
-      List<ServerTrack> servers, Set<ServerTrack> done, double mean, Instant now) {
+  private @Nullable LoadEstimate source(
+      List<LoadEstimate> servers, Set<LoadEstimate> done, double mean, Instant now) {
     boolean anyCold = false;
-    for (ServerTrack server : servers) {
-      anyCold |= server.temperature() == Temperature.COLD && server.belief() < mean;
+    for (LoadEstimate server : servers) {
+      anyCold |= server.temperature() == Temperature.COLD && server.smoothedPressure() < mean;
     }
-    ServerTrack hottest = null;
-    for (ServerTrack server : servers) {
+    LoadEstimate hottest = null;
+    for (LoadEstimate server : servers) {
       boolean gives =
           server.temperature() == Temperature.HOT
               ? server.isStillHot(mean)
-              : anyCold && server.belief() > mean;
+              : anyCold && server.smoothedPressure() > mean;
       // A server stays hot, and its average high, for a while after its load has ended.
-      boolean isLoaded = Math.min(server.belief(), server.load().pressure().value()) >= rules.low();
+      boolean isLoaded = Math.min(server.smoothedPressure(), server.load().pressure().value()) >= rules.low();
       if (gives
           && isLoaded
           && !done.contains(server)
           && !server.isHeld(now)
           && !server.isResting(now)
-          && (hottest == null || server.belief() > hottest.belief())) {
+          && (hottest == null || server.smoothedPressure() > hottest.smoothedPressure())) {
         hottest = server;
       }
     }
@@ -470,27 +470,27 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   /** A move that is worth its cost. */
-  private record Found(
+  private record MoveCandidate(
       SessionLoad session,
-      ServerTrack to,
+      LoadEstimate to,
       double leaving,
       double arriving,
       double benefit,
       double score) {
 
-    SessionMove move(ServerTrack from, double mean, AdaptiveRules rules) {
+    SessionMove move(LoadEstimate from, double mean, AdaptiveRules rules) {
       ServerId source = from.load().server();
       ServerId destination = to.load().server();
       Map<String, Double> numbers = new TreeMap<>();
-      numbers.put("pressure.from", from.belief());
-      numbers.put("pressure.to", to.belief());
+      numbers.put("pressure.from", from.smoothedPressure());
+      numbers.put("pressure.to", to.smoothedPressure());
       numbers.put("pressure.mean", mean);
       numbers.put("session.leaving", leaving);
       numbers.put("session.arriving", arriving);
       numbers.put("locality.from", session.locality().getOrDefault(source, 0.0));
       numbers.put("locality.to", session.locality().getOrDefault(destination, 0.0));
       numbers.put("benefit", benefit);
-      numbers.put("benefit.least", rules.leastBenefit());
+      numbers.put("benefit.least", rules.minBenefit());
       return new SessionMove(
           session.session(),
           source,
@@ -499,54 +499,54 @@ final class AdaptivePolicy implements BalancingPolicy {
               Locale.ROOT,
               "%s's pressure is %.2f%s, %s's %.2f, the mean %.2f; this session causes %.0f %% of %1$s's load",
               source,
-              from.belief(),
+              from.smoothedPressure(),
               from.hasWaits()
                   ? " (" + from.load().pressure().largest().name().toLowerCase(Locale.ROOT) + ")"
                   : "",
               destination,
-              to.belief(),
+              to.smoothedPressure(),
               mean,
-              Math.min(100, 100 * leaving / from.belief())),
+              Math.min(100, 100 * leaving / from.smoothedPressure())),
           numbers);
     }
   }
 
-  private @Nullable Found find(
-      String service, ServerTrack from, List<ServerTrack> servers, double mean, Instant now) {
+  private @Nullable MoveCandidate find(
+      String service, LoadEstimate from, List<LoadEstimate> servers, double mean, Instant now) {
     Sample sample = from.load().sample();
     if (sample == null) {
       return null;
     }
-    List<ServerTrack> drawn = draw(servers, from, service, Math.max(mean, mean(servers, true)));
-    ServerTrack calmest = calmestByZone(servers, service).get(zones.apply(from.load().server()));
-    Found best = null;
+    List<LoadEstimate> drawn = draw(servers, from, service, Math.max(mean, mean(servers, true)));
+    LoadEstimate idlest = idlestByZone(servers, service).get(zones.apply(from.load().server()));
+    MoveCandidate best = null;
     for (SessionLoad session : sample.clients()) {
       double leaving = from.weight(session.session());
-      boolean isWitness = from.needsWitnesses() && from.belief() < LAST_TWO * leaving;
-      if (isWitness
-          || Homing.keeps(from, session)
-          || leaving <= rules.leastBenefit()
+      boolean isNeededForDiagnosis = from.isDiagnosingImpairment() && from.smoothedPressure() < LAST_TWO * leaving;
+      if (isNeededForDiagnosis
+          || SessionAffinity.keeps(from, session)
+          || leaving <= rules.minBenefit()
           || !mayMove(session, service, sample)
           || dataWaits.explain(session, from.load())) {
         continue;
       }
-      List<ServerTrack> destinations = new ArrayList<>(drawn);
-      for (ServerId local : mostLocal(session.locality(), from.load().server())) {
-        ServerTrack to = tracks.get(local);
+      List<LoadEstimate> destinations = new ArrayList<>(drawn);
+      for (ServerId local : bestByLocality(session.locality(), from.load().server())) {
+        LoadEstimate to = estimates.get(local);
         if (to != null && !drawn.contains(to) && isDestination(to, from, service)) {
           destinations.add(to);
         }
       }
-      if (calmest != null
+      if (idlest != null
           && isIn(session.zone(), from.load())
-          && Homing.hasRoom(calmest, predicted(calmest))) {
+          && SessionAffinity.hasSpareCapacity(idlest, predicted(idlest))) {
         destinations.removeIf(to -> !isIn(session.zone(), to.load()));
-        if (calmest != from && !Homing.hasRoom(from, from.belief())) {
-          destinations.add(calmest); // Even if it counts as hot, beside an idle zone.
+        if (idlest != from && !SessionAffinity.hasSpareCapacity(from, from.smoothedPressure())) {
+          destinations.add(idlest); // Even if it counts as hot, beside an idle zone.
         }
       }
-      for (ServerTrack to : destinations) {
-        best = better(best, weigh(session, leaving, from, to, mean, now));
+      for (LoadEstimate to : destinations) {
+        best = better(best, evaluateMove(session, leaving, from, to, mean, now));
       }
     }
     return best;
@@ -554,11 +554,11 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   private boolean mayMove(SessionLoad session, String service, Sample sample) {
     return session.service().equals(service)
-        && !underWay.contains(session.session())
+        && !pendingMoves.contains(session.session())
         && !session.since().plus(rules.settle()).isAfter(sample.takenAt());
   }
 
-  private static @Nullable Found better(@Nullable Found one, @Nullable Found other) {
+  private static @Nullable MoveCandidate better(@Nullable MoveCandidate one, @Nullable MoveCandidate other) {
     if (one == null || other == null) {
       return one == null ? other : one;
     }
@@ -566,11 +566,11 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   /** Draws some servers below the mean at random, plus a cold server if there is any. */
-  private List<ServerTrack> draw(
-      List<ServerTrack> servers, ServerTrack from, String service, double mean) {
-    List<ServerTrack> cold = new ArrayList<>();
-    List<ServerTrack> cool = new ArrayList<>();
-    for (ServerTrack server : servers) {
+  private List<LoadEstimate> draw(
+      List<LoadEstimate> servers, LoadEstimate from, String service, double mean) {
+    List<LoadEstimate> cold = new ArrayList<>();
+    List<LoadEstimate> cool = new ArrayList<>();
+    for (LoadEstimate server : servers) {
       if (predicted(server) < mean && isDestination(server, from, service)) {
         cool.add(server);
         if (server.temperature() == Temperature.COLD) {
@@ -578,9 +578,9 @@ final class AdaptivePolicy implements BalancingPolicy {
         }
       }
     }
-    List<ServerTrack> drawn = new ArrayList<>();
+    List<LoadEstimate> drawn = new ArrayList<>();
     if (!cold.isEmpty()) {
-      ServerTrack one = cold.get(random.nextInt(cold.size()));
+      LoadEstimate one = cold.get(random.nextInt(cold.size()));
       drawn.add(one);
       cool.remove(one);
     }
@@ -594,50 +594,50 @@ final class AdaptivePolicy implements BalancingPolicy {
     return drawn;
   }
 
-  private boolean isDestination(ServerTrack to, ServerTrack from, String service) {
+  private boolean isDestination(LoadEstimate to, LoadEstimate from, String service) {
     return to != from
         && to.temperature() != Temperature.HOT
         && takesMoves(to, service)
-        && predicted(to) < from.belief();
+        && predicted(to) < from.smoothedPressure();
   }
 
-  private boolean takesMoves(ServerTrack server, String service) {
+  private boolean takesMoves(LoadEstimate server, String service) {
     return server.load().admits(service) && !isStarved.test(server.load().server());
   }
 
   /** The server's estimated pressure, including new clients sent there as well as moves. */
-  private double predicted(ServerTrack server) {
+  private double predicted(LoadEstimate server) {
     ServerLoad load = server.load();
-    return server.belief() + Math.max(0, load.reserved() - underWay.arriving(load.server()));
+    return server.smoothedPressure() + Math.max(0, load.reserved() - pendingMoves.arriving(load.server()));
   }
 
-  private @Nullable Found weigh(
+  private @Nullable MoveCandidate evaluateMove(
       SessionLoad session,
       double leaving,
-      ServerTrack from,
-      ServerTrack to,
+      LoadEstimate from,
+      LoadEstimate to,
       double mean,
       Instant now) {
     Sample source = from.load().sample();
     Sample destination = to.load().sample();
     if (source == null
         || destination == null
-        || !history.mayGo(session.session(), from, to, now)
+        || !history.allowsMove(session.session(), from, to, now)
         || (from.hasWaits() && destination.waits() == null && predicted(to) >= NEARLY_FULL)) {
       return null;
     }
     double shareThere = session.locality().getOrDefault(from.load().server(), 0.0);
     double shareHere = session.locality().getOrDefault(to.load().server(), 0.0);
     double there = leaving * rules.withForwarding(shareHere) / rules.withForwarding(shareThere);
-    Arrival arrival =
+    AddedPressure arrival =
         from.hasWaits() || to.hasWaits()
-            ? Arrival.byWaits(there, from, to)
-            : Arrival.byKnees(there, source, destination);
+            ? AddedPressure.byWaits(there, from, to)
+            : AddedPressure.byKnees(there, source, destination);
     double arriving = arrival.expected();
-    double before = from.belief();
+    double before = from.smoothedPressure();
     double after = Math.max(before - leaving, predicted(to) + arrival.atMost());
     double benefit = before - after;
-    if (benefit <= rules.leastBenefit()) {
+    if (benefit <= rules.minBenefit()) {
       return null;
     }
     double score =
@@ -647,11 +647,11 @@ final class AdaptivePolicy implements BalancingPolicy {
             - Math.max(0, predicted(to) + arriving - mean * rules.leave());
     if (serves(destination, session.client()) && !servesAnother(source, session)) {
       score -= rules.sibling() * leaving;
-      if (score <= rules.leastBenefit()) {
+      if (score <= rules.minBenefit()) {
         return null;
       }
     }
-    return new Found(session, to, leaving, arriving, benefit, score);
+    return new MoveCandidate(session, to, leaving, arriving, benefit, score);
   }
 
   private static boolean serves(Sample sample, String client) {
@@ -673,7 +673,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   /** Returns at most two servers that hold most of the blocks, best first. */
-  private static List<ServerId> mostLocal(
+  private static List<ServerId> bestByLocality(
       Map<ServerId, Double> locality, @Nullable ServerId except) {
     if (locality.isEmpty()) {
       return List.of();
@@ -683,7 +683,7 @@ final class AdaptivePolicy implements BalancingPolicy {
         .sorted(
             Map.Entry.<ServerId, Double>comparingByValue(Comparator.reverseOrder())
                 .thenComparing(Map.Entry.comparingByKey()))
-        .limit(LOCAL_PLACES)
+        .limit(LOCAL_CANDIDATES)
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -202,7 +202,7 @@ record AdaptiveRules(
   }
 
   /** The minimum reduction in pressure that is worth a move. */
-  double leastBenefit() {
+  double minBenefit() {
     return cost / (horizon.toMillis() / 1000.0);
   }
 }

@@ -14,7 +14,7 @@ public interface AllocationPolicy {
    * Whether the master decides for all servers. Each server then decides by itself only while there
    * is no master.
    */
-  default boolean isTheMasters() {
+  default boolean isDecidedByMaster() {
     return false;
   }
 

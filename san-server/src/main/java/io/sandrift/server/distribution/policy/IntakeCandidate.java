@@ -23,7 +23,7 @@ public record IntakeCandidate(
   }
 
   /** The candidate's rating, or its node's spare capacity, whichever is less. */
-  double worth() {
+  double effectiveRating() {
     return Math.min(rating, Math.max(0, 1 - load));
   }
 }

@@ -32,8 +32,8 @@ public final class IntakePolicy implements AllocationPolicy {
           IntakePolicy::new);
 
   private final IntakeRules rules;
-  private final Candidates census = new Candidates();
-  private final PendingLoad ledger = new PendingLoad();
+  private final CandidateServers candidateServers = new CandidateServers();
+  private final PendingLoad pendingLoad = new PendingLoad();
   private IntakeState state = IntakeState.initial("");
 
   /** The node that the intake is on, or was when it was last registered. */
@@ -72,8 +72,8 @@ public final class IntakePolicy implements AllocationPolicy {
 
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
-    census.take(load, request.service());
-    List<ServerLoad> candidates = census.candidates(request.refused());
+    candidateServers.analyze(load, request.service());
+    List<ServerLoad> candidates = candidateServers.candidates(request.refused());
     if (candidates.isEmpty()) {
       return Optional.empty();
     }
@@ -82,13 +82,13 @@ public final class IntakePolicy implements AllocationPolicy {
       if (candidate.server().equals(intake) && !keepsClientsWaiting(candidate)) {
         String reason =
             intake + " is the intake of " + request.service() + ", epoch " + state.epoch();
-        return Optional.of(given(candidate, request, reason, now));
+        return Optional.of(allocateTo(candidate, request, reason, now));
       }
     }
     ServerLoad instead =
         candidates.stream()
             .min(
-                Comparator.comparingDouble((ServerLoad each) -> ledger.predicted(each, now))
+                Comparator.comparingDouble((ServerLoad each) -> pendingLoad.predicted(each, now))
                     .thenComparing(ServerLoad::server))
             .orElseThrow();
     String reason =
@@ -98,7 +98,7 @@ public final class IntakePolicy implements AllocationPolicy {
             + "; "
             + instead.server()
             + " has the lowest predicted pressure";
-    return Optional.of(given(instead, request, reason, now));
+    return Optional.of(allocateTo(instead, request, reason, now));
   }
 
   /**
@@ -114,14 +114,14 @@ public final class IntakePolicy implements AllocationPolicy {
    * Whether the intake should change, from the viewpoint of the intake itself or of another server.
    */
   public Optional<IntakeChange> review(ServerId self, SystemLoad load, Instant now) {
-    return review(self, load, Nodes.NONE, now);
+    return review(self, load, NodeTopology.NONE, now);
   }
 
   /**
    * Reviews the intake when several servers may run on one machine. A successor on the same
    * machine is preferred.
    */
-  public Optional<IntakeChange> review(ServerId self, SystemLoad load, Nodes nodes, Instant now) {
+  public Optional<IntakeChange> review(ServerId self, SystemLoad load, NodeTopology nodes, Instant now) {
     return review(self, load, nodes, Instant.EPOCH, now);
   }
 
@@ -132,7 +132,7 @@ public final class IntakePolicy implements AllocationPolicy {
    *     time doesn't count as silence
    */
   public Optional<IntakeChange> review(
-      ServerId self, SystemLoad load, Nodes nodes, Instant listeningSince, Instant now) {
+      ServerId self, SystemLoad load, NodeTopology nodes, Instant listeningSince, Instant now) {
     ServerId intake = state.intake();
     ServerLoad known = intake == null ? null : load.find(intake);
     if (known != null && known.liveness() != Liveness.DEAD) {
@@ -167,12 +167,12 @@ public final class IntakePolicy implements AllocationPolicy {
   }
 
   private List<IntakeCandidate> candidates(
-      ServerId self, SystemLoad load, Nodes nodes, Instant now) {
+      ServerId self, SystemLoad load, NodeTopology nodes, Instant now) {
     List<IntakeCandidate> candidates = new ArrayList<>();
     for (ServerLoad server : load.servers().values()) {
       if (server.serves(state.service())) {
         ServerId id = server.server();
-        double predicted = ledger.predicted(server, now);
+        double predicted = pendingLoad.predicted(server, now);
         // A departed intake reports no node, so use the recorded one.
         String node = id.equals(state.intake()) ? intakeNode : nodes.node(id);
         candidates.add(
@@ -191,17 +191,17 @@ public final class IntakePolicy implements AllocationPolicy {
   /**
    * The load of a server's node over all services, including the clients that were just sent there.
    */
-  private double loadOfNode(ServerLoad server, SystemLoad load, Nodes nodes, Instant now) {
+  private double loadOfNode(ServerLoad server, SystemLoad load, NodeTopology nodes, Instant now) {
     Set<ServerId> instances = nodes.instances(server.server());
     if (instances.size() <= 1) {
-      return ledger.predicted(server, now);
+      return pendingLoad.predicted(server, now);
     }
     MeanPressure mean = new MeanPressure();
     for (ServerId instance : instances) {
       ServerLoad each = load.find(instance);
       if (each != null && each.liveness() != Liveness.DEAD) {
         Sample sample = each.sample();
-        mean.add(ledger.predicted(each, now), sample == null ? 1 : sample.knee());
+        mean.add(pendingLoad.predicted(each, now), sample == null ? 1 : sample.knee());
       }
     }
     return mean.value();
@@ -215,10 +215,10 @@ public final class IntakePolicy implements AllocationPolicy {
     return count;
   }
 
-  private Allocation given(
+  private Allocation allocateTo(
       ServerLoad server, AllocationRequest request, String reason, Instant now) {
-    double predicted = ledger.predicted(server, now);
-    ledger.add(server.server(), census.expectedAt(server, request.expectedPressure()), now);
+    double predicted = pendingLoad.predicted(server, now);
+    pendingLoad.add(server.server(), candidateServers.expectedAt(server, request.expectedPressure()), now);
     return new Allocation(
         server.server(),
         reason + String.format(Locale.ROOT, " (load %.2f)", predicted),

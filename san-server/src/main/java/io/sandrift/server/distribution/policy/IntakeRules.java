@@ -52,10 +52,10 @@ public record IntakeRules(
   private static final Duration HEARTBEAT = GossipPace.forMonitors(1).heartbeat();
 
   /** After this many heartbeat intervals a message counts as missing, not late. */
-  private static final double LEAST_HEARTBEATS = 1.5;
+  private static final double MIN_HEARTBEATS = 1.5;
 
   /** This many missed heartbeats always suffice, regardless of their interval. */
-  private static final double MOST_HEARTBEATS = 4;
+  private static final double MAX_HEARTBEATS = 4;
 
   static final PolicyParameter CHOICE =
       PolicyParameter.choice(
@@ -72,8 +72,8 @@ public record IntakeRules(
   static final PolicyParameter SILENCE =
       PolicyParameter.number(
           "silence",
-          MOST_HEARTBEATS * HEARTBEAT.toSeconds(),
-          LEAST_HEARTBEATS * HEARTBEAT.toSeconds(),
+          MAX_HEARTBEATS * HEARTBEAT.toSeconds(),
+          MIN_HEARTBEATS * HEARTBEAT.toSeconds(),
           600,
           "s",
           "Others take over after this long without a status message; a running intake sends one every "
@@ -118,7 +118,7 @@ public record IntakeRules(
    */
   IntakeRules at(Duration heartbeat) {
     double heartbeats =
-        Math.min(MOST_HEARTBEATS, (double) silence.toMillis() / HEARTBEAT.toMillis());
+        Math.min(MAX_HEARTBEATS, (double) silence.toMillis() / HEARTBEAT.toMillis());
     Duration paced = Duration.ofMillis(Math.round(heartbeats * heartbeat.toMillis()));
     return paced.compareTo(silence) <= 0
         ? this
@@ -145,7 +145,7 @@ public record IntakeRules(
       return Optional.empty();
     }
     double limit = leaves ? Double.POSITIVE_INFINITY : threshold - hysteresis;
-    List<IntakeCandidate> fit = followers(self, own, candidates, limit);
+    List<IntakeCandidate> fit = successors(self, own, candidates, limit);
     if (fit.isEmpty()) {
       return Optional.empty();
     }
@@ -167,7 +167,7 @@ public record IntakeRules(
           new IntakeChange(
               IntakeChange.Kind.GIVE_UP,
               state,
-              state.givenUp(now),
+              state.vacated(now),
               why + "; the first whose time-out ends follows",
               numbers));
     }
@@ -193,8 +193,8 @@ public record IntakeRules(
       Instant intakeHeardAt,
       List<IntakeCandidate> candidates,
       Instant now) {
-    Optional<Instant> turn = turn(state, self, intakeHeardAt, candidates);
-    if (turn.isEmpty() || now.isBefore(turn.get())) {
+    Optional<Instant> takeoverTime = takeoverTime(state, self, intakeHeardAt, candidates);
+    if (takeoverTime.isEmpty() || now.isBefore(takeoverTime.get())) {
       return Optional.empty();
     }
     String why =
@@ -217,7 +217,7 @@ public record IntakeRules(
    *
    * @return empty if the server may not become the intake
    */
-  public Optional<Instant> turn(
+  public Optional<Instant> takeoverTime(
       IntakeState state, ServerId self, Instant intakeHeardAt, List<IntakeCandidate> candidates) {
     IntakeCandidate own = find(candidates, self);
     if (self.equals(state.intake()) || own == null || !own.admits()) {
@@ -250,9 +250,9 @@ public record IntakeRules(
     order.forEach(each -> firsts.putIfAbsent(each.node(), each));
     if (choice == IntakeChoice.TIMEOUT) {
       if (!own.equals(firsts.get(own.node()))) {
-        return timeout(own.worth()).plus(longest);
+        return timeout(own.effectiveRating()).plus(longest);
       }
-      return onNodeOf(find(candidates, state.intake()), own) ? step : timeout(own.worth());
+      return onNodeOf(find(candidates, state.intake()), own) ? step : timeout(own.effectiveRating());
     }
     Set<IntakeCandidate> turns = new LinkedHashSet<>(firsts.values());
     turns.addAll(order);
@@ -276,7 +276,7 @@ public record IntakeRules(
   }
 
   /** Returns the possible successors, best first. Servers on the same node come before others. */
-  private List<IntakeCandidate> followers(
+  private List<IntakeCandidate> successors(
       ServerId self,
       @Nullable IntakeCandidate own,
       List<IntakeCandidate> candidates,
@@ -284,8 +284,8 @@ public record IntakeRules(
     List<IntakeCandidate> fit = new ArrayList<>();
     List<IntakeCandidate> relieving = new ArrayList<>();
     for (IntakeCandidate candidate : candidates) {
-      boolean hasRoom = candidate.admits() && candidate.pressure() <= loadLimit;
-      if (!hasRoom || candidate.server().equals(self)) {
+      boolean hasCapacity = candidate.admits() && candidate.pressure() <= loadLimit;
+      if (!hasCapacity || candidate.server().equals(self)) {
         continue;
       }
       if (candidate.load() <= loadLimit) {
@@ -296,9 +296,9 @@ public record IntakeRules(
         relieving.add(candidate);
       }
     }
-    List<IntakeCandidate> followers = fit.isEmpty() ? relieving : fit;
-    followers.sort(nodeFirst(own).thenComparing(order(self)));
-    return followers;
+    List<IntakeCandidate> successors = fit.isEmpty() ? relieving : fit;
+    successors.sort(nodeFirst(own).thenComparing(order(self)));
+    return successors;
   }
 
   private static Comparator<IntakeCandidate> nodeFirst(@Nullable IntakeCandidate one) {
@@ -312,7 +312,7 @@ public record IntakeRules(
               candidate -> last != null && candidate.server().compareTo(last) > 0 ? 0 : 1);
       return largerFirst.thenComparing(IntakeCandidate::server);
     }
-    Comparator<IntakeCandidate> byWorth = Comparator.comparingDouble(each -> -each.worth());
+    Comparator<IntakeCandidate> byWorth = Comparator.comparingDouble(each -> -each.effectiveRating());
     return byWorth
         .thenComparingDouble(each -> -each.rating())
         .thenComparing(IntakeCandidate::server);

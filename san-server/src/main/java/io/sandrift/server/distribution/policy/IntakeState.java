@@ -40,7 +40,7 @@ public record IntakeState(
   }
 
   /** The next state: the intake has resigned, and has no successor yet. */
-  public IntakeState givenUp(Instant now) {
+  public IntakeState vacated(Instant now) {
     if (intake == null) {
       throw new IllegalArgumentException("nobody is the intake of " + service);
     }

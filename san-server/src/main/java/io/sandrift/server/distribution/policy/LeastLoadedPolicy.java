@@ -29,8 +29,8 @@ final class LeastLoadedPolicy implements AllocationPolicy {
 
   private final int choices;
   private final RandomGenerator random;
-  private final Candidates candidates = new Candidates();
-  private final PendingLoad ledger = new PendingLoad();
+  private final CandidateServers candidates = new CandidateServers();
+  private final PendingLoad pendingLoad = new PendingLoad();
 
   LeastLoadedPolicy(int choices, RandomGenerator random) {
     this.choices = choices;
@@ -44,9 +44,9 @@ final class LeastLoadedPolicy implements AllocationPolicy {
 
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
-    candidates.take(load, request.service());
+    candidates.analyze(load, request.service());
     List<ServerLoad> drawn =
-        Candidates.some(candidates.candidates(request.refused()), choices, random);
+        CandidateServers.some(candidates.candidates(request.refused()), choices, random);
     if (drawn.isEmpty()) {
       return Optional.empty();
     }
@@ -55,9 +55,9 @@ final class LeastLoadedPolicy implements AllocationPolicy {
     double lowest = Double.POSITIVE_INFINITY;
     double fewest = Double.POSITIVE_INFINITY;
     for (ServerLoad server : drawn) {
-      double predicted = ledger.predicted(server, now);
+      double predicted = pendingLoad.predicted(server, now);
       // Idle servers all have zero pressure, so the number of sessions breaks the tie.
-      double crowd = candidates.crowd(server, ledger.sessions(server, now));
+      double crowd = candidates.crowd(server, pendingLoad.sessions(server, now));
       numbers.put("predicted." + server.server(), predicted);
       if (predicted < lowest || (predicted == lowest && crowd < fewest)) {
         best = server;
@@ -65,7 +65,7 @@ final class LeastLoadedPolicy implements AllocationPolicy {
         fewest = crowd;
       }
     }
-    ledger.add(best.server(), candidates.expectedAt(best, request.expectedPressure()), now);
+    pendingLoad.add(best.server(), candidates.expectedAt(best, request.expectedPressure()), now);
     String reason =
         drawn.size() == 1
             ? best.server() + " was drawn alone"

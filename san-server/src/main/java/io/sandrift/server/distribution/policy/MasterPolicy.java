@@ -59,8 +59,8 @@ final class MasterPolicy implements AllocationPolicy {
   private final double[] byMetric;
   private final double sum;
   private final RandomGenerator random;
-  private final Candidates candidates = new Candidates();
-  private final PendingLoad ledger = new PendingLoad();
+  private final CandidateServers candidates = new CandidateServers();
+  private final PendingLoad pendingLoad = new PendingLoad();
 
   MasterPolicy(PolicyValues weights, RandomGenerator random) {
     this.weights = weights;
@@ -97,13 +97,13 @@ final class MasterPolicy implements AllocationPolicy {
   }
 
   @Override
-  public boolean isTheMasters() {
+  public boolean isDecidedByMaster() {
     return true;
   }
 
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
-    candidates.take(load, request.service());
+    candidates.analyze(load, request.service());
     double lowest = Double.POSITIVE_INFINITY;
     double second = Double.POSITIVE_INFINITY;
     List<ServerLoad> equals = new ArrayList<>();
@@ -133,7 +133,7 @@ final class MasterPolicy implements AllocationPolicy {
     if (Double.isFinite(second)) {
       numbers.put("score.next", second);
     }
-    ledger.add(best.server(), candidates.expectedAt(best, request.expectedPressure()), now);
+    pendingLoad.add(best.server(), candidates.expectedAt(best, request.expectedPressure()), now);
     String reason =
         Double.isFinite(second)
             ? String.format(
@@ -162,9 +162,9 @@ final class MasterPolicy implements AllocationPolicy {
   private double metric(int index, ServerLoad server, Instant now) {
     Sample sample = server.sample();
     return switch (index) {
-      case 0 -> ledger.predicted(server, now);
+      case 0 -> pendingLoad.predicted(server, now);
       case 1 -> part(server, Part.LATENCY);
-      case 2 -> candidates.crowd(server, ledger.sessions(server, now));
+      case 2 -> candidates.crowd(server, pendingLoad.sessions(server, now));
       case 3 -> sample == null ? 0 : sample.cpu();
       case 4 -> part(server, Part.NETWORK);
       case 5 -> part(server, Part.STORAGE);

@@ -23,7 +23,7 @@ public final class MoveCheck {
   /**
    * A session that isn't in enough samples by then has left, failed to move, or does too little.
    */
-  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final SessionLoad before;
   private final ServerId to;
@@ -59,7 +59,7 @@ public final class MoveCheck {
     return after.size() < SAMPLES
         ? Optional.empty()
         : Optional.of(
-            new MoveGain(MoveGain.Service.of(List.of(before)), MoveGain.Service.of(after)));
+            new MoveGain(MoveGain.Performance.of(List.of(before)), MoveGain.Performance.of(after)));
   }
 
   /**
@@ -79,7 +79,7 @@ public final class MoveCheck {
 
   /** Whether it is too late to learn the gain. */
   public boolean isOverdue(Instant now) {
-    return now.isAfter(began.plus(LIMIT));
+    return now.isAfter(began.plus(TIMEOUT));
   }
 
   private static @Nullable Sample sample(SystemLoad load, ServerId id) {

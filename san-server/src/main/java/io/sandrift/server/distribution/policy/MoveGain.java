@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** A session's throughput, latency and error rate before and after it was moved to another server. */
-public record MoveGain(Service before, Service after) {
+public record MoveGain(Performance before, Performance after) {
 
   private static final double LESS_THROUGHPUT = 0.8;
   private static final double LONGER = 1.5;
@@ -21,11 +21,11 @@ public record MoveGain(Service before, Service after) {
    * @param operationsPerSecond commands that succeed
    * @param latencyMillis the time of a command in the server and on the link
    */
-  public record Service(
+  public record Performance(
       double operationsPerSecond, double bytesPerSecond, double latencyMillis, double failedShare) {
 
     /** The mean over some windows, of which there is at least one. */
-    static Service of(List<SessionLoad> windows) {
+    static Performance of(List<SessionLoad> windows) {
       double operations = 0;
       double failures = 0;
       double bytes = 0;
@@ -36,7 +36,7 @@ public record MoveGain(Service before, Service after) {
         bytes += window.bytesPerSecond();
         outstanding += window.outstanding();
       }
-      return new Service(
+      return new Performance(
           (operations - failures) / windows.size(),
           bytes / windows.size(),
           operations <= 0 ? 0 : 1000 * outstanding / operations,
@@ -50,8 +50,8 @@ public record MoveGain(Service before, Service after) {
       numbers.put(prefix + ".failedShare", failedShare);
     }
 
-    private static Service from(String prefix, Map<String, Double> numbers) {
-      return new Service(
+    private static Performance from(String prefix, Map<String, Double> numbers) {
+      return new Performance(
           numbers.getOrDefault(prefix + ".operationsPerSecond", 0.0),
           numbers.getOrDefault(prefix + ".bytesPerSecond", 0.0),
           numbers.getOrDefault(prefix + ".latencyMillis", 0.0),
@@ -84,7 +84,7 @@ public record MoveGain(Service before, Service after) {
   /** Reads the gain from a decision's numbers; empty if it has none. */
   public static Optional<MoveGain> in(Map<String, Double> numbers) {
     return numbers.containsKey("after.bytesPerSecond")
-        ? Optional.of(new MoveGain(Service.from("before", numbers), Service.from("after", numbers)))
+        ? Optional.of(new MoveGain(Performance.from("before", numbers), Performance.from("after", numbers)))
         : Optional.empty();
   }
 }

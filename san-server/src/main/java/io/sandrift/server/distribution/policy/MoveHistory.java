@@ -29,16 +29,16 @@ final class MoveHistory {
   private static final int EARLY = 8;
 
   private static final Duration AVOIDED = Duration.ofDays(1);
-  private static final int MOST_DOUBLINGS = 6;
+  private static final int MAX_DOUBLINGS = 6;
 
   /**
    * @param onward null if the session may not move on early
    */
-  private record Stay(Instant until, Instant ifImpaired, @Nullable Onward onward) {}
+  private record Stay(Instant until, Instant ifImpaired, @Nullable EarlyMove onward) {}
 
-  private record Onward(Instant earliest, Instant decidedAt, ServerId origin) {
+  private record EarlyMove(Instant earliest, Instant decidedAt, ServerId origin) {
 
-    boolean allows(ServerTrack to, Instant now) {
+    boolean allows(LoadEstimate to, Instant now) {
       return !now.isBefore(earliest)
           && to.availableSince().isAfter(decidedAt)
           && !to.load().server().equals(origin);
@@ -47,17 +47,17 @@ final class MoveHistory {
 
   private record Placement(String session, ServerId server) {}
 
-  private record Way(ServerId from, ServerId to) {}
+  private record ServerPair(ServerId from, ServerId to) {}
 
-  private record Closure(Instant until, int doublings) {}
+  private record Backoff(Instant until, int doublings) {}
 
-  private record Checked(Way way, MoveCheck check, @Nullable Onward onward) {}
+  private record Checked(ServerPair way, MoveCheck check, @Nullable EarlyMove onward) {}
 
   private final AdaptiveRules rules;
   private final Map<String, Stay> stays = new HashMap<>();
   private final Map<String, Checked> checks = new HashMap<>();
   private final Map<Placement, Instant> avoided = new HashMap<>();
-  private final Map<Way, Closure> closed = new HashMap<>();
+  private final Map<ServerPair, Backoff> closed = new HashMap<>();
 
   MoveHistory(AdaptiveRules rules) {
     this.rules = rules;
@@ -65,21 +65,21 @@ final class MoveHistory {
 
   /** Begins to check a move that has just been decided. */
   void decided(SessionMove move, SessionLoad before, Instant now) {
-    Onward onward =
+    EarlyMove onward =
         stay(move.session(), now) == null
-            ? new Onward(now.plus(rules.residence().dividedBy(EARLY)), now, move.from())
+            ? new EarlyMove(now.plus(rules.residence().dividedBy(EARLY)), now, move.from())
             : null;
     checks.put(
         move.session(),
         new Checked(
-            new Way(move.from(), move.to()), new MoveCheck(before, move.to(), now), onward));
+            new ServerPair(move.from(), move.to()), new MoveCheck(before, move.to(), now), onward));
   }
 
   /** Takes note of a move, which may also be an administrator's. */
   void succeeded(SessionMove move, Instant now) {
     Checked decided = checks.get(move.session());
-    Onward onward =
-        decided != null && decided.way().equals(new Way(move.from(), move.to()))
+    EarlyMove onward =
+        decided != null && decided.way().equals(new ServerPair(move.from(), move.to()))
             ? decided.onward()
             : null;
     keep(move.session(), new Stay(now.plus(rules.residence()), now.plus(ESCAPE), onward), now);
@@ -105,20 +105,20 @@ final class MoveHistory {
         .removeIf(
             each -> {
               Optional<MoveGain> gain = each.getValue().check().observe(load);
-              gain.ifPresent(known -> judge(each.getKey(), each.getValue().way(), known, now));
+              gain.ifPresent(known -> recordOutcome(each.getKey(), each.getValue().way(), known, now));
               return gain.isPresent() || each.getValue().check().isOverdue(now);
             });
   }
 
-  private void judge(String session, Way way, MoveGain gain, Instant now) {
-    Closure last = closed.get(way);
+  private void recordOutcome(String session, ServerPair way, MoveGain gain, Instant now) {
+    Backoff last = closed.get(way);
     boolean isClosed = last != null && now.isBefore(last.until());
     if (gain.hasHurt()) {
       avoided.put(new Placement(session, way.to()), now.plus(AVOIDED));
       if (!isClosed) {
-        int doublings = last == null ? 0 : Math.min(MOST_DOUBLINGS, last.doublings() + 1);
+        int doublings = last == null ? 0 : Math.min(MAX_DOUBLINGS, last.doublings() + 1);
         Duration time = rules.hold().multipliedBy(2L << doublings);
-        closed.put(way, new Closure(now.plus(time), doublings));
+        closed.put(way, new Backoff(now.plus(time), doublings));
       }
     } else if (!isClosed) {
       closed.remove(way);
@@ -132,7 +132,7 @@ final class MoveHistory {
   }
 
   /** Whether no earlier move speaks against this one. */
-  boolean mayGo(String session, ServerTrack from, ServerTrack to, Instant now) {
+  boolean allowsMove(String session, LoadEstimate from, LoadEstimate to, Instant now) {
     Stay stay = stay(session, now);
     boolean mayLeave =
         stay == null
@@ -144,7 +144,7 @@ final class MoveHistory {
   }
 
   /** Whether a server fails commands. In that case even a move that once hurt is better than staying. */
-  private static boolean failsCommands(ServerTrack server) {
+  private static boolean failsCommands(LoadEstimate server) {
     Impairment impairment = server.load().impairment();
     return impairment != null && impairment.cause() == Bottleneck.ERRORS;
   }
@@ -155,7 +155,7 @@ final class MoveHistory {
   }
 
   private boolean hasHurt(String session, ServerId from, ServerId to, Instant now) {
-    Closure closure = closed.isEmpty() ? null : closed.get(new Way(from, to));
+    Backoff closure = closed.isEmpty() ? null : closed.get(new ServerPair(from, to));
     return (closure != null && now.isBefore(closure.until()))
         || (!avoided.isEmpty() && avoided.containsKey(new Placement(session, to)));
   }

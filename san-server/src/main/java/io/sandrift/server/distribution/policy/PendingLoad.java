@@ -9,11 +9,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tracks the load that was recently assigned to each server and is not yet in its samples. Without it, all clients that log in between two samples would go to the same server. It holds one entry per second and server, for at most {@link #LIMIT}. */
+/** Tracks the load that was recently assigned to each server and is not yet in its samples. Without it, all clients that log in between two samples would go to the same server. It holds one entry per second and server, for at most {@link #MAX_AGE}. */
 final class PendingLoad {
 
   /** The longest time that a session is assumed to be on its way, or not yet active. */
-  static final Duration LIMIT = Duration.ofSeconds(30);
+  static final Duration MAX_AGE = Duration.ofSeconds(30);
 
   /** From the decision until the session is logged in and does its I/O. */
   private static final Duration ARRIVAL = Duration.ofSeconds(1);
@@ -72,7 +72,7 @@ final class PendingLoad {
       return new ArrayDeque<>(0);
     }
     long shown = SampleWindow.of(load).from().minus(ARRIVAL).getEpochSecond();
-    long oldest = Math.max(shown, now.minus(LIMIT).getEpochSecond());
+    long oldest = Math.max(shown, now.minus(MAX_AGE).getEpochSecond());
     while (!entries.isEmpty() && entries.getFirst().second < oldest) {
       entries.removeFirst();
     }

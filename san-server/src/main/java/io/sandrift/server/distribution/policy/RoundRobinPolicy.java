@@ -19,7 +19,7 @@ public final class RoundRobinPolicy implements AllocationPolicy {
           List.of(),
           (values, random) -> new RoundRobinPolicy());
 
-  private final Candidates census = new Candidates();
+  private final CandidateServers candidateServers = new CandidateServers();
   private @Nullable ServerId last;
 
   private RoundRobinPolicy() {}
@@ -35,14 +35,14 @@ public final class RoundRobinPolicy implements AllocationPolicy {
   }
 
   @Override
-  public boolean isTheMasters() {
+  public boolean isDecidedByMaster() {
     return true;
   }
 
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
-    census.take(load, request.service());
-    List<ServerLoad> candidates = census.candidates(request.refused());
+    candidateServers.analyze(load, request.service());
+    List<ServerLoad> candidates = candidateServers.candidates(request.refused());
     if (candidates.isEmpty()) {
       return Optional.empty();
     }

@@ -14,7 +14,7 @@ import java.time.Instant;
 record SampleWindow(Instant from, Instant to) {
 
   /** Maximum gossip delay; a larger difference is clock skew. */
-  private static final Duration SLOWEST_GOSSIP = Duration.ofSeconds(30);
+  private static final Duration MAX_GOSSIP_DELAY = Duration.ofSeconds(30);
 
   private static final SampleWindow NEVER = new SampleWindow(Instant.EPOCH, Instant.EPOCH);
 
@@ -23,11 +23,11 @@ record SampleWindow(Instant from, Instant to) {
     if (sample == null) {
       return NEVER;
     }
-    Duration underWay = Duration.between(sample.takenAt(), load.heardAt());
-    if (underWay.isNegative() || underWay.compareTo(SLOWEST_GOSSIP) > 0) {
-      underWay = Duration.ZERO;
+    Duration gossipDelay = Duration.between(sample.takenAt(), load.heardAt());
+    if (gossipDelay.isNegative() || gossipDelay.compareTo(MAX_GOSSIP_DELAY) > 0) {
+      gossipDelay = Duration.ZERO;
     }
-    Instant to = load.heardAt().minus(underWay);
+    Instant to = load.heardAt().minus(gossipDelay);
     return new SampleWindow(to.minus(sample.window()), to);
   }
 

@@ -136,7 +136,7 @@ public final class LostLogins {
     return LoginZnodes.read(zookeeper, NexusEpochZnodes.path(volume.spec().id()))
         .thenCompose(
             valid -> {
-              CompletableFuture<Void> quiet = volume.owned().admitOnly(valid);
+              CompletableFuture<Void> quiet = volume.gates().admitOnly(valid);
               return isOutOf(volume.map()) ? completedFuture(null) : quiet;
             });
   }

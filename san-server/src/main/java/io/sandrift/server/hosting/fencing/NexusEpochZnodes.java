@@ -9,7 +9,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.NexusEpochs;
-import io.sandrift.server.block.OwedNotices;
+import io.sandrift.server.block.PendingLossNotices;
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.hosting.cache.CachedWrites;
 import io.sandrift.server.iscsi.access.AttachmentName;
@@ -105,7 +105,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   @Override
-  public OwedNotices notices(LineageSpec volume) {
+  public PendingLossNotices notices(LineageSpec volume) {
     return new OwedNoticesZnode(zookeeper, volume.id());
   }
 

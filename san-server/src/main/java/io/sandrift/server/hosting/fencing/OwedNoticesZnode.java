@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.server.block.OwedNotices;
+import io.sandrift.server.block.PendingLossNotices;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,9 +20,9 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Stores in ZooKeeper which nexuses must still be told that unflushed writes were lost; see {@link OwedNotices}. The list is the data of the parent of a lineage's nexus znodes, with one name on each line. Earlier versions leave those data empty, and don't read them. {@link WritingHosts} covers the hosts that this list misses.
+ * Stores in ZooKeeper which nexuses must still be told that unflushed writes were lost; see {@link PendingLossNotices}. The list is the data of the parent of a lineage's nexus znodes, with one name on each line. Earlier versions leave those data empty, and don't read them. {@link WritingHosts} covers the hosts that this list misses.
  */
-public final class OwedNoticesZnode implements OwedNotices {
+public final class OwedNoticesZnode implements PendingLossNotices {
 
   /** Keeps the znode well below ZooKeeper's limit of 1 MB. */
   private static final int MAX_NEXUSES = 8192;

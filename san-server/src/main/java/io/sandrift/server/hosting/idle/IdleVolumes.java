@@ -234,7 +234,7 @@ public final class IdleVolumes implements AutoCloseable {
                 opened.getValue().isDone()
                     && volumes
                         .closable(opened.getKey())
-                        .filter(volume -> !volume.owned().hasNexuses())
+                        .filter(volume -> !volume.gates().hasNexuses())
                         .isEmpty());
     int leaving =
         (int) openedAfterDiskLoss.keySet().stream().filter(backlog::countsOnLostDisk).count();
@@ -267,7 +267,7 @@ public final class IdleVolumes implements AutoCloseable {
     ClosableLineage volume = volumes.closable(id).orElse(null);
     return volume != null
         && !hosting.keepsAllOpen()
-        && !volume.owned().hasNexuses()
+        && !volume.gates().hasNexuses()
         && (!hasPassed(watch(volume).changedAt, STUCK)
             || (backlog.needsWork(id) && !onlyWaitsForADrop(volume)));
   }

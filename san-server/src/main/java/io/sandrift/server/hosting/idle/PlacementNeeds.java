@@ -8,9 +8,9 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.ReplicaPolicy;
-import io.sandrift.volume.placement.Shares;
-import io.sandrift.volume.placement.Situation;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.ReplicaShares;
+import io.sandrift.volume.placement.PartitionPlacementState;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
@@ -34,7 +34,7 @@ final class PlacementNeeds {
   private static final int MOST_ANSWERS = 20_000;
 
   private final ReconcileInputs outlook;
-  private final Topology servers;
+  private final PlacementTopology servers;
   private final Ranking ranking;
   private final Map<Question, PlacementStep> answers = new HashMap<>();
 
@@ -115,9 +115,9 @@ final class PlacementNeeds {
                 .toList());
     // The copy counts as empty, so that answers can be shared. Zones are checked again with sizes.
     return ReplicaPolicy.next(
-        new Situation(0, led, wanted, outlook.overdue(), true, List.of()),
+        new PartitionPlacementState(0, led, wanted, outlook.overdue(), true, List.of()),
         servers,
-        new Shares(
+        new ReplicaShares(
             new PartitionMap(volume, 0, List.of(led)), wanted, servers, ClusterSpace.UNKNOWN),
         ranking);
   }

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
@@ -42,7 +42,7 @@ public final class IsolationWatch implements AutoCloseable {
   private final OnlineVolumes volumes;
   private final TargetServer targets;
   private final Worker thread;
-  private final Rounds rounds;
+  private final OnDemandTask rounds;
   private final FlapRule flapRule = new FlapRule();
   private final BooleanSupplier isAlone;
   private final DiskHealth disk;

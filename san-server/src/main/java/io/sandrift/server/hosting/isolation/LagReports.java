@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.net.peer.TimeoutStretch;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -35,7 +35,7 @@ final class LagReports {
 
   /** Measures at each call, since the first messages after a pause come before any timer. */
   synchronized boolean keepsPausing() {
-    return pauses.staysOut(nanoTime.getAsLong(), paused.getAsLong(), stretch.own() == Stretch.MAX);
+    return pauses.staysOut(nanoTime.getAsLong(), paused.getAsLong(), stretch.own() == StretchLevels.MAX);
   }
 
   /**
@@ -46,7 +46,7 @@ final class LagReports {
     int own = stretch.own();
     byte[] message = new byte[KEEPS_PAUSING + 1];
     message[0] = (byte) flags;
-    message[STRETCH] = (byte) (Stretch.isLagging(own) && keepsPausing() ? 1 : own);
+    message[STRETCH] = (byte) (StretchLevels.isLagging(own) && keepsPausing() ? 1 : own);
     message[KEEPS_PAUSING] = (byte) (pauses.isUnstable() ? 1 : 0);
     return message;
   }

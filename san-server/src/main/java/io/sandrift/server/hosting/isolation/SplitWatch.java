@@ -8,7 +8,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
@@ -101,7 +101,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private final Worker thread;
   private final Worker waiting;
   private final Facts facts = new Facts();
-  private final Rounds ticks;
+  private final OnDemandTask ticks;
   private final SplitRule rule;
 
   private final LagReports lag;

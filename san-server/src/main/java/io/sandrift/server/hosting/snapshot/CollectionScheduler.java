@@ -79,7 +79,7 @@ final class CollectionScheduler {
   }
 
   /** Returns whether another round is needed. */
-  boolean round() {
+  boolean runOnce() {
     Set<VolumeId> ids = new HashSet<>(changed);
     ids.forEach(changed::remove);
     ids.addAll(times.keySet());
@@ -88,7 +88,7 @@ final class CollectionScheduler {
     List<Due> due = new ArrayList<>();
     for (VolumeId id : ids) {
       CollectionTimes its = Objects.requireNonNullElseGet(times.get(id), CollectionTimes::new);
-      if (goOn.getAsBoolean() && look(id, its, due)) {
+      if (goOn.getAsBoolean() && check(id, its, due)) {
         kept.put(id, its);
       }
     }
@@ -106,10 +106,10 @@ final class CollectionScheduler {
   }
 
   /** Returns whether the next run must check the lineage again. A closed lineage needs no routine passes. */
-  private boolean look(VolumeId id, CollectionTimes its, List<Due> due) {
+  private boolean check(VolumeId id, CollectionTimes its, List<Due> due) {
     HostedLineage open = lineages.volumes().hosted(id).orElse(null);
     if (open != null) {
-      Lineage lineage = open.owned().lineageGate().lineage();
+      Lineage lineage = open.gates().snapshotGate().lineage();
       if (lineage.number() > 0 && lineage.beingTaken().isEmpty()) {
         lineages.disks().storesOf(id).forEach(store -> store.seal(lineage.number()));
       }

@@ -33,7 +33,7 @@ public record CutLineages(
 
   @Override
   public SnapshotGate gate(VolumeId lineage) {
-    return get(lineage).owned().lineageGate();
+    return get(lineage).gates().snapshotGate();
   }
 
   @Override

@@ -52,16 +52,16 @@ final class FoldScheduler {
   }
 
   /** Returns whether another round is needed. */
-  boolean round() {
+  boolean runOnce() {
     for (VolumeId id : Set.copyOf(changed)) {
       changed.remove(id);
       waiting.putIfAbsent(id, new Retry(runtime.nanoTime(), FIRST_PAUSE.toNanos()));
     }
-    Map.copyOf(waiting).forEach(this::look);
+    Map.copyOf(waiting).forEach(this::check);
     return !waiting.isEmpty();
   }
 
-  private void look(VolumeId id, Retry retry) {
+  private void check(VolumeId id, Retry retry) {
     if (runtime.nanoTime() - retry.atNanos() < 0) {
       return;
     }

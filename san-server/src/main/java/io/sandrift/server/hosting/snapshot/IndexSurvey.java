@@ -150,11 +150,11 @@ final class IndexSurvey {
   }
 
   private Map<Long, View> views(Share share) {
-    LineageGates owned = lineages.get(new VolumeId(share.lineage())).owned();
+    LineageGates owned = lineages.get(new VolumeId(share.lineage())).gates();
     if (!share.partitions().stream().allMatch(owned::owns)) {
       throw refusal("partitions are changing their servers");
     }
-    SnapshotGate gate = owned.lineageGate();
+    SnapshotGate gate = owned.snapshotGate();
     if (gate.lineage().version() < share.version()) {
       RetryableSnapshotException.await(
           gate.refresh().orTimeout(PAGE_TIME.toMillis(), TimeUnit.MILLISECONDS));

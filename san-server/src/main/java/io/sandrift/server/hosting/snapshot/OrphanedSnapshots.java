@@ -40,16 +40,16 @@ final class OrphanedSnapshots {
   }
 
   /** Returns whether another round is needed. */
-  boolean round() {
-    look();
+  boolean runOnce() {
+    check();
     return volumes.allHosted().stream()
-        .anyMatch(volume -> !volume.owned().lineageGate().lineage().beingTaken().isEmpty());
+        .anyMatch(volume -> !volume.gates().snapshotGate().lineage().beingTaken().isEmpty());
   }
 
-  private void look() {
+  private void check() {
     Set<Point> taking =
         volumes.allHosted().stream()
-            .map(volume -> volume.owned().lineageGate().lineage())
+            .map(volume -> volume.gates().snapshotGate().lineage())
             .filter(lineage -> !isBeingCutHere.test(lineage.id()))
             .flatMap(lineage -> lineage.beingTaken().stream())
             .collect(Collectors.toSet());

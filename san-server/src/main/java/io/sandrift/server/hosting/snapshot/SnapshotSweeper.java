@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.snapshot;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
@@ -43,7 +43,7 @@ public final class SnapshotSweeper implements AutoCloseable {
   }
 
   public void start() {
-    Rounds rounds = thread.whileNeeded(PAUSE, this::round);
+    OnDemandTask rounds = thread.whileNeeded(PAUSE, this::round);
     mirror.watchLineages(lineage -> rounds.wake());
   }
 

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineages;
@@ -144,10 +144,10 @@ public final class Snapshots implements AutoCloseable {
                 CompletableFuture.completedFuture(
                     collector.empty(lineages.read(new VolumeId(question.lineage())), question)));
     hosted.volumes().known().watch(collector::changed);
-    for (Rounds rounds :
+    for (OnDemandTask rounds :
         List.of(
-            housekeeping.whileNeeded(ROUND, orphans::round),
-            collecting.whileNeeded(ROUND, collector::round))) {
+            housekeeping.whileNeeded(ROUND, orphans::runOnce),
+            collecting.whileNeeded(ROUND, collector::runOnce))) {
       hosted.volumes().known().watch(id -> rounds.wake());
       housekeeping.every(Duration.ZERO, ROUND_WITHOUT_CHANGE, rounds::wake);
     }
@@ -162,7 +162,7 @@ public final class Snapshots implements AutoCloseable {
     KnownLineages known = hosted.volumes().known();
     branches = new BranchFolding(this::freshMapWithoutOpening, servers, rpc);
     FoldScheduler scheduler = new FoldScheduler(self, known, this::foldWhatIsDue, runtime);
-    Rounds rounds = folding.whileNeeded(ROUND, scheduler::round);
+    OnDemandTask rounds = folding.whileNeeded(ROUND, scheduler::runOnce);
     known.watch(
         id -> {
           scheduler.changed(id);

@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting.trash;
 
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.StoreUsage;
@@ -41,7 +41,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   private final BooleanSupplier isFirst;
   private final InstantSource clock;
   private final Worker thread;
-  private final Rounds rounds;
+  private final OnDemandTask rounds;
 
   /** How many volumes the next round may purge for space. Doubles while space stays short. */
   private int batch = 1;
@@ -55,7 +55,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
       InstantSource clock,
       ServerRuntime runtime) {
     this.thread = runtime.worker("trash");
-    this.rounds = thread.whileNeeded(PAUSE, this::round);
+    this.rounds = thread.whileNeeded(PAUSE, this::runOnce);
     this.trash = trash;
     this.space = space;
     this.mirror = mirror;
@@ -101,7 +101,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   }
 
   /** Returns whether another round is needed. */
-  boolean round() {
+  boolean runOnce() {
     try {
       makeRoom();
       if (isFirst.getAsBoolean()) {

@@ -1,7 +1,7 @@
 package io.sandrift.server.iscsi.qos;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -38,7 +38,7 @@ final class LimitSharing {
   private final Worker thread;
   private final Map<String, Limiter> awake = new HashMap<>();
   private final Set<String> untold = new HashSet<>();
-  private final Rounds rounds;
+  private final OnDemandTask rounds;
   private long roundsDone;
 
   LimitSharing(PeerCalls peers, Supplier<List<ServerId>> otherServers, Worker thread) {

@@ -58,7 +58,7 @@ final class DataFlow {
   DataFlow(Channel channel, DataShare share, Digests digests, int depth) {
     this.channel = channel;
     this.share = share;
-    this.transmitter = new Transmitter(channel, digests, share, this::lookSoon);
+    this.transmitter = new Transmitter(channel, digests, share, this::checkSoon);
     this.depth = depth;
     this.pausesSinceNanos = now() - PAUSES_NANOS;
   }
@@ -113,7 +113,7 @@ final class DataFlow {
   /** Returns bytes to the share. */
   void giveBack(long bytes) {
     share.giveBack(bytes);
-    lookSoon();
+    checkSoon();
   }
 
   /** The task is over. */
@@ -126,7 +126,7 @@ final class DataFlow {
     }
   }
 
-  private void lookSoon() {
+  private void checkSoon() {
     resumeSoon();
     if (!waiting.isEmpty() && !isLookDue) {
       isLookDue = true;
@@ -209,7 +209,7 @@ final class DataFlow {
   /** Returns a blocked task's bytes to the share. */
   void unpark(long bytes) {
     share.unpark(bytes);
-    lookSoon();
+    checkSoon();
   }
 
   /** Whether the share is exceeded and reading can't pause any longer. */

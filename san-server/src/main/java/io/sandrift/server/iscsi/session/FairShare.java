@@ -1,6 +1,6 @@
 package io.sandrift.server.iscsi.session;
 
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +45,10 @@ final class FairShare {
    */
   boolean ended(long nanos) {
     boolean wasLimiting = isLimiting();
-    if (nanos > SLOW.toNanos() && Stretch.isLagging(stretch.getAsInt())) {
+    if (nanos > SLOW.toNanos() && StretchLevels.isLagging(stretch.getAsInt())) {
       limit = Math.max(1, Math.min(limit, running.getAsInt()) / 2);
     } else if (wasLimiting) {
-      limit += Stretch.isLagging(stretch.getAsInt()) ? 1 / limit : 1;
+      limit += StretchLevels.isLagging(stretch.getAsInt()) ? 1 / limit : 1;
     }
     return wasLimiting != isLimiting();
   }
@@ -65,7 +65,7 @@ final class FairShare {
     return new Throttle() {
       @Override
       public long delayNanos(long bytes) {
-        if (Stretch.isLagging(stretch.getAsInt()) && running.getAsInt() >= (int) limit) {
+        if (StretchLevels.isLagging(stretch.getAsInt()) && running.getAsInt() >= (int) limit) {
           return POLL_NANOS;
         }
         return volume == null ? 0 : volume.delayNanos(bytes);

@@ -2,8 +2,8 @@ package io.sandrift.server.monitoring.metrics;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.monitor.Sampler;
-import io.sandrift.load.pressure.Impairments;
-import io.sandrift.load.pressure.Learned;
+import io.sandrift.load.pressure.ImpairmentDetector;
+import io.sandrift.load.pressure.KneeEstimate;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.pressure.TypicalServer;
 import io.sandrift.load.sample.CalmReadings;
@@ -64,9 +64,9 @@ public final class ServerSampler implements Sampler {
   private final long networkBits;
   private final SessionSampler sessions = new SessionSampler();
   private final WaitSampler waits;
-  private final Impairments impairments;
+  private final ImpairmentDetector impairments;
 
-  private Learned learned = Learned.NOTHING;
+  private KneeEstimate learned = KneeEstimate.INITIAL;
   private long sequence;
   private Totals totals;
   private Map<String, MeasuredResource> resources = new HashMap<>();
@@ -115,7 +115,7 @@ public final class ServerSampler implements Sampler {
     this.clock = clock;
     this.waits = new WaitSampler(server.probes());
     this.impairments =
-        new Impairments(PressureFormula.DEFAULT, options.networkBitsPerSecond() / 8.0);
+        new ImpairmentDetector(PressureFormula.DEFAULT, options.networkBitsPerSecond() / 8.0);
     this.networkBits =
         options.networkBitsPerSecond() > 0 || CalmReadings.ARE_ON
             ? options.networkBitsPerSecond()
@@ -194,7 +194,7 @@ public final class ServerSampler implements Sampler {
             lastCommands.clients(),
             server.guaranteedIops(),
             CalmReadings.ARE_ON ? Waits.NONE : waited);
-    Sample sample = impairments.judge(measured, typical);
+    Sample sample = impairments.evaluate(measured, typical);
     last = sample;
     return sample;
   }

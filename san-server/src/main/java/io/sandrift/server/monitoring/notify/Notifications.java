@@ -2,7 +2,7 @@ package io.sandrift.server.monitoring.notify;
 
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.Alerts;
@@ -57,7 +57,7 @@ public final class Notifications implements AutoCloseable {
   private final Notifier notifier;
   private final Worker rounds = new Worker("notify");
   private final Worker storing = new Worker("notify-store");
-  private final Rounds stores = storing.whileNeeded(Duration.ofMillis(200), this::store);
+  private final OnDemandTask stores = storing.whileNeeded(Duration.ofMillis(200), this::store);
   private volatile Map<String, Outbox> latest = Map.of();
 
   /**
@@ -88,7 +88,7 @@ public final class Notifications implements AutoCloseable {
     peers.serve(
         SHARE,
         (from, offer) -> CompletableFuture.completedFuture(notifier.answer(offer.outboxes())));
-    rounds.every(Duration.ZERO, pause, notifier::round);
+    rounds.every(Duration.ZERO, pause, notifier::runOnce);
   }
 
   public NotifyTables tables() {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Tracks the space of each disk and each disk class on this server, and warns when one is filling up, which can happen while the server as a whole has free space. One thread calls {@link #look}, and any thread {@link #classes}.
+ * Tracks the space of each disk and each disk class on this server, and warns when one is filling up, which can happen while the server as a whole has free space. One thread calls {@link #check}, and any thread {@link #classes}.
  */
 public final class DiskSpaces {
 
@@ -50,7 +50,7 @@ public final class DiskSpaces {
   }
 
   /** Records the disks' space, and warns of the largest parts that are short of it. */
-  public List<Finding> look(List<Disk> disks) {
+  public List<Finding> check(List<Disk> disks) {
     Map<String, Fullness> sums = new TreeMap<>(DiskClass.FASTEST_FIRST);
     disks.forEach(disk -> sums.merge(disk.diskClass, disk.fullness, Fullness::and));
     Fullness server = sums.values().stream().reduce(Fullness.NONE, Fullness::and);

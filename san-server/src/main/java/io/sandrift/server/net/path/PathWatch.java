@@ -7,7 +7,7 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -153,7 +153,7 @@ public final class PathWatch implements AutoCloseable {
    * @param onFaults runs in each round in which this server has a faulty path; must not block
    * @return to be woken now, and whenever a server registers
    */
-  public Rounds start(Surroundings around, Runnable onFaults) {
+  public OnDemandTask start(Surroundings around, Runnable onFaults) {
     table.start();
     return thread.whileNeeded(PathQuality.ROUND, () -> round(around, onFaults));
   }

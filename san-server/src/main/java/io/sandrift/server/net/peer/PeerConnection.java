@@ -7,9 +7,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.RunningClock;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
@@ -73,7 +73,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final TimeoutStretch stretch;
   private final StretchedTimeout handshakeTimeout;
   private final Worker worker;
-  private final Rounds ticks;
+  private final OnDemandTask ticks;
   private final PeerClock clock;
   private @Nullable Future<?> idleReadings;
   private State state = State.CONNECTING;
@@ -251,7 +251,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             request.offset(),
             request.length(),
             out == 0 ? Unpooled.EMPTY_BUFFER : request.buffer().retainedSlice(request.index(), out),
-            request.ticket(),
+            request.retryToken(),
             clock.translate(request.deadlineNanos()),
             request.wantsDurability()));
   }
@@ -410,7 +410,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     long waited = underWay.longestWait(now);
     int factor = stretch.of(peer);
     // A closed connection would cost an overloaded server all its other copies, too.
-    long suspectLimit = SUSPECT_LIMIT_NANOS * factor * (Stretch.isOverloaded(factor) ? 3 : 1);
+    long suspectLimit = SUSPECT_LIMIT_NANOS * factor * (StretchLevels.isOverloaded(factor) ? 3 : 1);
     // The suspicion lasts for as long as a request from its time is unanswered.
     boolean isSuspected = suspectedUntil - (now - waited) > 0;
     if (silence > factor * limits.silence().toNanos()

@@ -186,7 +186,7 @@ final class ServedNexuses {
             (answered, status) -> ended(io.id(), answered, status));
     request.setEpoch(io.epoch());
     request.setViewNumber(opened.viewNumber);
-    request.setTicket(io.ticket());
+    request.setRetryToken(io.ticket());
     request.allowLossOfBuffer();
     request.setWantsDurability(io.wantsDurability());
     if (io.deadline() != PeerClock.NONE) {

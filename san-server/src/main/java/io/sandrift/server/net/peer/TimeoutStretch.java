@@ -3,7 +3,7 @@ package io.sandrift.server.net.peer;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -48,7 +48,7 @@ public final class TimeoutStretch {
 
   /** Notes the factor that a server has reported. Older versions report 0. */
   public void report(ServerId server, int stretch) {
-    int limited = Math.min(stretch, Stretch.MAX);
+    int limited = Math.min(stretch, StretchLevels.MAX);
     if (limited <= 1) {
       reports.remove(server);
     } else {
@@ -74,8 +74,8 @@ public final class TimeoutStretch {
 
   /** How many servers are short of processor time, this one included. */
   public long laggingServers() {
-    return reports.keySet().stream().map(this::reportedBy).filter(Stretch::isLagging).count()
-        + (Stretch.isLagging(own()) ? 1 : 0);
+    return reports.keySet().stream().map(this::reportedBy).filter(StretchLevels::isLagging).count()
+        + (StretchLevels.isLagging(own()) ? 1 : 0);
   }
 
   /** The factor that another server has reported for itself; 1 once that has expired. */

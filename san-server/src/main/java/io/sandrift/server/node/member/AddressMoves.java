@@ -2,7 +2,7 @@ package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
@@ -70,7 +70,7 @@ public record AddressMoves(Map<String, String> addresses) {
   /** What is left to do after the waiting moves: A=C after a mistyped A=B becomes B=C. */
   public AddressMoves remaining(ClusterDirectory directory) throws IOException {
     AddressMoves earlier = waiting(directory);
-    List<String> known = directory.seats().stream().map(Seat::address).toList();
+    List<String> known = directory.seats().stream().map(QuorumMember::address).toList();
     Map<String, String> left = new TreeMap<>(addresses);
     left.keySet().retainAll(known);
     addresses.forEach((from, to) -> left.putIfAbsent(earlier.after(from), to));
@@ -83,9 +83,9 @@ public record AddressMoves(Map<String, String> addresses) {
     Files.deleteIfExists(file(directory));
   }
 
-  private List<Seat> moved(List<Seat> seats) {
+  private List<QuorumMember> moved(List<QuorumMember> seats) {
     return seats.stream()
-        .map(seat -> new Seat(seat.number(), after(seat.address()), seat.voter()))
+        .map(seat -> new QuorumMember(seat.number(), after(seat.address()), seat.voter()))
         .toList();
   }
 
@@ -99,7 +99,7 @@ public record AddressMoves(Map<String, String> addresses) {
       directory.write(
           list,
           Files.readAllLines(list).stream()
-              .map(line -> moved(Seat.parse(line)).stream().map(Seat::line).findAny().orElse(line))
+              .map(line -> moved(QuorumMember.parse(line)).stream().map(QuorumMember::line).findAny().orElse(line))
               .collect(Collectors.joining("\n", "", "\n")));
     }
     directory.saveSeats(moved(directory.seats()));

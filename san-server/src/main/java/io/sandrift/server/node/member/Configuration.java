@@ -1,7 +1,7 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import java.util.List;
 
 /**
@@ -9,20 +9,20 @@ import java.util.List;
  *
  * @param version rises with each change of the list; 0 until a leader has confirmed it
  */
-record Configuration(long version, List<Seat> seats) {
+record Configuration(long version, List<QuorumMember> seats) {
 
   Configuration {
     seats = List.copyOf(seats);
   }
 
   boolean hasSeveralVoters() {
-    return seats.stream().filter(Seat::voter).count() > 1;
+    return seats.stream().filter(QuorumMember::voter).count() > 1;
   }
 
   boolean hasOnlyVoter(Machine machine) {
     return seats.stream()
-        .filter(Seat::voter)
-        .map(Seat::number)
+        .filter(QuorumMember::voter)
+        .map(QuorumMember::number)
         .toList()
         .equals(List.of(machine.number()));
   }

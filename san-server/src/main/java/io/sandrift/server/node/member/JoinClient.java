@@ -2,7 +2,7 @@ package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.JoinRefusedException;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.monitoring.clock.ClockComparison;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
@@ -126,7 +126,7 @@ public final class JoinClient {
       }
       List<String> others =
           directory.seats().stream()
-              .map(Seat::address)
+              .map(QuorumMember::address)
               .filter(address -> !address.equals(own.get().address()))
               .limit(3)
               .toList();

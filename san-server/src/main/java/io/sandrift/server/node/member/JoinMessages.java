@@ -1,7 +1,7 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.node.setup.MachineState;
@@ -66,7 +66,7 @@ public final class JoinMessages {
    * @param machine the joiner, with its number
    */
   public record Welcome(
-      Machine machine, MachineState.Cluster cluster, MachineKeys.Shared keys, List<Seat> seats) {}
+      Machine machine, MachineState.Cluster cluster, MachineKeys.Shared keys, List<QuorumMember> seats) {}
 
   /**
    * A request for a {@link Briefing} before the join. It doesn't use up the token.

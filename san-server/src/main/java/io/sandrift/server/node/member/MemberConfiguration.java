@@ -1,7 +1,7 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.volume.files.DurableFiles;
@@ -111,7 +111,7 @@ final class MemberConfiguration {
     Matcher name = VERSIONED_SEATS.matcher(String.valueOf(kept.getFileName()));
     return new Configuration(
         name.matches() ? Long.parseLong(name.group(1), 16) : 0,
-        Files.exists(kept) ? Seat.parse(Files.readString(kept)) : List.of());
+        Files.exists(kept) ? QuorumMember.parse(Files.readString(kept)) : List.of());
   }
 
   /** The files in which ZooKeeper has its present list of members, and any proposed one. */
@@ -141,7 +141,7 @@ final class MemberConfiguration {
   private static Path seats(ClusterDirectory directory, Path file, Machine self)
       throws IOException {
     Path kept = keptSeats(file);
-    List<Seat> known = Files.exists(kept) ? Seat.parse(Files.readString(kept)) : directory.seats();
+    List<QuorumMember> known = Files.exists(kept) ? QuorumMember.parse(Files.readString(kept)) : directory.seats();
     if (Files.exists(kept) && known.stream().anyMatch(seat -> seat.number() == self.number())) {
       return kept;
     }
@@ -150,10 +150,10 @@ final class MemberConfiguration {
           "%s is missing or damaged; remove %s, and join again"
               .formatted(directory.seatsFile(), directory.path()));
     }
-    List<Seat> seats = new ArrayList<>(known);
+    List<QuorumMember> seats = new ArrayList<>(known);
     // A reinstalled machine's former member may still be listed.
     seats.removeIf(seat -> seat.number() == self.number() || seat.address().equals(self.address()));
-    seats.add(new Seat(self.number(), self.address(), seats.stream().noneMatch(Seat::voter)));
+    seats.add(new QuorumMember(self.number(), self.address(), seats.stream().noneMatch(QuorumMember::voter)));
     Path first = file.resolveSibling(FIRST_SEATS);
     Files.deleteIfExists(file.resolveSibling(FIRST_SEATS + ".next"));
     directory.write(

@@ -3,9 +3,9 @@ package io.sandrift.server.node.member;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.ensemble.roster.VoterPlan;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
@@ -91,7 +91,7 @@ final class MemberRounds {
     if (found.isEmpty()
         && state.stage() == MachineState.Stage.FOUNDING
         && directory.seats().size() == 1) {
-      znodes.found(self);
+      znodes.createRoster(self);
       found = znodes.read();
     }
     EnsembleState ensemble =
@@ -108,7 +108,7 @@ final class MemberRounds {
       site.follow(ensemble.roster());
     }
     znodes.announce(
-        self.number(), new Presence(isLeader, keys.certificateEnd().toEpochMilli(), keyStep));
+        self.number(), new MemberStatus(isLeader, keys.certificateEnd().toEpochMilli(), keyStep));
     save(ensemble.witnessesFirst());
     DiskKeys.follow(zookeeper, directory, self.number());
     if (self.witness()) {
@@ -128,7 +128,7 @@ final class MemberRounds {
     VoterPlan.next(ensemble, away)
         .filter(seats -> znodes.reconfigure(seats, ensemble.version()))
         .ifPresent(
-            seats -> LOG.info("The members are now {}", seats.stream().map(Seat::line).toList()));
+            seats -> LOG.info("The members are now {}", seats.stream().map(QuorumMember::line).toList()));
   }
 
   /** Forgets who was away, since this member can't see the others now. */
@@ -149,7 +149,7 @@ final class MemberRounds {
     keyStep = wanted;
   }
 
-  private void save(List<Seat> seats) throws IOException {
+  private void save(List<QuorumMember> seats) throws IOException {
     if (!seats.isEmpty() && !seats.equals(directory.seats())) {
       directory.saveSeats(seats);
     } else if (runtime.nanoTime() - touchedNanos > TOUCH_PAUSE.toNanos()) {

@@ -1,7 +1,7 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -35,7 +35,7 @@ public record ClusterDirectory(Path path) {
   private static final String BEFORE_STATE =
       "lost\\+found|.*\\.(lock|log|pid|new)|join-id|before-reset-.*|keytool-\\d+\\.p12";
 
-  private record Seats(List<Seat> seats) {}
+  private record Seats(List<QuorumMember> seats) {}
 
   public ClusterDirectory {
     path = path.toAbsolutePath().normalize();
@@ -125,7 +125,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /** Returns none if the file can't be read; the running member writes it again. */
-  public List<Seat> seats() {
+  public List<QuorumMember> seats() {
     try {
       return Json.readStored(Files.readAllBytes(seatsFile()), FORMAT, Seats.class).seats();
     } catch (IOException e) {
@@ -133,7 +133,7 @@ public record ClusterDirectory(Path path) {
     }
   }
 
-  public void saveSeats(List<Seat> seats) throws IOException {
+  public void saveSeats(List<QuorumMember> seats) throws IOException {
     write(seatsFile(), Json.stored(FORMAT, new Seats(seats)));
   }
 

@@ -322,7 +322,7 @@ public final class Disk implements AutoCloseable {
               this);
       own.setView(request.view());
       own.setViewNumber(request.viewNumber());
-      own.setReportsDoubts(request.reportsDoubts());
+      own.setReportsUnverified(request.reportsUnverified());
       reads.add(this);
       if (answers()) {
         store.health().watch().read(extents, own);

@@ -11,7 +11,7 @@ import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.placement.FreeSpaceByClass;
 import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.Fullness.Level;
 import java.time.Duration;
@@ -84,8 +84,8 @@ public final class DiskClasses implements AutoCloseable {
   }
 
   /** Leaves out silent servers. Waits for new servers, and for fresh figures if classes differ. */
-  public ClassSpace spaceOf(Collection<ServerId> servers) {
-    ClassSpace last = known(servers);
+  public FreeSpaceByClass spaceOf(Collection<ServerId> servers) {
+    FreeSpaceByClass last = known(servers);
     boolean isMixed = last.classes().size() > 1;
     ask(servers.stream()
             .filter(id -> !heard.containsKey(id) || (isMixed && last.byServer().containsKey(id)))
@@ -176,12 +176,12 @@ public final class DiskClasses implements AutoCloseable {
   }
 
   /** Asks nobody, so it may run under the lock of {@link Disks}. */
-  private ClassSpace known(Collection<ServerId> servers) {
+  private FreeSpaceByClass known(Collection<ServerId> servers) {
     Map<ServerId, Map<String, Long>> space = new HashMap<>();
     for (ServerId id : servers) {
       heardFrom(id).ifPresent(its -> space.put(id, its.byClass()));
     }
-    return new ClassSpace(space);
+    return new FreeSpaceByClass(space);
   }
 
   private Free free() {
@@ -225,7 +225,7 @@ public final class DiskClasses implements AutoCloseable {
 
   /** Further copies join those that are here already. */
   private String choose(LineageSpec volume, PartitionMap map) {
-    ClassSpace space = known(map.servers());
+    FreeSpaceByClass space = known(map.servers());
     return classInUse(volume)
         .or(() -> space.choose(volume, space.byServer().keySet()::equals))
         .orElse("");

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +78,7 @@ final class BlankCopy {
    */
   void tick(long now) {
     int stretch = replica.environment().stretch(replica.self());
-    if (Stretch.isLagging(stretch) && now - waitingSince > Takeover.FIRST_SETTLING / 4 * stretch) {
+    if (StretchLevels.isLagging(stretch) && now - waitingSince > Takeover.FIRST_SETTLING / 4 * stretch) {
       takeWaiting().forEach(reply -> reply.accept(Answer.Plain.OPENING));
     }
   }

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,7 +29,7 @@ final class LeaseContacts {
    * @param askedAt in running time
    */
   void granted(ServerRun secondary, long askedAt) {
-    boolean isStarved = Stretch.isStarved(environment.stretch(secondary.server()));
+    boolean isStarved = StretchLevels.isStarved(environment.stretch(secondary.server()));
     grants.put(
         secondary.server(),
         new Contact(secondary.number(), isStarved ? environment.runningTime() : askedAt));

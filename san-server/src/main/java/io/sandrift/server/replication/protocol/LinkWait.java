@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import java.time.Duration;
 
 /**
@@ -57,7 +57,7 @@ final class LinkWait {
 
   /** Whether a primary that answers may not have had the processor time to open its link. */
   boolean isPrimaryLagging(ServerId primary, int stretch) {
-    return Stretch.isLagging(stretch) && !environment.hasTimedOut(primary, beganAt, TIMEOUT);
+    return StretchLevels.isLagging(stretch) && !environment.hasTimedOut(primary, beganAt, TIMEOUT);
   }
 
   /**

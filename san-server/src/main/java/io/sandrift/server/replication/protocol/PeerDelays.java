@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -70,7 +70,7 @@ final class PeerDelays {
     peer.refuses = !(answer instanceof Answer.Granted);
     int stretch = environment.stretch(server);
     peer.heardUntil = now + 2 * Leases.RENEW * stretch;
-    if (now - askedAt <= PROMPT * stretch || Stretch.isStarved(stretch)) {
+    if (now - askedAt <= PROMPT * stretch || StretchLevels.isStarved(stretch)) {
       peer.lateInARow = 0;
       promptAt = askedAt - promptAt > 0 ? askedAt : promptAt;
     } else if (isPeriodic && ++peer.lateInARow >= LATE_ANSWERS) {

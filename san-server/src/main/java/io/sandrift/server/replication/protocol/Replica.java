@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -162,7 +162,7 @@ public final class Replica {
         && candidacy.mayLead(now)) {
       // Behind a slow link, resuming again and again would keep a healthy member from the lead.
       if (leftEqual.isEmpty()
-          && Stretch.isLagging(stretch())
+          && StretchLevels.isLagging(stretch())
           && mayResume()
           && !renewals().delays().isMostLate()) {
         resume(); // A plain takeover would drop members that are only late.

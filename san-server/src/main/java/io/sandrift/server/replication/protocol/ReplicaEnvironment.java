@@ -65,7 +65,7 @@ public interface ReplicaEnvironment {
    *
    * @param others how many replicas are in sync without it, this server's included
    */
-  default boolean isAside(PartitionId partition, ServerId server, int others) {
+  default boolean isExcludedAsSlow(PartitionId partition, ServerId server, int others) {
     return false;
   }
 

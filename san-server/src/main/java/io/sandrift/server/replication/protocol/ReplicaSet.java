@@ -180,7 +180,7 @@ final class ReplicaSet {
       if (!member.isLost && (member.isOverdue() || hasNoLease(member, now))) {
         member.isSilent = true;
         lost(member);
-      } else if (!member.isLost && !isChanging && isAside(member.server)) {
+      } else if (!member.isLost && !isChanging && isExcludedAsSlow(member.server)) {
         lost(member);
       }
     }
@@ -197,7 +197,7 @@ final class ReplicaSet {
           && !members.containsKey(server)
           && !replica.entry().inSync().contains(server)
           && now - restUntil.getOrDefault(server, now) >= 0
-          && !isAside(server)
+          && !isExcludedAsSlow(server)
           && replica.host().joins().mayBegin(server, replica)) {
         primaryRole.resync(open(server, false));
       }
@@ -205,7 +205,7 @@ final class ReplicaSet {
   }
 
   /** Whether a slow replica is to be kept out of the in-sync set. None is after the primary's own sync has failed. */
-  private boolean isAside(ServerId server) {
+  private boolean isExcludedAsSlow(ServerId server) {
     int others = 1;
     for (SecondaryLink member : members.values()) {
       if (!member.isLost
@@ -215,7 +215,7 @@ final class ReplicaSet {
       }
     }
     return !replica.copy().hasFailed()
-        && replica.environment().isAside(replica.partition(), server, others);
+        && replica.environment().isExcludedAsSlow(replica.partition(), server, others);
   }
 
   private boolean hasNoLease(SecondaryLink member, long now) {

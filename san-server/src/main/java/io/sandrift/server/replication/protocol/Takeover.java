@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -263,7 +263,7 @@ final class Takeover {
    */
   private boolean mayBeTakingOver(ServerId server, long now) {
     int stretch = replica.environment().stretch(server);
-    return Stretch.isLagging(stretch)
+    return StretchLevels.isLagging(stretch)
         && !declined.contains(server)
         && replica.renewals().delays().mayLead(server)
         && now - began < HEAD_START * stretch;

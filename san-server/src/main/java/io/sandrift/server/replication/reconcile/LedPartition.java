@@ -2,7 +2,7 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ final class LedPartition {
   boolean observe(
       PartitionEntry current,
       Map<ServerId, Long> bytesToCopy,
-      Topology servers,
+      PlacementTopology servers,
       boolean isCopying,
       long now) {
     if (current.epoch() != entry.epoch()) {
@@ -110,7 +110,7 @@ final class LedPartition {
   }
 
   /** The replicas that aren't waited for any more. */
-  Set<ServerId> overdue(Duration rebuildAfter, Topology servers) {
+  Set<ServerId> overdue(Duration rebuildAfter, PlacementTopology servers) {
     return stragglers.entrySet().stream()
         .filter(straggler -> straggler.getValue().idleNanos >= rebuildAfter.toNanos())
         .map(Map.Entry::getKey)
@@ -119,7 +119,7 @@ final class LedPartition {
   }
 
   /** Whether a replica is out of sync, and isn't catching up. */
-  boolean isStuck(ServerId server, Topology servers) {
+  boolean isStuck(ServerId server, PlacementTopology servers) {
     Straggler straggler = stragglers.get(server);
     return straggler != null
         && (!servers.isPresent(server) || straggler.stalledNanos >= STALL_NANOS);

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LentPartition;
+import io.sandrift.server.block.ExclusivePartitionAccess;
 import io.sandrift.server.block.LineageGates;
 import java.util.HashMap;
 import java.util.List;
@@ -33,12 +33,12 @@ final class LeftoverSweeper {
   /** Costs little unless a replica was dropped. Returns false if something has to wait. */
   boolean sweep() {
     List<HostedLineage> all = volumes.allHosted();
-    swept.keySet().retainAll(all.stream().map(HostedLineage::owned).collect(Collectors.toSet()));
+    swept.keySet().retainAll(all.stream().map(HostedLineage::gates).collect(Collectors.toSet()));
     boolean isDone = true;
     for (HostedLineage volume : all) {
-      int givenBack = volume.owned().givenBack();
-      if (swept.getOrDefault(volume.owned(), -1) == givenBack || sweep(volume)) {
-        swept.put(volume.owned(), givenBack);
+      int givenBack = volume.gates().replicaReleases();
+      if (swept.getOrDefault(volume.gates(), -1) == givenBack || sweep(volume)) {
+        swept.put(volume.gates(), givenBack);
       } else {
         isDone = false;
       }
@@ -50,7 +50,7 @@ final class LeftoverSweeper {
 
     int[] left =
         IntStream.range(0, volume.layout().partitions())
-            .filter(partition -> !volume.owned().isPlacedHere(partition))
+            .filter(partition -> !volume.gates().isPlacedHere(partition))
             .filter(partition -> units(volume, partition).findAny().isPresent())
             .toArray();
     if (left.length > 0
@@ -72,7 +72,7 @@ final class LeftoverSweeper {
    * Takes exclusive access to the partition for one stripe unit at a time, since it may be placed here again at any moment.
    */
   private static boolean erase(HostedLineage volume, int partition, long unit) {
-    LentPartition lent = volume.owned().lendLeftovers(partition);
+    ExclusivePartitionAccess lent = volume.gates().acquireOrphaned(partition);
     if (lent == null) {
       return false;
     }
@@ -87,7 +87,7 @@ final class LeftoverSweeper {
       }
       return status == IoStatus.OK;
     } finally {
-      lent.giveBack();
+      lent.release();
     }
   }
 }

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,7 +52,7 @@ record MissingCopies(
   }
 
   private static boolean lacksACopy(PartitionEntry entry, int wanted, ReconcileInputs cluster) {
-    Topology servers = cluster.servers();
+    PlacementTopology servers = cluster.servers();
     return servers.isPresent(entry.primary())
         && entry.replicas().stream()
                 .filter(
@@ -64,7 +64,7 @@ record MissingCopies(
   }
 
   private static boolean dependsOn(
-      Set<ServerId> candidates, PartitionEntry entry, Topology servers) {
+      Set<ServerId> candidates, PartitionEntry entry, PlacementTopology servers) {
     List<ServerId> possible =
         servers.present().keySet().stream()
             .filter(id -> servers.isAvailable(id) && !entry.replicas().contains(id))

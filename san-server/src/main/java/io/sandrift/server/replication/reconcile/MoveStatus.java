@@ -3,7 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.text.Words;
 
@@ -29,7 +29,7 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
    * @param hasNoRoom whether the partition needs a new replica that no candidate takes
    */
   static MoveStatus of(
-      Move move, LedPartition led, int wanted, Topology servers, boolean hasNoRoom) {
+      Move move, LedPartition led, int wanted, PlacementTopology servers, boolean hasNoRoom) {
     if (led.setback().isPresent()) {
       return new MoveStatus(false, 0, led.setback().get());
     }
@@ -70,7 +70,7 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
   }
 
   private static String obstacle(
-      Move move, PartitionEntry entry, Topology servers, boolean hasNoRoom) {
+      Move move, PartitionEntry entry, PlacementTopology servers, boolean hasNoRoom) {
     if (entry.replicas().contains(move.to())) {
       boolean hasOther =
           servers.present().keySet().stream()

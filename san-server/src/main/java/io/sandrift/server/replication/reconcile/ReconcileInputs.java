@@ -2,7 +2,7 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
 import java.util.List;
@@ -17,12 +17,12 @@ import java.util.Set;
  * @param space as it was lately; unknown where it couldn't change any zone
  */
 public record ReconcileInputs(
-    Topology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves, ClusterSpace space) {
+    PlacementTopology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves, ClusterSpace space) {
 
   /** The inputs until the servers are known, with which nothing can be done. */
   public static final ReconcileInputs NONE =
       new ReconcileInputs(
-          new Topology(Map.of(), Set.of(), Set.of(), Set.of()),
+          new PlacementTopology(Map.of(), Set.of(), Set.of(), Set.of()),
           Set.of(),
           Map.of(),
           ClusterSpace.UNKNOWN);

@@ -7,7 +7,7 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.ReplicaControl;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +94,7 @@ public final class Reconciler implements AutoCloseable {
   }
 
   /** The servers as the last poll saw them. */
-  public Topology servers() {
+  public PlacementTopology servers() {
     return reconciliation.outlook().servers();
   }
 
@@ -149,7 +149,7 @@ public final class Reconciler implements AutoCloseable {
                         : PAUSE_NANOS * control.stretch(),
                     pause * 2);
         onInputs.accept(reconciliation.outlook());
-        Topology servers = reconciliation.outlook().servers();
+        PlacementTopology servers = reconciliation.outlook().servers();
         control.noteLeft(
             servers.removed().stream()
                 .filter(server -> !servers.isPresent(server))

@@ -13,9 +13,9 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.ReplicaPolicy;
-import io.sandrift.volume.placement.Shares;
-import io.sandrift.volume.placement.Situation;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.ReplicaShares;
+import io.sandrift.volume.placement.PartitionPlacementState;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.ClusterSpace;
@@ -90,7 +90,7 @@ final class Reconciliation {
   private final HandOverPace handOvers = new HandOverPace();
   private final Map<VolumeId, WatchedLineage> known = new HashMap<>();
   private final Set<ServerId> holders = new HashSet<>();
-  private Topology servers = new Topology(Map.of(), Set.of(), Set.of(), Set.of());
+  private PlacementTopology servers = new PlacementTopology(Map.of(), Set.of(), Set.of(), Set.of());
 
   private Set<ServerId> inMaintenance = Set.of();
 
@@ -207,9 +207,9 @@ final class Reconciliation {
   }
 
   private void followServers() {
-    Map<ServerId, Topology.Site> present = new HashMap<>();
+    Map<ServerId, PlacementTopology.Site> present = new HashMap<>();
     for (Member member : cluster.members()) {
-      present.put(member.id(), new Topology.Site(member.zone(), member.weight()));
+      present.put(member.id(), new PlacementTopology.Site(member.zone(), member.weight()));
     }
     Set<ServerId> away = new HashSet<>(holders);
     away.addAll(volumes.known().holders());
@@ -231,7 +231,7 @@ final class Reconciliation {
           .filter(volume -> volume.wanted() > 1)
           .forEach(volume -> rebuilt.removeAll(volume.holders()));
     }
-    Topology current = new Topology(present, away, draining, removed, rebuilt);
+    PlacementTopology current = new PlacementTopology(present, away, draining, removed, rebuilt);
     if (current.equals(servers)) {
       return;
     }
@@ -253,7 +253,7 @@ final class Reconciliation {
     PartitionMap map = volume.map();
     Map<Integer, ReplicaStatus> standings = new HashMap<>();
     control.standings(map.volume()).forEach(each -> standings.put(each.partition(), each));
-    Shares shares = new Shares(map, volume.wanted(), servers, round.space);
+    ReplicaShares shares = new ReplicaShares(map, volume.wanted(), servers, round.space);
     Set<ServerId> withoutClass = cluster.withoutClass(volume.spec());
     unsettled.forEach(
         (partition, led) -> {
@@ -287,7 +287,7 @@ final class Reconciliation {
       WatchedLineage volume,
       int partition,
       LedPartition led,
-      Shares shares,
+      ReplicaShares shares,
       Set<ServerId> withoutClass,
       Round round) {
     PartitionEntry entry = led.entry();
@@ -309,8 +309,8 @@ final class Reconciliation {
             || !overdue.isEmpty()
             || isMisplaced(entry, volume.wanted(), round.ranking());
     CopySize size = volume.spec().copyOf(mayBuild ? volume.bytes(partition, round.now) : 0);
-    Situation situation =
-        new Situation(
+    PartitionPlacementState situation =
+        new PartitionPlacementState(
             partition,
             entry,
             volume.wanted(),

@@ -8,7 +8,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.placement.PlacementStep;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -54,7 +54,7 @@ final class ReplicaBuilder {
 
   private record Build(Wish wish, ServerId to) {
 
-    boolean isUnderWay(Topology servers) {
+    boolean isUnderWay(PlacementTopology servers) {
       LedPartition led = wish.led();
       return led.entry().replicas().contains(to)
           ? !led.entry().inSync().contains(to) && !led.isStuck(to, servers)
@@ -113,7 +113,7 @@ final class ReplicaBuilder {
    * @param watched all partitions that this server leads and that may need a change
    * @return whether anything has begun
    */
-  boolean begin(List<Wish> wishes, Set<LedPartition> watched, Topology servers) {
+  boolean begin(List<Wish> wishes, Set<LedPartition> watched, PlacementTopology servers) {
     underWay.removeIf(build -> !watched.contains(build.wish().led()) || !build.isUnderWay(servers));
     List<Build> chosen = choose(wishes);
     int before = underWay.size();

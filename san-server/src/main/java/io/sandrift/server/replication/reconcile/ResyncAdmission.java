@@ -2,7 +2,7 @@ package io.sandrift.server.replication.reconcile;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
@@ -68,7 +68,7 @@ final class ResyncAdmission implements AutoCloseable {
   private final Supplier<Room> room;
   private final Worker thread = new Worker("reconcile-resyncs");
   private final Worker answering = new Worker("reconcile-sizes");
-  private final Rounds rounds = thread.whileNeeded(PAUSE, this::round);
+  private final OnDemandTask rounds = thread.whileNeeded(PAUSE, this::round);
 
   ResyncAdmission(
       ServerId self,

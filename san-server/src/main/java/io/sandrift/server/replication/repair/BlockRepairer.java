@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.repair;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
@@ -71,14 +71,14 @@ public final class BlockRepairer implements AutoCloseable {
   }
 
   public void start() {
-    Rounds looks =
+    OnDemandTask looks =
         thread.whileNeeded(
             LOOK,
             () -> {
               look();
               return damage.blocks() > 0 || !last.equals(Round.NONE);
             });
-    Rounds resolving = doubtThread.whileNeeded(LOOK, doubts::look);
+    OnDemandTask resolving = doubtThread.whileNeeded(LOOK, doubts::look);
     Runnable wake =
         () -> {
           looks.wake();
@@ -139,7 +139,7 @@ public final class BlockRepairer implements AutoCloseable {
       }
     }
     for (HostedLineage volume : volumes.allHosted()) {
-      Lineage lineage = volume.owned().lineageGate().lineage();
+      Lineage lineage = volume.gates().snapshotGate().lineage();
       for (long unit : damage.units(lineage.id())) {
         if (thread.isClosed()) {
           return last;

@@ -190,7 +190,7 @@ public final class CopyComparer implements AutoCloseable {
         return differences != null;
       }
       List<Difference> left = Objects.requireNonNullElse(differences(id, unit), differences);
-      Lineage lineage = volume.owned().lineageGate().lineage();
+      Lineage lineage = volume.gates().snapshotGate().lineage();
       List<String> volumeNames =
           names.of(lineage, lineage.branches().stream().map(Branch::number).toList());
       StripeLayout layout = volume.layout();

@@ -80,7 +80,7 @@ final class DoubtResolver {
         if (volume == null) {
           return;
         }
-        resolve(id, unit, volume.owned().lineageGate().lineage().views(), entry.isReplicated());
+        resolve(id, unit, volume.gates().snapshotGate().lineage().views(), entry.isReplicated());
       }
     }
   }

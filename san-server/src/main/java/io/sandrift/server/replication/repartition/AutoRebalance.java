@@ -6,7 +6,7 @@ import io.sandrift.volume.repartition.Plan;
 import io.sandrift.volume.repartition.PlanMaker;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
-import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.ServerFacts;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,7 @@ final class AutoRebalance {
    *
    * @return what is to be run now
    */
-  Optional<Plan> look(
+  Optional<Plan> check(
       ClusterFacts standing, List<PlanRecord> history, double bytesPerSecond, Instant now) {
     Optional<Plan> plan =
         isAtRest(history, now) && standing.servers().stream().noneMatch(ServerFacts::isDraining)
@@ -66,7 +66,7 @@ final class AutoRebalance {
         .map(newcomer -> PlanMaker.plan(standing, PlanRequest.adding(newcomer), bytesPerSecond))
         .flatMap(
             planning ->
-                planning instanceof Planning.Planned planned
+                planning instanceof PlanResult.Planned planned
                     ? Stream.of(planned.plan())
                     : Stream.empty())
         .filter(plan -> !plan.moves().isEmpty())

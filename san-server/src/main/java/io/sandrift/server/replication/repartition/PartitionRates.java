@@ -39,18 +39,18 @@ final class PartitionRates {
     double weight = 1 - Math.exp(-seconds / SMOOTHING_SECONDS);
     for (HostedLineage volume : volumes) {
       for (int p = 0; p < volume.layout().partitions(); p++) {
-        if (!volume.owned().owns(p)) {
+        if (!volume.gates().owns(p)) {
           continue;
         }
         Place place = new Place(volume.spec().id(), p);
-        PartitionTraffic traffic = volume.owned().traffic(p);
+        PartitionTraffic traffic = volume.gates().traffic(p);
         Known before = known.get(place);
         // The counters start again each time that the volume is opened.
         PartitionRate rate =
-            before != null && before.precedes(volume.owned(), traffic)
+            before != null && before.precedes(volume.gates(), traffic)
                 ? smoothed(before, traffic, seconds, weight)
                 : PartitionRate.NONE;
-        next.put(place, new Known(volume.owned(), traffic, rate));
+        next.put(place, new Known(volume.gates(), traffic, rate));
       }
     }
     known = next;

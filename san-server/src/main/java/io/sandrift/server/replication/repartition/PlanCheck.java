@@ -72,14 +72,14 @@ final class PlanCheck {
       if (server.get().isDraining()) {
         return Optional.of(PlanMaker.drains(arrival.getKey()));
       }
-      if (arrival.getValue() > server.get().roomBytes()) {
+      if (arrival.getValue() > server.get().usableBytes()) {
         return Optional.of(
             "the plan doesn't fit: server '"
                 + arrival.getKey()
                 + "' would get "
                 + new ByteSize(arrival.getValue())
                 + " and has room for "
-                + new ByteSize(server.get().roomBytes()));
+                + new ByteSize(server.get().usableBytes()));
       }
     }
     return Optional.empty();

@@ -209,7 +209,7 @@ final class PlanInputs implements AutoCloseable {
           all.addObject().put("id", volume.spec().id().toString()).putArray("partitions");
       long[] used = volume.extents().bytesByPartition(volume.layout());
       for (int p = 0; p < used.length; p++) {
-        if (volume.owned().owns(p)) {
+        if (volume.gates().owns(p)) {
           PartitionRate rate = rates.of(volume.spec().id(), p);
           partitions
               .addArray()

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.repartition.MoveReport;
 import io.sandrift.volume.repartition.PlanRecord;
@@ -34,7 +34,7 @@ final class PlanReports implements AutoCloseable {
   /** Plans that this server has reported on. Touched by the thread only. */
   private final Set<Long> reported = new HashSet<>();
 
-  private final Rounds rounds = thread.whileNeeded(INTERVAL, this::report);
+  private final OnDemandTask rounds = thread.whileNeeded(INTERVAL, this::report);
 
   /**
    * @param progress how far this server is with a plan; empty if it has no part in it

@@ -29,7 +29,7 @@ import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRecords;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanState;
-import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.PlanResult;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -187,7 +187,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
           try {
             if (isAllowed.getAsBoolean()
                 && Membership.isFirst(self, members.get().stream().map(Member::id).toList())) {
-              auto.look(standing(), history(), expectedRate(), clock.instant())
+              auto.check(standing(), history(), expectedRate(), clock.instant())
                   .ifPresent(plan -> run(plan, 0, "auto-rebalance"));
             }
           } catch (RuntimeException e) {
@@ -211,14 +211,14 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   }
 
   /** Makes a plan without running it. A volume that it names stands for its lineage. */
-  public Planning plan(PlanRequest request) {
+  public PlanResult plan(PlanRequest request) {
     List<Volume> all = catalog.list();
     return PlanMaker.plan(
         survey.take(LineageSpec.allOf(all)), request.forLineagesOf(all), expectedRate());
   }
 
   /** Makes the plan that would be possible without the lineages that are wholly in the trash. */
-  public Planning planWithoutTrash(PlanRequest request) {
+  public PlanResult planWithoutTrash(PlanRequest request) {
     List<Volume> all = catalog.list();
     List<LineageSpec> inUse =
         LineageSpec.allOf(all).stream().filter(lineage -> !lineage.isInTrash()).toList();
@@ -242,7 +242,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     stopPlanner();
     Optional<String> obstacle =
         records
-            .inTheWayOf(plan)
+            .conflictingWith(plan)
             .map(Repartitioner::inTheWay)
             .or(() -> PlanCheck.obstacle(plan, standing(), maps::find));
     if (obstacle.isPresent()) {

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelException;
 import io.netty.util.concurrent.FastThreadLocal;
-import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.block.LoopDiskCalls;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A queue of Linux's native asynchronous I/O (io_submit), for descriptors with O_DIRECT. Each event loop thread has its own queue. The thread submits I/O in one of its {@link LoopCalls}, since submitting may block, and the loop completes the I/O when the kernel signals it.
+ * A queue of Linux's native asynchronous I/O (io_submit), for descriptors with O_DIRECT. Each event loop thread has its own queue. The thread submits I/O in one of its {@link LoopDiskCalls}, since submitting may block, and the loop completes the I/O when the kernel signals it.
  */
 public final class AioQueue {
   private static final Logger LOG = LoggerFactory.getLogger(AioQueue.class);
@@ -97,7 +97,7 @@ public final class AioQueue {
   private final ByteBuffer memory =
       ByteBuffer.allocateDirect(CONTEXT + Long.BYTES).order(ByteOrder.nativeOrder());
   private final long address = CachedReads.addressOf(memory);
-  private final LoopCalls loop;
+  private final LoopDiskCalls loop;
   private final int signal;
 
   /** By their numbers. Guarded by this, since the loop may have got another thread. */
@@ -107,7 +107,7 @@ public final class AioQueue {
   private long next;
   private int unsent;
 
-  private AioQueue(LoopCalls loop) {
+  private AioQueue(LoopDiskCalls loop) {
     this.loop = loop;
     this.signal = loop.signal();
   }
@@ -123,7 +123,7 @@ public final class AioQueue {
   }
 
   private static @Nullable AioQueue open() {
-    if (LinuxFile.DIRECT == 0 || !(Thread.currentThread() instanceof LoopCalls loop)) {
+    if (LinuxFile.DIRECT == 0 || !(Thread.currentThread() instanceof LoopDiskCalls loop)) {
       return null;
     }
     try {

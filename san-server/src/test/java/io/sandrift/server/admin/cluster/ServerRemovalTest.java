@@ -3,14 +3,14 @@ package io.sandrift.server.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.volume.repartition.Plan;
-import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.PlanResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ServerRemovalTest {
-  private static final Planning PLANNED =
-      new Planning.Planned(new Plan("remove a", List.of(), 0, List.of()));
-  private static final Planning REFUSED = new Planning.Refused("too few servers");
+  private static final PlanResult PLANNED =
+      new PlanResult.Planned(new Plan("remove a", List.of(), 0, List.of()));
+  private static final PlanResult REFUSED = new PlanResult.Refused("too few servers");
 
   private boolean isFitted;
 
@@ -28,9 +28,9 @@ class ServerRemovalTest {
 
   @Test
   void aTrashThatFitsNowhereIsNamedInTheRefusal() {
-    Planning planning = ServerRemoval.planDespiteTrash(() -> REFUSED, () -> PLANNED, () -> {});
+    PlanResult planning = ServerRemoval.planDespiteTrash(() -> REFUSED, () -> PLANNED, () -> {});
 
-    assertThat(((Planning.Refused) planning).reason()).contains("'sandrift trash empty'");
+    assertThat(((PlanResult.Refused) planning).reason()).contains("'sandrift trash empty'");
   }
 
   @Test
@@ -39,7 +39,7 @@ class ServerRemovalTest {
     assertThat(isFitted).isTrue();
   }
 
-  private Planning plan(Planning withTrash, Planning withoutTrash) {
+  private PlanResult plan(PlanResult withTrash, PlanResult withoutTrash) {
     return ServerRemoval.planDespiteTrash(
         () -> isFitted ? withoutTrash : withTrash, () -> withoutTrash, () -> isFitted = true);
   }

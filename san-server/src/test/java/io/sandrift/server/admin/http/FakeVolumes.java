@@ -145,7 +145,7 @@ public final class FakeVolumes implements TransactionalCatalog, ServedVolumes, A
     }
 
     @Override
-    public LineageGates owned() {
+    public LineageGates gates() {
       throw new UnsupportedOperationException();
     }
 

@@ -206,8 +206,8 @@ class AllocationPolicyTest {
     assertThat(ledger.predicted(server("a").at(NOW.plusSeconds(3)).load(), NOW.plusSeconds(3)))
         .isZero();
     ledger.add(id("b"), 0.3, NOW);
-    assertThat(ledger.predicted(server("b").load(), NOW.plus(PendingLoad.LIMIT))).isEqualTo(0.3);
-    assertThat(ledger.predicted(server("b").load(), NOW.plus(PendingLoad.LIMIT).plusSeconds(1)))
+    assertThat(ledger.predicted(server("b").load(), NOW.plus(PendingLoad.MAX_AGE))).isEqualTo(0.3);
+    assertThat(ledger.predicted(server("b").load(), NOW.plus(PendingLoad.MAX_AGE).plusSeconds(1)))
         .isZero();
   }
 

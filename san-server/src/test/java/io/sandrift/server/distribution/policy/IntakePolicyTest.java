@@ -141,14 +141,14 @@ class IntakePolicyTest {
   void aServerThatItsControlProcessRatesLowIsTheLastSuccessor() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("b"), NOW.minusSeconds(60)));
     SystemLoad load = system(server("a"), server("b").pressure(0.9), server("c").pressure(0.5));
-    Nodes nodes = nodes(Map.of(id("a"), "host-1"), 0.25);
+    NodeTopology nodes = nodes(Map.of(id("a"), "host-1"), 0.25);
     assertThat(policy.review(id("b"), load, nodes, NOW))
         .hasValueSatisfying(change -> assertThat(change.after().intake()).isEqualTo(id("c")));
   }
 
   /** Servers on nodes whose control processes give all of them this rating. */
-  private static Nodes nodes(Map<ServerId, String> reported, double rating) {
-    return new Nodes() {
+  private static NodeTopology nodes(Map<ServerId, String> reported, double rating) {
+    return new NodeTopology() {
       @Override
       public String node(ServerId server) {
         return reported.getOrDefault(server, server.value());
@@ -196,8 +196,8 @@ class IntakePolicyTest {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("a"), NOW.minusSeconds(60)));
     SystemLoad load = system(server("a").unheard(), server("b"));
     Instant began = NOW.minusSeconds(7);
-    assertThat(policy.review(id("b"), load, Nodes.NONE, began, NOW)).isEmpty();
-    assertThat(policy.review(id("b"), load, Nodes.NONE, began, NOW.plusSeconds(2))).isPresent();
+    assertThat(policy.review(id("b"), load, NodeTopology.NONE, began, NOW)).isEmpty();
+    assertThat(policy.review(id("b"), load, NodeTopology.NONE, began, NOW.plusSeconds(2))).isPresent();
   }
 
   @Test
@@ -218,7 +218,7 @@ class IntakePolicyTest {
   @Tag("I12")
   void theNodesLoadWeighsAllItsInstancesByCapacity() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("a"), NOW.minusSeconds(60)));
-    Nodes nodes = nodes(Map.of(id("a"), "host-1", id("b"), "host-1"), 1);
+    NodeTopology nodes = nodes(Map.of(id("a"), "host-1", id("b"), "host-1"), 1);
     Loads idle = server("a").knee(8);
     Loads other = server("c");
     assertThat(

@@ -164,8 +164,8 @@ class IntakeRulesTest {
     assertThat(change.kind()).isEqualTo(IntakeChange.Kind.GIVE_UP);
     IntakeState free = change.after();
     assertThat(free.intake()).isNull();
-    Instant turnOfC = rules.turn(free, id("c"), Instant.EPOCH, all).orElseThrow();
-    Instant turnOfB = rules.turn(free, id("b"), Instant.EPOCH, all).orElseThrow();
+    Instant turnOfC = rules.takeoverTime(free, id("c"), Instant.EPOCH, all).orElseThrow();
+    Instant turnOfB = rules.takeoverTime(free, id("b"), Instant.EPOCH, all).orElseThrow();
     assertThat(turnOfC).isBefore(turnOfB).isEqualTo(NOW.plus(rules.timeout(0.9)));
     assertThat(rules.asOther(free, id("c"), NOW, all, turnOfC.minusMillis(1))).isEmpty();
     assertThat(rules.asOther(free, id("c"), NOW, all, turnOfC))
@@ -200,9 +200,9 @@ class IntakeRulesTest {
         List.of(candidate("a", 1, 0), candidate("b", 0.1, 0.9), candidate("c", 0.9, 0.1));
     Instant heard = NOW;
     Instant free = heard.plus(rules.silence());
-    assertThat(rules.turn(A_SINCE_LONG, id("b"), heard, all)).contains(free);
-    assertThat(rules.turn(A_SINCE_LONG, id("c"), heard, all)).contains(free.plus(rules.step()));
-    assertThat(rules.turn(A_SINCE_LONG, id("a"), heard, all)).isEmpty();
+    assertThat(rules.takeoverTime(A_SINCE_LONG, id("b"), heard, all)).contains(free);
+    assertThat(rules.takeoverTime(A_SINCE_LONG, id("c"), heard, all)).contains(free.plus(rules.step()));
+    assertThat(rules.takeoverTime(A_SINCE_LONG, id("a"), heard, all)).isEmpty();
     assertThat(rules.asOther(A_SINCE_LONG, id("b"), heard, all, free.minusMillis(1))).isEmpty();
     assertThat(rules.asOther(A_SINCE_LONG, id("b"), heard, all, free))
         .hasValueSatisfying(
@@ -215,7 +215,7 @@ class IntakeRulesTest {
     IntakeRules rules = rules(IntakeChoice.RATING);
     IntakeState named = A_SINCE_LONG.takenBy(id("b"), NOW);
     List<IntakeCandidate> all = List.of(candidate("a", 0.5, 0.5), candidate("b", 0.9, 0.1));
-    assertThat(rules.turn(named, id("a"), Instant.EPOCH, all)).contains(NOW.plus(rules.silence()));
+    assertThat(rules.takeoverTime(named, id("a"), Instant.EPOCH, all)).contains(NOW.plus(rules.silence()));
   }
 
   @Test
@@ -301,13 +301,13 @@ class IntakeRulesTest {
     // then the rest.
     int place = 0;
     for (String server : List.of("e", "b", "d", "c")) {
-      assertThat(rules.turn(A_SINCE_LONG, id(server), NOW, all))
+      assertThat(rules.takeoverTime(A_SINCE_LONG, id(server), NOW, all))
           .as(server)
           .contains(free.plus(rules.step().multipliedBy(place++)));
     }
     IntakeRules byTimeOut = rules(IntakeChoice.TIMEOUT);
-    assertThat(byTimeOut.turn(A_SINCE_LONG, id("c"), NOW, all).orElseThrow())
-        .isAfter(byTimeOut.turn(A_SINCE_LONG, id("b"), NOW, all).orElseThrow());
+    assertThat(byTimeOut.takeoverTime(A_SINCE_LONG, id("c"), NOW, all).orElseThrow())
+        .isAfter(byTimeOut.takeoverTime(A_SINCE_LONG, id("b"), NOW, all).orElseThrow());
   }
 
   // ---- I12: the node's load ----
@@ -344,8 +344,8 @@ class IntakeRulesTest {
         List.of(loaded("a", "node-1", 0.9, 0), loaded("b", "node-2", 0.5, 0.5));
     IntakeState free = rules.asIntake(A_SINCE_LONG, id("a"), all, NOW).orElseThrow().after();
     assertThat(free.intake()).isNull();
-    assertThat(rules.turn(free, id("a"), NOW, all).orElseThrow())
-        .isAfter(rules.turn(free, id("b"), NOW, all).orElseThrow());
+    assertThat(rules.takeoverTime(free, id("a"), NOW, all).orElseThrow())
+        .isAfter(rules.takeoverTime(free, id("b"), NOW, all).orElseThrow());
   }
 
   @Test
@@ -495,13 +495,13 @@ class IntakeRulesTest {
   @Test
   void invalidStateTransitionsAreRefused() {
     assertThatThrownBy(() -> A_SINCE_LONG.takenBy(id("a"), NOW)).hasMessageContaining("already");
-    assertThatThrownBy(() -> IntakeState.initial(GOLD).givenUp(NOW)).hasMessageContaining("nobody");
+    assertThatThrownBy(() -> IntakeState.initial(GOLD).vacated(NOW)).hasMessageContaining("nobody");
     assertThatThrownBy(
             () ->
                 new IntakeChange(
                     IntakeChange.Kind.TAKE_OVER,
                     A_SINCE_LONG,
-                    A_SINCE_LONG.takenBy(id("b"), NOW).givenUp(NOW),
+                    A_SINCE_LONG.takenBy(id("b"), NOW).vacated(NOW),
                     "",
                     Map.of()))
         .hasMessageContaining("doesn't follow");

@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution.policy;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.pressure.Impairments;
+import io.sandrift.load.pressure.ImpairmentDetector;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.pressure.TypicalServer;
 import io.sandrift.load.sample.Sample;
@@ -59,7 +59,7 @@ final class LinkedCluster {
   final List<SessionMove> moves = new ArrayList<>();
   private final BalancingPolicy policy;
   private final Random random;
-  private final List<Impairments> impairments = new ArrayList<>();
+  private final List<ImpairmentDetector> impairments = new ArrayList<>();
   private final List<Integer> places = new ArrayList<>();
   private final Map<Integer, Instant> since = new HashMap<>();
   private Instant now = Loads.NOW;
@@ -74,7 +74,7 @@ final class LinkedCluster {
     failing = new double[sessions.length];
     for (int server = 0; server < sessions.length; server++) {
       mbits[server] = 80;
-      impairments.add(new Impairments(FORMULA, 0));
+      impairments.add(new ImpairmentDetector(FORMULA, 0));
       for (int i = 0; i < sessions[server]; i++) {
         places.add(server);
       }
@@ -126,7 +126,7 @@ final class LinkedCluster {
       List<Sample> others = new ArrayList<>(samples);
       Sample own = others.remove(server);
       if (server != old) {
-        own = impairments.get(server).judge(own, TypicalServer.of(others, FORMULA));
+        own = impairments.get(server).evaluate(own, TypicalServer.of(others, FORMULA));
       }
       loads.add(
           new ServerLoad(

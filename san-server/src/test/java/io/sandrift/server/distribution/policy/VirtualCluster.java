@@ -73,7 +73,7 @@ final class VirtualCluster {
   private final BalancingPolicy policy;
   private final Random random;
   private final Deque<SystemLoad> gossip = new ArrayDeque<>();
-  private final List<SessionMove> underWay = new ArrayList<>();
+  private final List<SessionMove> inFlight = new ArrayList<>();
   private Instant now = Loads.NOW;
   private final Map<ServerId, Double> pressures = new TreeMap<>();
 
@@ -118,8 +118,8 @@ final class VirtualCluster {
     while (gossip.size() > gossipDelay + 1) {
       gossip.removeFirst();
     }
-    List<SessionMove> ended = new ArrayList<>(underWay);
-    underWay.clear();
+    List<SessionMove> ended = new ArrayList<>(inFlight);
+    inFlight.clear();
     for (SessionMove move : ended) {
       if (movesSucceed) {
         Session session =
@@ -130,7 +130,7 @@ final class VirtualCluster {
       }
       policy.moved(move, movesSucceed, now);
     }
-    underWay.addAll(policy.balance(GOLD, heard(gossip.getFirst()), now));
+    inFlight.addAll(policy.balance(GOLD, heard(gossip.getFirst()), now));
   }
 
   /** Marks a delayed view as received now, however old its samples are. */

@@ -112,7 +112,7 @@ class WaitingClientsTest {
   }
 
   @Test
-  void aMendedLinkGetsItsShareBack() {
+  void aRepairedLinkGetsItsShareBack() {
     LinkedCluster cluster = new LinkedCluster(1, 4, 4, 4);
     cluster.mbits[1] = 20;
     cluster.run(120);
@@ -219,7 +219,7 @@ class WaitingClientsTest {
       double bytes, double millis, double failed, boolean hurts) {
     MoveGain gain =
         new MoveGain(
-            new MoveGain.Service(1, 100, 10, 0), new MoveGain.Service(1, bytes, millis, failed));
+            new MoveGain.Performance(1, 100, 10, 0), new MoveGain.Performance(1, bytes, millis, failed));
     assertThat(MoveGain.in(gain.addedTo(Map.of())).orElseThrow().hasHurt()).isEqualTo(hurts);
   }
 

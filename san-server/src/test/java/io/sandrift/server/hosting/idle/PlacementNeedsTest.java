@@ -9,7 +9,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
@@ -81,26 +81,26 @@ class PlacementNeedsTest {
   @ParameterizedTest
   @CsvSource({"50,true", "51,false"})
   void aVolumeIsOpenedForAnotherZoneOnlyIfItsCopyFitsThere(long bytes, boolean needsWork) {
-    Map<ServerId, Topology.Site> sites = new HashMap<>();
-    ids("ab").forEach(id -> sites.put(id, new Topology.Site("old", 1)));
+    Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
+    ids("ab").forEach(id -> sites.put(id, new PlacementTopology.Site("old", 1)));
     ServerId c = ids("c").get(0);
-    sites.put(c, new Topology.Site("new", 1));
+    sites.put(c, new PlacementTopology.Site("new", 1));
     ClusterSpace space =
         ClusterSpace.UNKNOWN.with(c, new ClusterSpace.Server(new Fullness(1000, 800), 0));
     PlacementNeeds needs =
         new PlacementNeeds(
             new ReconcileInputs(
-                new Topology(sites, Set.of(), Set.of(), Set.of()), Set.of(), Map.of(), space));
+                new PlacementTopology(sites, Set.of(), Set.of(), Set.of()), Set.of(), Map.of(), space));
 
     assertThat(needs.needsWork(map("ab", "ab"), 2, () -> p -> new CopySize(bytes, 0)))
         .isEqualTo(needsWork);
   }
 
-  private static Topology servers(String present, String draining) {
+  private static PlacementTopology servers(String present, String draining) {
     Set<ServerId> away = new HashSet<>(ids("abc"));
     ids(present).forEach(away::remove);
-    return new Topology(
-        ids(present).stream().collect(Collectors.toMap(id -> id, id -> new Topology.Site("", 1))),
+    return new PlacementTopology(
+        ids(present).stream().collect(Collectors.toMap(id -> id, id -> new PlacementTopology.Site("", 1))),
         away,
         Set.copyOf(ids(draining)),
         Set.of());

@@ -186,7 +186,7 @@ class CutTest {
       gate =
           new LineageGates(
                   id, new StripeLayout(1 << 16, 2), write -> layers.add(write.view().from()), map)
-              .lineageGate();
+              .snapshotGate();
       gate.begin(stored, () -> CompletableFuture.completedFuture(stored));
       new WriteHolds(this, new Worker(clock.eventLoop())).serve(new PeerRpc(this));
     }

@@ -50,7 +50,7 @@ class FoldSchedulerTest {
 
     scheduler.changed(DB.id());
 
-    await().until(() -> !scheduler.round());
+    await().until(() -> !scheduler.runOnce());
     assertThat(attempts).hasValue(2);
   }
 

@@ -102,7 +102,7 @@ class TrashTest {
   void aWriteWaitsOnlyForTrashOnTheDiskThatRefusedIt() {
     try (TrashPurger elsewhere = purger(refusing(), disk(100, false, db, clone));
         TrashPurger there = purger(refusing(db))) {
-      elsewhere.round();
+      elsewhere.runOnce();
 
       assertThat(trash.list()).containsExactly(db, clone);
       assertThat(elsewhere.mayMakeRoom().join()).isFalse();
@@ -178,7 +178,7 @@ class TrashTest {
 
   private void purgeOnce(DiskFill... disks) {
     try (TrashPurger purger = purger(disks)) {
-      purger.round();
+      purger.runOnce();
     }
   }
 

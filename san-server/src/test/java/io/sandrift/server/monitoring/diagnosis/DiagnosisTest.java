@@ -11,7 +11,7 @@ import io.sandrift.server.monitoring.diagnosis.Observation.Processor;
 import io.sandrift.server.monitoring.diagnosis.Observation.Usage;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.NeighbourLimit;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.Burst;
 import io.sandrift.volume.catalog.Limits;
@@ -72,7 +72,7 @@ class DiagnosisTest {
   void aSlowDiskIsNamedThoughTheStoreSawNoWait() {
     commands = 40;
     busy = 16;
-    Part part = new Part(new ServerId("b"), 1, "d1");
+    DiskOrServer part = new DiskOrServer(new ServerId("b"), 1, "d1");
     planner =
         new PlannerFacts(
             List.of(new BalanceState.SlowPart(part, Standing.NORMAL, "", Instant.EPOCH, 1, 60)),

@@ -35,7 +35,7 @@ class DiskSpacesTest {
 
   private List<String> look(Disk... disks) {
     now = now.plusSeconds(60);
-    return spaces.look(List.of(disks)).stream().map(Finding::summary).toList();
+    return spaces.check(List.of(disks)).stream().map(Finding::summary).toList();
   }
 
   @Test

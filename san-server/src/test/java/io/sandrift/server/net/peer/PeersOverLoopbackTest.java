@@ -17,7 +17,7 @@ import io.sandrift.load.Seeded;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.load.task.RunningClock;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.HoldingReplica;
@@ -523,7 +523,7 @@ class PeersOverLoopbackTest {
     await(
         () ->
             RunningClock.SYSTEM.getAsLong() - queuedAt
-                > timeout.multipliedBy(2 * Stretch.MAX + 1).toNanos());
+                > timeout.multipliedBy(2 * StretchLevels.MAX + 1).toNanos());
 
     expired.run();
     awaited.run();

@@ -3,7 +3,7 @@ package io.sandrift.server.net.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Stretch;
+import io.sandrift.load.task.StretchLevels;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ class TimeoutStretchTest {
     stretch.report(A, Byte.MAX_VALUE);
     stretch.report(B, Byte.MIN_VALUE);
 
-    assertThat(stretch.of(A)).isEqualTo(Stretch.MAX);
+    assertThat(stretch.of(A)).isEqualTo(StretchLevels.MAX);
     assertThat(stretch.of(B)).isEqualTo(1);
   }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.Roster;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -56,15 +56,15 @@ class ZoneRiskTest {
   void theEastMayFailIfAMajorityRunsElsewhere(String witnessZone, String running, String risk) {
     List<String> zones = List.of("east", "east", "west", "west", witnessZone);
     List<Machine> machines = new ArrayList<>();
-    List<Seat> seats = new ArrayList<>();
-    Map<Integer, Presence> present = new HashMap<>();
+    List<QuorumMember> seats = new ArrayList<>();
+    Map<Integer, MemberStatus> present = new HashMap<>();
     for (int number = 0; number < zones.size(); number++) {
       String name = "abcdw".substring(number, number + 1);
       machines.add(
           new Machine(number, name, "192.0.2." + number, zones.get(number), false, "", false));
-      seats.add(new Seat(number, "192.0.2." + number, true));
+      seats.add(new QuorumMember(number, "192.0.2." + number, true));
       if (running.contains(name)) {
-        present.put(number, new Presence(false, 0, ""));
+        present.put(number, new MemberStatus(false, 0, ""));
       }
     }
     EnsembleState ensemble =
@@ -83,7 +83,7 @@ class ZoneRiskTest {
     EnsembleState ensemble =
         new EnsembleState(
             new Roster(4, machines, List.of()),
-            List.of(new Seat(1, "192.0.2.1", true)),
+            List.of(new QuorumMember(1, "192.0.2.1", true)),
             1,
             Map.of());
 

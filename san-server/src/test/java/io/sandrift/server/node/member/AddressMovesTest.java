@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import java.io.IOException;
@@ -34,13 +34,13 @@ class AddressMovesTest {
   @Test
   void aMistypedMoveCanBeCorrectedBeforeTheRosterHasIt(@TempDir Path path) throws IOException {
     ClusterDirectory directory = new ClusterDirectory(path);
-    directory.saveSeats(List.of(new Seat(2, "192.0.2.12", true)));
+    directory.saveSeats(List.of(new QuorumMember(2, "192.0.2.12", true)));
 
     new AddressMoves(Map.of("192.0.2.12", "10.0.0.21")).save(directory);
     new AddressMoves(Map.of("10.0.0.21", "10.0.0.12")).save(directory);
 
     assertThat(AddressMoves.waiting(directory).after("192.0.2.12")).isEqualTo("10.0.0.12");
-    assertThat(directory.seats()).containsExactly(new Seat(2, "10.0.0.12", true));
+    assertThat(directory.seats()).containsExactly(new QuorumMember(2, "10.0.0.12", true));
   }
 
   @ParameterizedTest
@@ -48,7 +48,7 @@ class AddressMovesTest {
   void aRepeatCorrectsUndoesOrKeepsAWaitingMove(String right, @TempDir Path path)
       throws IOException {
     ClusterDirectory directory = new ClusterDirectory(path);
-    directory.saveSeats(List.of(new Seat(2, "192.0.2.12", true)));
+    directory.saveSeats(List.of(new QuorumMember(2, "192.0.2.12", true)));
     new AddressMoves(Map.of("192.0.2.12", "10.0.0.21")).save(directory);
 
     AddressMoves repeat = new AddressMoves(Map.of("192.0.2.12", right)).remaining(directory);
@@ -56,7 +56,7 @@ class AddressMovesTest {
     repeat.save(directory);
 
     assertThat(AddressMoves.waiting(directory).after("192.0.2.12")).isEqualTo(right);
-    assertThat(directory.seats()).containsExactly(new Seat(2, right, true));
+    assertThat(directory.seats()).containsExactly(new QuorumMember(2, right, true));
   }
 
   @Test

@@ -40,7 +40,7 @@ class AdmissionTest {
     MachineKeys keys = new MachineKeys(new ClusterDirectory(directory), InstantSource.system());
     keys.install(new MachineKeys.Shared(new MachineKeys.Authority("", ""), "password", ""));
     RosterZnodes znodes = new RosterZnodes(zookeeper);
-    znodes.found(first);
+    znodes.createRoster(first);
     znodes.update(
         roster ->
             roster.invite(JoinToken.hash(SECRET), Instant.EPOCH.plusSeconds(60), Instant.EPOCH));

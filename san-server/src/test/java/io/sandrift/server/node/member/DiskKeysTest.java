@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,7 +68,7 @@ class DiskKeysTest {
 
   @Test
   void aSingleMachineIsWarnedUntilItsKeyIsSaved() throws IOException {
-    first.saveSeats(List.of(new Seat(1, "192.0.2.1", true)));
+    first.saveSeats(List.of(new QuorumMember(1, "192.0.2.1", true)));
     DiskKeys.noteSaved(first, List.of("another"));
     assertThat(DiskKeys.risk(first)).isPresent();
 

@@ -8,7 +8,7 @@ import io.sandrift.load.Program;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Roster;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
@@ -63,7 +63,7 @@ class MachineKeysTest {
           new MachineState.Cluster("id", "", LIFETIME.toMillis()));
 
   private static final Configuration LIST =
-      new Configuration(7, List.of(new Seat(2, "192.0.2.12", true)));
+      new Configuration(7, List.of(new QuorumMember(2, "192.0.2.12", true)));
 
   private final List<JoinMessages.Request> heard = new CopyOnWriteArrayList<>();
   private final List<Configuration> told = new CopyOnWriteArrayList<>();

@@ -3,7 +3,7 @@ package io.sandrift.server.node.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import java.io.StringReader;
@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MemberConfigurationTest {
 
-  private static final Seat FIRST = new Seat(1, "192.0.2.11", true);
-  private static final Seat VOTER = new Seat(2, "192.0.2.12", true);
-  private static final Seat OBSERVER = new Seat(2, "192.0.2.12", false);
+  private static final QuorumMember FIRST = new QuorumMember(1, "192.0.2.11", true);
+  private static final QuorumMember VOTER = new QuorumMember(2, "192.0.2.12", true);
+  private static final QuorumMember OBSERVER = new QuorumMember(2, "192.0.2.12", false);
   private static final MachineState STATE =
       new MachineState(
           MachineState.Stage.MEMBER,
@@ -82,9 +82,9 @@ class MemberConfigurationTest {
     Files.writeString(file.resolveSibling("zoo.cfg"), "dynamicConfigFile=" + file);
   }
 
-  private List<Seat> seatsAtStart() throws Exception {
+  private List<QuorumMember> seatsAtStart() throws Exception {
     Properties written = new Properties();
     written.load(new StringReader(Files.readString(MemberConfiguration.write(directory, STATE))));
-    return Seat.parse(Files.readString(Path.of(written.getProperty("dynamicConfigFile"))));
+    return QuorumMember.parse(Files.readString(Path.of(written.getProperty("dynamicConfigFile"))));
   }
 }

@@ -3,7 +3,7 @@ package io.sandrift.server.node.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import java.io.IOException;
@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RestoreGuardTest {
 
-  private static final Seat OWN = new Seat(1, "192.0.2.11", true);
-  private static final List<Seat> THREE =
-      List.of(OWN, new Seat(2, "192.0.2.12", true), new Seat(3, "192.0.2.13", true));
+  private static final QuorumMember OWN = new QuorumMember(1, "192.0.2.11", true);
+  private static final List<QuorumMember> THREE =
+      List.of(OWN, new QuorumMember(2, "192.0.2.12", true), new QuorumMember(3, "192.0.2.13", true));
   private static final long SAVED = 0x10000000aL;
   private static final Configuration NEWER = new Configuration(SAVED + 1, THREE);
 
@@ -38,7 +38,7 @@ class RestoreGuardTest {
 
   @Test
   void aFormerOnlyVoterGivesUpItsDataForTheLeadersList() throws IOException {
-    zooKeeperSaves(List.of(OWN, new Seat(2, "192.0.2.12", false)));
+    zooKeeperSaves(List.of(OWN, new QuorumMember(2, "192.0.2.12", false)));
 
     guard.hear(NEWER, false);
 
@@ -78,7 +78,7 @@ class RestoreGuardTest {
   void aLeaderOfSeveralVotersDoesNotYieldToALoneOne() throws IOException {
     zooKeeperSaves(THREE);
 
-    guard.hear(new Configuration(SAVED + 1, List.of(new Seat(2, "192.0.2.12", true))), true);
+    guard.hear(new Configuration(SAVED + 1, List.of(new QuorumMember(2, "192.0.2.12", true))), true);
 
     assertThat(guard.isOutdated()).isFalse();
   }
@@ -99,11 +99,11 @@ class RestoreGuardTest {
     assertThat(guard.isOutdated()).isTrue();
   }
 
-  private void zooKeeperSaves(List<Seat> seats) throws IOException {
+  private void zooKeeperSaves(List<QuorumMember> seats) throws IOException {
     Path file =
         Files.createDirectories(directory.zookeeper())
             .resolve("zoo.cfg.dynamic." + Long.toHexString(SAVED));
-    Files.write(file, seats.stream().map(Seat::line).toList());
+    Files.write(file, seats.stream().map(QuorumMember::line).toList());
     Files.writeString(file.resolveSibling("zoo.cfg"), "dynamicConfigFile=" + file);
   }
 }

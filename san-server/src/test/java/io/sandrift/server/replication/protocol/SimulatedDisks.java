@@ -6,7 +6,7 @@ import io.sandrift.server.disks.MovePolicy.Duty;
 import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
 import io.sandrift.server.disks.MovePolicy.Step;
-import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.HashMap;
 import java.util.List;
@@ -105,7 +105,7 @@ final class SimulatedDisks {
     int steps = world.random(4);
     stop("drains " + partition.number() + " to its other disk, up to step " + steps);
     State state = MovePolicy.state(DiskList.Use.DRAINING, Health.WELL, false);
-    if (MovePolicy.duty(state, Mode.FULL, false, false) == Duty.PASS
+    if (MovePolicy.duty(state, BalanceMode.FULL, false, false) == Duty.PASS
         && step(state, partition) == Step.MOVE) {
       relocate(partition, steps);
       if (steps < 3) {

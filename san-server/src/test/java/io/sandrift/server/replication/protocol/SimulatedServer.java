@@ -510,7 +510,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   @Override
-  public boolean isAside(PartitionId partition, ServerId server, int others) {
+  public boolean isExcludedAsSlow(PartitionId partition, ServerId server, int others) {
     return server.equals(world.aside) && others >= world.minInSync;
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LentPartition;
+import io.sandrift.server.block.ExclusivePartitionAccess;
 import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -71,10 +71,10 @@ class LeftoverSweeperTest {
 
   @Test
   void lentPartitionIsFreedOnceItsReplicaReturnsIt() {
-    LentPartition lent = hosted.owned().lend(0);
+    ExclusivePartitionAccess lent = hosted.gates().acquireForReplica(0);
     assertThat(unitsAfterSweep()).isEqualTo(4);
 
-    lent.giveBack();
+    lent.release();
     assertThat(unitsAfterSweep()).isEqualTo(2);
   }
 

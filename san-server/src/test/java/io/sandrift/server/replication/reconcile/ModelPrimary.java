@@ -168,7 +168,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   @Override
-  public void paceBy(ResyncPace pace) {}
+  public void setThrottle(ResyncPace pace) {}
 
   @Override
   public void onChange(Runnable listener) {}

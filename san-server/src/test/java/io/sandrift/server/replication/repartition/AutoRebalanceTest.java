@@ -97,7 +97,7 @@ class AutoRebalanceTest {
   }
 
   private Optional<Plan> look(ClusterFacts standing, List<PlanRecord> history) {
-    return auto.look(standing, history, 100e6, NOW);
+    return auto.check(standing, history, 100e6, NOW);
   }
 
   private static PlanRecord record(PlanState state, Instant ended) {

@@ -173,7 +173,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
                   server -> 1),
               mirror,
               InstantSource.system());
-      storage.replication.paceBy(repartitioner.resyncPace());
+      storage.replication.setThrottle(repartitioner.resyncPace());
       reconciler =
           new Reconciler(
               new Reconciler.Local(

@@ -23,7 +23,7 @@ import io.sandrift.volume.repartition.Plan;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanState;
-import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.Rebalance;
 import io.sandrift.volume.repartition.ServerFacts;
 import java.nio.file.Path;
@@ -121,7 +121,7 @@ class RepartitionerTest {
   }
 
   private List<Move> movesWithoutTrash() {
-    return ((Planning.Planned) a.repartitioner.planWithoutTrash(PlanRequest.removing(a.id)))
+    return ((PlanResult.Planned) a.repartitioner.planWithoutTrash(PlanRequest.removing(a.id)))
         .plan()
         .moves();
   }
@@ -243,7 +243,7 @@ class RepartitionerTest {
     Lineages lineages = new Lineages(zookeeper, InstantSource.system());
     SnapshotName snapshot = SnapshotName.parse("v:monday");
     lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), List.of(), Labels.NONE);
-    a.allHosted().get(0).owned().lineageGate().refresh().join();
+    a.allHosted().get(0).gates().snapshotGate().refresh().join();
     a.write(0, 7);
     long allLayers = a.allocatedBytes();
     VolumeName clone = new VolumeName("clone");
@@ -339,7 +339,7 @@ class RepartitionerTest {
     b.freeBytes = b.capacityBytes / 50 + 2 * PARTITION - 1;
     assertRefused(plan, "server 'b' would get 512KiB and has room for");
     assertThat(a.repartitioner.plan(PlanRequest.removing(a.id)))
-        .isInstanceOf(Planning.Refused.class);
+        .isInstanceOf(PlanResult.Refused.class);
     b.freeBytes++;
     begun(a, plan, SLOW);
   }
@@ -456,9 +456,9 @@ class RepartitionerTest {
   // ---- Plans.
 
   private Plan plan(PlanRequest request) {
-    Planning planning = a.repartitioner.plan(request);
-    assertThat(planning).isInstanceOf(Planning.Planned.class);
-    Plan plan = ((Planning.Planned) planning).plan();
+    PlanResult planning = a.repartitioner.plan(request);
+    assertThat(planning).isInstanceOf(PlanResult.Planned.class);
+    Plan plan = ((PlanResult.Planned) planning).plan();
     assertThat(plan.moves()).extracting(Move::to).containsOnly(new ServerId("b"));
     return plan;
   }

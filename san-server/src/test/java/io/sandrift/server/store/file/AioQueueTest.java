@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.block.LoopDiskCalls;
 import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
@@ -143,8 +143,8 @@ class AioQueueTest {
    * @param then runs on the loop, before that looks for the end of the write
    */
   private void write(long position, Runnable then) {
-    LoopCalls.Call call =
-        new LoopCalls.Call() {
+    LoopDiskCalls.Call call =
+        new LoopDiskCalls.Call() {
           @Override
           public void run() {
             file.beginDurableWrite(page, position)
@@ -166,6 +166,6 @@ class AioQueueTest {
             then.run();
           }
         };
-    loop.execute(() -> LoopCalls.ofThisThread().add(call));
+    loop.execute(() -> LoopDiskCalls.ofThisThread().add(call));
   }
 }

@@ -5,31 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.DataPlanner;
-import io.sandrift.volume.balance.Mode;
-import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
-import io.sandrift.volume.balance.Shift;
-import io.sandrift.volume.balance.Survey;
+import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.placement.Candidates;
-import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.placement.PlacementCandidates;
+import io.sandrift.volume.placement.FreeSpaceByClass;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.ReplicaPolicy;
-import io.sandrift.volume.placement.Shares;
-import io.sandrift.volume.placement.Situation;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.ReplicaShares;
+import io.sandrift.volume.placement.PartitionPlacementState;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.PartitionFacts;
 import io.sandrift.volume.repartition.PlanMaker;
 import io.sandrift.volume.repartition.PlanRequest;
-import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.ServerFacts;
 import io.sandrift.volume.repartition.VolumeFacts;
 import io.sandrift.volume.space.Admission;
@@ -167,15 +167,15 @@ final class Site {
   }
 
   /** Absent servers have been removed. */
-  Topology topology() {
-    Map<ServerId, Topology.Site> present = new HashMap<>();
-    servers.forEach((id, its) -> present.put(id, new Topology.Site(its.zone, 1)));
+  PlacementTopology topology() {
+    Map<ServerId, PlacementTopology.Site> present = new HashMap<>();
+    servers.forEach((id, its) -> present.put(id, new PlacementTopology.Site(its.zone, 1)));
     Set<ServerId> away = new HashSet<>();
     volumes.forEach(volume -> away.addAll(volume.map().servers()));
     away.removeAll(present.keySet());
     Set<ServerId> draining = new HashSet<>(leaving);
     draining.addAll(away);
-    return new Topology(present, away, draining, away);
+    return new PlacementTopology(present, away, draining, away);
   }
 
   // ---- Events.
@@ -191,7 +191,7 @@ final class Site {
     Lineage volume =
         new Lineage(
             spec,
-            Candidates.of(weights, false, Set.of(), ClassSpace.UNKNOWN, space())
+            PlacementCandidates.of(weights, false, Set.of(), FreeSpaceByClass.UNKNOWN, space())
                 .place(spec, spec.replicas(), zones));
     volumes.add(volume);
     return volume;
@@ -270,7 +270,7 @@ final class Site {
   /** Returns false if the plan is refused. */
   boolean remove(ServerId server) {
     if (!(PlanMaker.plan(facts(), PlanRequest.removing(server), 0)
-        instanceof Planning.Planned planned)) {
+        instanceof PlanResult.Planned planned)) {
       return false;
     }
     leaving.add(server);
@@ -317,7 +317,7 @@ final class Site {
   }
 
   private boolean reconcile() {
-    Topology topology = topology();
+    PlacementTopology topology = topology();
     ClusterSpace space = space();
     Ranking exact = topology.ranking(space);
     Map<ServerId, Ranking> ofPrimaries = new HashMap<>();
@@ -325,14 +325,14 @@ final class Site {
     boolean hasChanged = false;
     for (Lineage volume :
         volumes.stream().sorted(Comparator.comparingLong(its -> its.bytes)).toList()) {
-      Shares shares = new Shares(volume.map(), volume.spec.replicas(), topology, space);
+      ReplicaShares shares = new ReplicaShares(volume.map(), volume.spec.replicas(), topology, space);
       CopySize size = volume.spec.copyOf(volume.bytes);
       for (int partition = 0; partition < PARTITIONS; partition++) {
         PartitionEntry entry = volume.entries.get(partition);
         Ranking ranking =
             ofPrimaries.computeIfAbsent(entry.primary(), first -> topology.ranking(space));
-        Situation situation =
-            new Situation(
+        PartitionPlacementState situation =
+            new PartitionPlacementState(
                 partition,
                 entry,
                 volume.spec.replicas(),
@@ -386,12 +386,12 @@ final class Site {
     now += ROUND_SECONDS;
     outcome =
         planner.plan(
-            Mode.FULL,
+            BalanceMode.FULL,
             outcome.state(),
             survey(),
             Instant.ofEpochSecond(now),
             Duration.ofSeconds(now));
-    for (Shift shift : outcome.shifts()) {
+    for (ReplicaMove shift : outcome.shifts()) {
       CopyLoad copy = shift.copy();
       ServerId from = shift.from().server();
       ServerId to = shift.to().server();
@@ -403,8 +403,8 @@ final class Site {
     return !outcome.shifts().isEmpty();
   }
 
-  private Survey survey() {
-    Map<ServerId, Survey.Site> sites = new HashMap<>();
+  private PlannerInput survey() {
+    Map<ServerId, PlannerInput.Site> sites = new HashMap<>();
     List<ServerReport> reports = new ArrayList<>();
     boolean lacksCopies = !volumes.stream().allMatch(Lineage::isWhole);
     servers.forEach(
@@ -431,7 +431,7 @@ final class Site {
           }
           DiskLoad disk =
               new DiskLoad(
-                  new Part(id, 1, "d1"),
+                  new DiskOrServer(id, 1, "d1"),
                   "ssd",
                   true,
                   true,
@@ -441,11 +441,11 @@ final class Site {
                   Activity.NONE,
                   null,
                   copies);
-          sites.put(id, new Survey.Site(server.zone, 1, false));
+          sites.put(id, new PlannerInput.Site(server.zone, 1, false));
           reports.add(
               new ServerReport(id, List.of(disk), List.of(), null, List.of(), lacksCopies, null));
         });
-    return new Survey(reports, sites, Set.of(), false);
+    return new PlannerInput(reports, sites, Set.of(), false);
   }
 
   @Override

@@ -204,7 +204,7 @@ class UnevenClusterTest {
       assertThat(forecast.stopped).as(this::told).containsExactlyInAnyOrderElementsOf(stopped);
       assertNoServerWasFilled(before);
       settle();
-      if (stopped.isEmpty() && forecast.unmended.isEmpty()) {
+      if (stopped.isEmpty() && forecast.unrepairable.isEmpty()) {
         assertThat(site.volumes)
             .as(() -> "a rebuild was promised\n" + told())
             .allMatch(Lineage::isWhole);
@@ -244,7 +244,7 @@ class UnevenClusterTest {
       assertThat(forecast.stopped).as(this::told).containsExactlyInAnyOrderElementsOf(stopped);
       List<Lineage> possible =
           site.volumes.stream().filter(its -> its.spec.replicas() <= site.servers.size()).toList();
-      boolean isForetoldWhole = stopped.isEmpty() && forecast.unmended.isEmpty();
+      boolean isForetoldWhole = stopped.isEmpty() && forecast.unrepairable.isEmpty();
       if (isForetoldWhole && site.volumes.stream().allMatch(Lineage::isWhole)) {
         assertThat(site.copiedBytes - copied)
             .as(this::told)

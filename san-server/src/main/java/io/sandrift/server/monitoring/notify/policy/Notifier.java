@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  *
  * <p>Every server computes what is due. Before it sends, it exchanges {@link Outbox}es with the others, and proceeds only if it is the first in order among those that answer. A message is replicated to the others before it is delivered, and again afterwards. So another server can take over without ZooKeeper, and repeats a message only if the sender died between the delivery and the second exchange.
  *
- * <p>While nothing is due and ZooKeeper is reachable, servers exchange nothing. One thread calls {@link #round}; {@link #answer} and {@link #outbox} are for any thread, and don't block.
+ * <p>While nothing is due and ZooKeeper is reachable, servers exchange nothing. One thread calls {@link #runOnce}; {@link #answer} and {@link #outbox} are for any thread, and don't block.
  */
 public final class Notifier {
   /** A registered server must be silent for this long before the others act without it. */
@@ -78,7 +78,7 @@ public final class Notifier {
         Map.copyOf(outboxes));
   }
 
-  public void round() {
+  public void runOnce() {
     roundBegan = clock.instant();
     outage.observe(environment.zookeeperAwaySince(), roundBegan);
     isConnected = !outage.isOn();

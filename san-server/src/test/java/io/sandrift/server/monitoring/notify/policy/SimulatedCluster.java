@@ -125,7 +125,7 @@ final class SimulatedCluster {
     void round() {
       try {
         if (isUp) {
-          notifier.round();
+          notifier.runOnce();
         }
       } catch (Death death) {
         isUp = false;

@@ -3,7 +3,7 @@ package io.sandrift.volume.cli.balance;
 import static io.sandrift.volume.cli.Cells.size;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.balance.Decision;
+import io.sandrift.volume.balance.PlannerDecision;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
 import java.time.Instant;
@@ -121,7 +121,7 @@ final class BalanceStatusCommand implements Runnable {
   }
 
   private static String service(JsonNode service) {
-    return new Decision.Service(
+    return new PlannerDecision.HostPerformance(
             service.path("iops").asLong(), service.path("waitMillis").asDouble())
         .inWords();
   }

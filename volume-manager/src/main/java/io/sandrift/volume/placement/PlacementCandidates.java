@@ -1,0 +1,156 @@
+package io.sandrift.volume.placement;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.DiskClass;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.Locality;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Ranking;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The servers on which a new volume may be placed, with their weights and free space; there is at least one. It narrows them down, and places the volume's partitions on them. Does no I/O.
+ *
+ * @param areFreeBytes false if the weights are the servers' settings
+ */
+public record PlacementCandidates(
+    Map<ServerId, Double> weights,
+    boolean areFreeBytes,
+    Set<ServerId> slow,
+    FreeSpaceByClass space,
+    ClusterSpace servers) {
+
+  /**
+   * Weighs servers by their free space, unless an administrator has set weights, or the servers are
+   * of one size and have no added disks.
+   */
+  public static PlacementCandidates of(
+      Map<ServerId, Double> weights,
+      boolean haveAddedDisks,
+      Set<ServerId> slow,
+      FreeSpaceByClass classes,
+      ClusterSpace servers) {
+    Map<ServerId, Double> free = new HashMap<>();
+    servers
+        .servers()
+        .forEach((id, server) -> free.put(id, (double) Math.max(1, server.fullness().freeBytes())));
+    free.keySet().retainAll(weights.keySet());
+    if (ClusterSpace.areSet(weights) || free.isEmpty() || (servers.isEven() && !haveAddedDisks)) {
+      return new PlacementCandidates(weights, false, slow, classes, servers);
+    }
+    double mean = free.values().stream().mapToDouble(Double::doubleValue).sum() / free.size();
+    weights.keySet().forEach(id -> free.putIfAbsent(id, mean));
+    return new PlacementCandidates(free, true, slow, classes, servers);
+  }
+
+  /**
+   * Leaves out nearly full servers, unless that would cost a copy. Leaves out slow ones, and those
+   * without the volume's class of disk, unless that would cost a zone too, or the others lack free space.
+   */
+  public List<PartitionEntry> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
+    Predicate<Set<ServerId>> areEnough =
+        some ->
+            some.size() >= Math.min(copies, weights.size())
+                && domains(some, zones) >= Math.min(copies, domains(weights.keySet(), zones));
+    Map<ServerId, Double> chosen = new HashMap<>(weights);
+    Optional<String> diskClass = space.choose(volume, areEnough);
+    diskClass
+        .map(space::freeIn)
+        .ifPresent(
+            free -> {
+              chosen.keySet().retainAll(free.keySet());
+              if (areFreeBytes) {
+                free.forEach((server, bytes) -> chosen.replace(server, (double) bytes));
+              }
+            });
+    Set<ServerId> fast = new HashSet<>(chosen.keySet());
+    if (fast.removeAll(slow)
+        && areEnough.test(fast)
+        && hasFreeSpace(fast, chosen, (double) volume.sizeBytes() * copies)) {
+      chosen.keySet().retainAll(fast);
+    }
+    ClusterSpace expected = servers.expecting(volume.sizeBytes() * copies);
+    Ranking ranking = new Ranking(expected, server -> "");
+    Set<ServerId> withFreeSpace = new HashSet<>(chosen.keySet());
+    withFreeSpace.removeIf(server -> !ranking.admits(server, CopySize.EMPTY, Admission.REBUILD));
+    if (withFreeSpace.size() >= copies) {
+      chosen.keySet().retainAll(withFreeSpace);
+    }
+
+    Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
+    chosen.forEach(
+        (server, weight) ->
+            sites.put(server, new PlacementTopology.Site(zones.getOrDefault(server, ""), weight)));
+    Optional<ServerId> home =
+        orOnlyClass(diskClass).flatMap(its -> homeServer(volume, its, chosen));
+    if (home.isPresent()) {
+      List<PartitionEntry> local = InitialPlacement.at(home.get(), volume, copies, sites, expected);
+      if (!areFreeBytes || InitialPlacement.fits(local, volume, sites)) {
+        return local;
+      }
+    }
+    return areFreeBytes
+        ? InitialPlacement.byFreeSpace(volume, copies, sites, expected)
+        : InitialPlacement.of(volume, copies, sites, expected);
+  }
+
+  /** Whether an empty volume may get its home at a server. */
+  public boolean mayBeHome(ServerId server, LineageSpec volume) {
+    boolean areEqual = areFreeBytes || Set.copyOf(weights.values()).size() == 1;
+    return (volume.locality() == Locality.LOCAL || (volume.locality() == Locality.AUTO && areEqual))
+        && weights.containsKey(server)
+        && orOnlyClass(
+                space.choose(
+                    volume, some -> some.size() >= Math.min(volume.replicas(), weights.size())))
+            .filter(its -> canHold(server, volume, its))
+            .isPresent();
+  }
+
+  private Optional<String> orOnlyClass(Optional<String> chosen) {
+    return chosen.or(
+        () -> space.classes().stream().findFirst().filter(only -> space.classes().size() == 1));
+  }
+
+  /** Hard disks gain more from striping than from a saved hop. */
+  private boolean canHold(ServerId home, LineageSpec volume, String diskClass) {
+    return !diskClass.equals(DiskClass.HDD)
+        && !slow.contains(home)
+        && HomeServer.hasFreeSpace(space.freeIn(diskClass).getOrDefault(home, 0L), volume.sizeBytes());
+  }
+
+  /** Draws by weight among the servers that have enough free space. */
+  private Optional<ServerId> homeServer(
+      LineageSpec volume, String diskClass, Map<ServerId, Double> chosen) {
+    if (volume.locality() != Locality.LOCAL) {
+      return Optional.empty();
+    }
+
+    return RendezvousPlacement.byScore(volume.id(), 0, chosen).stream()
+        .filter(server -> canHold(server, volume, diskClass))
+        .findFirst();
+  }
+
+  private boolean hasFreeSpace(Set<ServerId> servers, Map<ServerId, Double> free, double bytes) {
+    return !areFreeBytes
+        || servers.stream().mapToDouble(server -> free.getOrDefault(server, 0.0)).sum() >= bytes;
+  }
+
+  /** A server without a zone is a failure domain of its own. */
+  private static long domains(Set<ServerId> servers, Map<ServerId, String> zones) {
+    List<String> named =
+        servers.stream()
+            .map(server -> zones.getOrDefault(server, ""))
+            .filter(zone -> !zone.isEmpty())
+            .toList();
+    return named.stream().distinct().count() + servers.size() - named.size();
+  }
+}
