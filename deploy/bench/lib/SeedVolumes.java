@@ -3,7 +3,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.ledger.ReplicaMetadataStore;
 import io.sandrift.server.node.setup.LocalZooKeeper;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
@@ -125,7 +125,7 @@ public final class SeedVolumes {
     Path directory = directories.get(server);
     Disk disk = Disk.open(Disk.FIRST, directory.resolve("store"), StoreOptions.DEFAULT);
     ExtentStore store = disk.store();
-    Ledger ledger = disk.ledger();
+    ReplicaMetadataStore ledger = disk.ledger();
     ReplicaRecord inSync = new ReplicaRecord(1, 1, false);
     Semaphore saved = new Semaphore(0);
     List<VolumeId> unpacked = new ArrayList<>();

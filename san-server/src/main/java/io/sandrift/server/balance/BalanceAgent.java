@@ -11,7 +11,7 @@ import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.ReplicaControl;
-import io.sandrift.server.replication.SlowCopies;
+import io.sandrift.server.replication.SlowReplicas;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
-public final class BalanceAgent implements SlowCopies, AutoCloseable {
+public final class BalanceAgent implements SlowReplicas, AutoCloseable {
 
   private static final Duration ORDERS_EXPIRY = Duration.ofSeconds(30);
 

@@ -5,9 +5,9 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.CounterRounds;
-import io.sandrift.server.replication.CatalogChecks;
+import io.sandrift.server.replication.RestoreChecks;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects an added disk that was restored from a backup. Each disk has a counter, which is incremented on the disk first, and then in ZooKeeper and in the data directory. So a restored disk has a lower counter than they do. See {@link Freshness#compareDisk}. Safe for all threads; blocks.
+ * Detects an added disk that was restored from a backup. Each disk has a counter, which is incremented on the disk first, and then in ZooKeeper and in the data directory. So a restored disk has a lower counter than they do. See {@link RestoreDetection#compareDisk}. Safe for all threads; blocks.
  */
 public final class DiskCounters implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCounters.class);
@@ -78,8 +78,8 @@ public final class DiskCounters implements AutoCloseable {
     Map<Integer, Long> known = inZooKeeper();
     Map<Integer, Long> unknown =
         registry.disks().stream()
-            .filter(disk -> disk != Disk.FIRST && Freshness.RULES.distrusts(find(known, disk)))
-            .collect(Collectors.toMap(disk -> disk, disk -> Freshness.UNREACHABLE));
+            .filter(disk -> disk != Disk.FIRST && RestoreDetection.RULES.distrusts(find(known, disk)))
+            .collect(Collectors.toMap(disk -> disk, disk -> RestoreDetection.UNREACHABLE));
     if (!unknown.isEmpty()) {
       publish(unknown);
     }
@@ -100,12 +100,12 @@ public final class DiskCounters implements AutoCloseable {
   }
 
   boolean isOld(int disk, Path mount) throws IOException {
-    return compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == Freshness.Age.OLD_DISK;
+    return compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == RestoreDetection.Age.OLD_DISK;
   }
 
-  private static Freshness.Age compare(
+  private static RestoreDetection.Age compare(
       int disk, Counter counter, Map<Integer, Long> inZooKeeper, Map<Integer, Long> inDirectory) {
-    return Freshness.RULES.compareDisk(
+    return RestoreDetection.RULES.compareDisk(
         counter.value(),
         counter.confirmed(),
         find(inZooKeeper, disk),
@@ -122,7 +122,7 @@ public final class DiskCounters implements AutoCloseable {
    * of date: a partition that has moved since would read as zeros, and its data would be freed.
    */
   void requireCatalogIsCurrent(int disk, Path mount) throws IOException {
-    if (compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == Freshness.Age.OLD_CATALOG) {
+    if (compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == RestoreDetection.Age.OLD_CATALOG) {
       throw new IOException(
           "it is newer than the data directory and ZooKeeper, which were restored without it; bring"
               + " the newer data directory back, or see 'Restoring a data directory' in the manual's page on recovery");
@@ -134,10 +134,10 @@ public final class DiskCounters implements AutoCloseable {
     long known = inZooKeeper().getOrDefault(disk.number(), 0L);
     long expected =
         LongStream.of(read(mount).value(), known, inDataDirectory().getOrDefault(disk.number(), 0L))
-            .filter(value -> value != Freshness.UNREACHABLE)
+            .filter(value -> value != RestoreDetection.UNREACHABLE)
             .max()
             .orElse(0);
-    write(mount, new Counter(expected + 1, known == Freshness.UNREACHABLE ? 0 : known));
+    write(mount, new Counter(expected + 1, known == RestoreDetection.UNREACHABLE ? 0 : known));
     DurableFiles.syncName(file(mount));
     publish(Map.of(disk.number(), expected + 1));
     mounts.put(disk, mount);
@@ -164,8 +164,8 @@ public final class DiskCounters implements AutoCloseable {
   }
 
   /** Has the disks' counters raised whenever the server's is. */
-  public CatalogChecks addedTo(CatalogChecks checks) {
-    return new CatalogChecks() {
+  public RestoreChecks addedTo(RestoreChecks checks) {
+    return new RestoreChecks() {
       @Override
       public CompletableFuture<?> save(VolumeId lineage) {
         return checks.save(lineage);
@@ -217,7 +217,7 @@ public final class DiskCounters implements AutoCloseable {
   private static long raise(int disk, Path mount, Map<Integer, Long> inZooKeeper)
       throws IOException {
     Counter counter = read(mount);
-    if (compare(disk, counter, inZooKeeper, Map.of()) == Freshness.Age.OLD_DISK) {
+    if (compare(disk, counter, inZooKeeper, Map.of()) == RestoreDetection.Age.OLD_DISK) {
       throw new IOException(mount + " has gone back in time");
     }
     write(mount, new Counter(counter.value() + 1, inZooKeeper.getOrDefault(disk, 0L)));

@@ -155,7 +155,7 @@ public final class DiskFindings {
                     name,
                     new ByteSize(capacity),
                     new ByteSize(bytes[p]),
-                    DiskClasses.wayOut(lineage.spec(), capacity)))
+                    DiskClasses.outgrowingAdvice(lineage.spec(), capacity)))
         .map(summary -> new Finding(AlertType.STORE_FILLING, summary))
         .toList();
   }

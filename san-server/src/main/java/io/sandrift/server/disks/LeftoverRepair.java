@@ -3,7 +3,7 @@ package io.sandrift.server.disks;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.ledger.PartitionLedger;
+import io.sandrift.server.replication.ledger.PartitionMetadata;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Verifies a moved partition on its new disk before the orphaned copy on the old disk is erased. It repairs damaged blocks from the orphaned copy, if that provably has the same version of them. Used by one thread; blocks.
  */
 final class LeftoverRepair {
-  private static final int GRAIN_BYTES = PartitionLedger.GRAIN_BYTES;
+  private static final int GRAIN_BYTES = PartitionMetadata.GRAIN_BYTES;
 
   private final Location location;
   private final Disk oldDisk;

@@ -100,7 +100,7 @@ record Leftovers(
                 .open(spec.id())
                 .repairFrom(disk, partition, arrival, copies.goOn(spec.id(), () -> true));
           }
-          disks.eraseStray(spec, partition, entry, disk);
+          disks.eraseOrphan(spec, partition, entry, disk);
           FaultPoint.reach(copies.self(), "home-freed");
         } catch (StoreException e) {
           isDone = false;

@@ -3,7 +3,7 @@ package io.sandrift.server.disks;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.ledger.PartitionLedger;
+import io.sandrift.server.replication.ledger.PartitionMetadata;
 import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.checksum.SumKind;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Copies some partitions of a lineage, with their snapshots, from one disk of this server to others. It tracks the grains that hosts write meanwhile, so that they can be copied again. Used by one thread; blocks.
  */
 final class PartitionCopier implements AutoCloseable {
-  private static final int GRAIN_BYTES = PartitionLedger.GRAIN_BYTES;
+  private static final int GRAIN_BYTES = PartitionMetadata.GRAIN_BYTES;
   private static final long LIMIT_SECONDS = 60;
 
   /** One read at a time would get next to nothing of a disk with a long queue. */
@@ -200,13 +200,13 @@ final class PartitionCopier implements AutoCloseable {
    */
   void copyLedgers() throws StoreException {
     for (Map.Entry<Integer, Location> target : targets.entrySet()) {
-      PartitionLedger from = source.ledger().partition(target.getKey());
-      PartitionLedger to = target.getValue().ledger().partition(target.getKey());
+      PartitionMetadata from = source.ledger().partition(target.getKey());
+      PartitionMetadata to = target.getValue().ledger().partition(target.getKey());
       require(target.getValue().disk().call(() -> copyLedger(from, to)));
     }
   }
 
-  private static IoStatus copyLedger(PartitionLedger from, PartitionLedger to) throws Exception {
+  private static IoStatus copyLedger(PartitionMetadata from, PartitionMetadata to) throws Exception {
     GrainSet marks = from.marks();
     if (!marks.isEmpty()) {
       marks.forEachRun((first, end) -> to.mark(first, end - first));

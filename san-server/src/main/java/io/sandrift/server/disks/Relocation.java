@@ -9,7 +9,7 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.disks.Locations;
-import io.sandrift.server.replication.disks.SpreadLineage;
+import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.server.replication.protocol.ChangedBlocks;
 import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.Range;
@@ -94,14 +94,14 @@ final class Relocation {
   private final ServerId self;
   private final Disks disks;
   private final ClosableLineage volume;
-  private final SpreadLineage extents;
+  private final DiskRouter extents;
   private final BooleanSupplier isStopping;
 
   Relocation(
       ServerId self,
       Disks disks,
       ClosableLineage volume,
-      SpreadLineage extents,
+      DiskRouter extents,
       BooleanSupplier isStopping,
       ServerRuntime runtime) {
     this.runtime = runtime;

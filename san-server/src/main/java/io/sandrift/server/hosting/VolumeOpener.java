@@ -11,7 +11,7 @@ import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.disks.SpreadLineage;
+import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -114,7 +114,7 @@ public final class VolumeOpener {
     PartitionMap map = placer.placeOnPresentServers(volume);
     int unitBytes = volume.stripeUnitBytes();
     StripeLayout layout = new StripeLayout(unitBytes, volume.partitions());
-    SpreadLineage replica = disks.open(volume, map);
+    DiskRouter replica = disks.open(volume, map);
     LineageGates share = owned.get(volume.id());
     if (share == null) {
       DiskWatch watch = disks.first().store().health().watch();

@@ -2,7 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.CatalogChecks;
+import io.sandrift.server.replication.RestoreChecks;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -25,7 +25,7 @@ public final class VolumePlacer {
   private final PartitionMaps maps;
   private final Supplier<List<Member>> members;
   private final Supplier<PlacementCandidates> candidates;
-  private final CatalogChecks checks;
+  private final RestoreChecks checks;
 
   /**
    * @param members the servers that are registered now
@@ -34,7 +34,7 @@ public final class VolumePlacer {
       CuratorFramework zookeeper,
       Supplier<List<Member>> members,
       Supplier<PlacementCandidates> candidates,
-      CatalogChecks checks) {
+      RestoreChecks checks) {
     this.maps = new PartitionMaps(zookeeper);
     this.members = members;
     this.candidates = candidates;

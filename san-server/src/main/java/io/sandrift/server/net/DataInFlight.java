@@ -21,7 +21,7 @@ public final class DataInFlight {
   private static final Logger LOG = LoggerFactory.getLogger(DataInFlight.class);
 
   /** Minimum limit, enough for a few requests. */
-  private static final long LEAST_LIMIT = 1 << 20;
+  private static final long MIN_LIMIT = 1 << 20;
 
   private final long limit;
   private final AtomicLong bytes = new AtomicLong();
@@ -42,9 +42,9 @@ public final class DataInFlight {
   public static long limit(long wanted) {
     long memory = PlatformDependent.maxDirectMemory();
     if (wanted == 0) {
-      return Math.max(LEAST_LIMIT, memory / 2);
+      return Math.max(MIN_LIMIT, memory / 2);
     }
-    long most = Math.max(LEAST_LIMIT, memory / 4 * 3);
+    long most = Math.max(MIN_LIMIT, memory / 4 * 3);
     if (wanted > most) {
       LOG.warn(
           "limits.bytes-in-flight is {} MiB, of which {} are used: Java has {} MiB of direct"
@@ -53,7 +53,7 @@ public final class DataInFlight {
           most >> 20,
           memory >> 20);
     }
-    return Math.max(LEAST_LIMIT, Math.min(wanted, most));
+    return Math.max(MIN_LIMIT, Math.min(wanted, most));
   }
 
   /** Creates the share of a new connection, which must return all bytes that it takes. */

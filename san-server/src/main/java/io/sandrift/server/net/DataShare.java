@@ -10,7 +10,7 @@ package io.sandrift.server.net;
 public final class DataShare {
 
   /** The minimum for a connection with nothing in flight. */
-  public static final int LEAST_BYTES = 64 * 1024;
+  public static final int MIN_BYTES = 64 * 1024;
 
   private final DataInFlight all;
   private long held;
@@ -28,21 +28,21 @@ public final class DataShare {
    * @param wanted 1 or more
    * @param uncounted further bytes that the connection holds, and hasn't charged yet
    */
-  public int room(int wanted, long uncounted) {
+  public int allowance(int wanted, long uncounted) {
     if (held + uncounted + wanted <= all.left() - uncounted) {
       return wanted;
     }
-    return isIdle() && uncounted == 0 ? Math.min(wanted, LEAST_BYTES) : 0;
+    return isIdle() && uncounted == 0 ? Math.min(wanted, MIN_BYTES) : 0;
   }
 
   /** Whether the budget allows data that can't be split. */
-  public boolean hasRoom(int wanted) {
+  public boolean allows(int wanted) {
     return held + wanted <= all.left() || isIdle();
   }
 
   /** Whether unsolicited data have pushed the connection over its share. */
   public boolean isOver() {
-    return held > LEAST_BYTES && held > all.left();
+    return held > MIN_BYTES && held > all.left();
   }
 
   /** How many more bytes the connection may hold; 0 or more. */

@@ -41,10 +41,10 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskLoop.class);
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** After this many checks without a call, the watcher sleeps until the next call. */
-  private static final int IDLE_LOOKS = 4;
+  private static final int IDLE_CHECKS = 4;
 
   /** The longest time for tasks before the sockets, which carry the leases, get their turn. */
   private static final long TASK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -72,7 +72,7 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
 
   private volatile @Nullable Thread watcher;
   private volatile boolean isDriven;
-  private volatile int idleLooks;
+  private volatile int idleChecks;
   private volatile String threadName = "";
 
   /** Made on first use. Guarded by this. */
@@ -114,20 +114,20 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     isDriven = true;
     new Driver().start();
     while (isDriven) {
-      look();
+      checkDriver();
     }
   }
 
-  private void look() {
-    int idle = idleLooks + 1;
-    idleLooks = idle;
+  private void checkDriver() {
+    int idle = idleChecks + 1;
+    idleChecks = idle;
     Call seen = running.get();
-    if (seen == null && idle >= IDLE_LOOKS && polled.isEmpty()) {
+    if (seen == null && idle >= IDLE_CHECKS && polled.isEmpty()) {
       LockSupport.park();
       return;
     }
     // A driver that only waits for a processor gains nothing from a successor.
-    long end = System.nanoTime() + LOOK_NANOS * ProcessorLag.SYSTEM.stretch();
+    long end = System.nanoTime() + CHECK_NANOS * ProcessorLag.SYSTEM.stretch();
     while (isDriven && end - System.nanoTime() > 0) {
       LockSupport.parkNanos(end - System.nanoTime());
     }
@@ -206,10 +206,10 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
   }
 
   private void wakeWatcher() {
-    int idle = idleLooks;
+    int idle = idleChecks;
     if (idle > 0) {
-      idleLooks = 0;
-      if (idle >= IDLE_LOOKS) {
+      idleChecks = 0;
+      if (idle >= IDLE_CHECKS) {
         LockSupport.unpark(watcher);
       }
     }

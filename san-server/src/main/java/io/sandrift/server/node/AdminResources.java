@@ -434,7 +434,7 @@ final class AdminResources {
         new CapacityResource(
             history.capacity(), history.disks(), history.writable(), history::keepers, questions),
         new LossResource(
-            repartitioner::standing,
+            repartitioner::clusterFacts,
             reconciler::servers,
             volumes.mirror(),
             volumes.data().disks().service(),

@@ -7,7 +7,7 @@ import io.sandrift.server.hosting.isolation.IsolationWatch;
 import io.sandrift.server.hosting.isolation.PeerProbes;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.reconcile.Reconciler;
-import io.sandrift.server.replication.reconcile.Room;
+import io.sandrift.server.replication.reconcile.FreeSpace;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -83,7 +83,7 @@ record BalancingStage(
                                 storage.self(),
                                 volumes.data().space(),
                                 volumes.data().disks().service().rebuildingBytes())
-                            : Room.NONE,
+                            : FreeSpace.NONE,
                     volumes.idle()::follow),
                 volumes.data().online(),
                 view,
@@ -94,7 +94,7 @@ record BalancingStage(
     reconciler.listen();
     repartitioner.listen();
 
-    cluster.onMembersChanged(reconciler::call);
+    cluster.onMembersChanged(reconciler::wake);
     Set<ServerId> self = Set.of(storage.self());
     IsolationWatch isolation =
         parts.add(
@@ -113,7 +113,7 @@ record BalancingStage(
     volumes.mirror().watchMaps(map -> isolation.wake());
     NodeBalance data =
         NodeBalance.open(storage, cluster, volumes, view, repartitioner, clock, parts);
-    volumes.data().balance().onChange(reconciler::call);
+    volumes.data().balance().onChange(reconciler::wake);
     return new BalancingStage(repartitioner, reconciler, distribution, isolation, view, data);
   }
 
@@ -139,7 +139,7 @@ record BalancingStage(
     reconciler.start();
     data.balancer().start();
     if (settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE)) {
-      repartitioner.rebalanceAlone(
+      repartitioner.startAutoRebalance(
           settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE_INTERVAL),
           data.balancer()::mayMoveData);
     }

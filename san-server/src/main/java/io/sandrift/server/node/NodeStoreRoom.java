@@ -2,8 +2,8 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.reconcile.Room;
-import io.sandrift.server.replication.repartition.StoreRoom;
+import io.sandrift.server.replication.reconcile.FreeSpace;
+import io.sandrift.server.replication.repartition.StoreCapacity;
 import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * Reports this server's capacity and free space to the components that move partitions or rebuild replicas here. Space that the trash uses counts as free.
  */
-record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreRoom {
+record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreCapacity {
 
   @Override
   public long capacityBytes() throws IOException {
@@ -39,12 +39,12 @@ record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreRoom 
                 Long::sum));
   }
 
-  Room forReplicas(ServerId self, NodeSpace space, long rebuildingBytes) {
+  FreeSpace forReplicas(ServerId self, NodeSpace space, long rebuildingBytes) {
     List<Fullness> all = disks.takingCopies().stream().map(disks::fullness).toList();
     Fullness sum = all.stream().reduce(Fullness.NONE, Fullness::and);
     Fullness withoutTrash = new Fullness(sum.capacityBytes(), sum.usedBytes());
     ClusterSpace cluster = space.get().with(self, space.server(self, withoutTrash));
     Ranking ranking = new Ranking(cluster, server -> "");
-    return new Room(all, size -> ranking.isRoomy(self, size), rebuildingBytes);
+    return new FreeSpace(all, size -> ranking.isRoomy(self, size), rebuildingBytes);
   }
 }

@@ -3,7 +3,7 @@ package io.sandrift.server.recovery;
 import io.sandrift.load.ensemble.ConnectionGate;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -241,7 +241,7 @@ public final class CatalogCheck implements AutoCloseable {
     if (!agrees() || !zookeeper.getZookeeperClient().isConnected()) {
       throw new UnavailableException("ZooKeeper is away, or not checked yet");
     }
-    if (counter.raise() != Freshness.Age.CURRENT) {
+    if (counter.raise() != RestoreDetection.Age.CURRENT) {
       contradict("this server's counters on its disk and in ZooKeeper differ");
     }
   }
@@ -286,7 +286,7 @@ public final class CatalogCheck implements AutoCloseable {
   }
 
   private Reading readOnce() {
-    Freshness.Age counters = counter.compare();
+    RestoreDetection.Age counters = counter.compare();
     List<ChildData> znodes = SavedCatalog.readZnodes(zookeeper);
     SavedCatalog catalog = SavedCatalog.of(ClusterIdentity.read(zookeeper), znodes, List.of());
     CatalogComparison.Disk disk =

@@ -1,6 +1,6 @@
 package io.sandrift.server.recovery;
 
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.volume.catalog.DeletionMarks;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -37,13 +37,13 @@ record CatalogComparison(Verdict verdict, String reason) {
   /**
    * @param counters how this server's two counters compare
    */
-  static CatalogComparison of(Disk disk, Freshness.Age counters, SavedCatalog zookeeper) {
+  static CatalogComparison of(Disk disk, RestoreDetection.Age counters, SavedCatalog zookeeper) {
     ClusterIdentity ours = disk.identity();
     ClusterIdentity theirs = zookeeper.identity();
     if (!ours.equals(ClusterIdentity.NONE) && !ours.id().equals(theirs.id())) {
       if (!disk.isUsed()) {
         // A catalog with a higher counter may count on data that this disk has lost.
-        return counters == Freshness.Age.OLD_DISK
+        return counters == RestoreDetection.Age.OLD_DISK
             ? new CatalogComparison(Verdict.OLD_DISK, "its store is empty")
             : new CatalogComparison(Verdict.UNUSED_DISK, "this server has no volumes");
       }
@@ -60,15 +60,15 @@ record CatalogComparison(Verdict verdict, String reason) {
       return oldCatalog("ZooKeeper is from before the last recovery");
     }
     boolean isSameGeneration = ours.equals(theirs);
-    if (counters == Freshness.Age.OLD_DISK
-        || (counters == Freshness.Age.OLD_CATALOG && ours.generation() < theirs.generation())) {
+    if (counters == RestoreDetection.Age.OLD_DISK
+        || (counters == RestoreDetection.Age.OLD_CATALOG && ours.generation() < theirs.generation())) {
       return new CatalogComparison(
           Verdict.OLD_DISK,
           ours.equals(ClusterIdentity.NONE) || isSameGeneration
               ? "its data directory is older than the one it last ran with"
               : "its copies were given up when the catalog was recovered");
     }
-    if (counters == Freshness.Age.OLD_CATALOG
+    if (counters == RestoreDetection.Age.OLD_CATALOG
         || (isSameGeneration && lacksChanges(zookeeper, disk))) {
       return oldCatalog("ZooKeeper is older than the data");
     }
@@ -82,11 +82,11 @@ record CatalogComparison(Verdict verdict, String reason) {
   }
 
   private static boolean lacksChanges(SavedCatalog zookeeper, Disk disk) {
-    return Freshness.RULES.isBehind(zookeeper.zxid(), disk.zxid())
+    return RestoreDetection.RULES.isBehind(zookeeper.zxid(), disk.zxid())
         || zookeeper.znodes().values().stream()
             .anyMatch(
                 znode ->
-                    Freshness.RULES.isBehind(
+                    RestoreDetection.RULES.isBehind(
                         znode.zxid(), disk.zxids().getOrDefault(znode.path(), 0L)));
   }
 

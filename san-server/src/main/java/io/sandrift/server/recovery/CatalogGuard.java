@@ -1,8 +1,8 @@
 package io.sandrift.server.recovery;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.CatalogChecks;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.RestoreChecks;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 /**
  * Keeps a running server from opening, changing or freeing a lineage on the basis of a catalog that may have been restored from a backup. It allows that only once enough servers have compared ZooKeeper with their disks. Safe for all threads.
  */
-public final class CatalogGuard implements CatalogChecks, AutoCloseable {
+public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   /** After a cold start, the other servers get this long before their absence raises an alert. */
   private static final Duration GRACE = Duration.ofSeconds(15);
 
@@ -198,8 +198,8 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
     Set<ServerId> holders = holders();
     Set<ServerId> all = new HashSet<>(holders);
     all.addAll(check.counted());
-    return Freshness.RULES.mayServe(members, holders, check::isChecked)
-        || Freshness.RULES.mayServe(members, all, check::isChecked);
+    return RestoreDetection.RULES.mayServe(members, holders, check::isChecked)
+        || RestoreDetection.RULES.mayServe(members, all, check::isChecked);
   }
 
   private void requireMayFree(VolumeId lineage, Set<ServerId> members) {

@@ -2,7 +2,7 @@ package io.sandrift.server.recovery;
 
 import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -34,10 +34,10 @@ record CatalogProbe(ZooKeeper probe) {
         .isEmpty()) {
       return Optional.of("ZooKeeper is empty, or its catalog was replaced");
     }
-    if (Freshness.RULES.isBehind(lastChangeAtOrAbove(newest.path()), newest.zxid())) {
+    if (RestoreDetection.RULES.isBehind(lastChangeAtOrAbove(newest.path()), newest.zxid())) {
       return Optional.of("ZooKeeper is older than the data");
     }
-    return counter.compare(find(ServerCounter.path(self))) == Freshness.Age.CURRENT
+    return counter.compare(find(ServerCounter.path(self))) == RestoreDetection.Age.CURRENT
         ? Optional.empty()
         : Optional.of("this server's counters on its disk and in ZooKeeper differ");
   }

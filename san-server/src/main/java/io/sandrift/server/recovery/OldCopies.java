@@ -1,9 +1,9 @@
 package io.sandrift.server.recovery;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.ledger.Ledger;
-import io.sandrift.server.replication.ledger.LineageLedger;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.ledger.ReplicaMetadataStore;
+import io.sandrift.server.replication.ledger.LineageMetadata;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
@@ -47,7 +47,7 @@ public final class OldCopies {
   private static final int ATTEMPTS = 100;
 
   private final ServerId self;
-  private final Ledger ledger;
+  private final ReplicaMetadataStore ledger;
   private final ExtentStore store;
   private final Set<VolumeId> stored;
   private final PartitionMaps maps;
@@ -55,7 +55,7 @@ public final class OldCopies {
   private final List<VolumeName> incomplete = new ArrayList<>();
 
   public OldCopies(
-      ServerId self, Ledger ledger, ExtentStore store, PartitionMaps maps, CatalogMirror mirror) {
+      ServerId self, ReplicaMetadataStore ledger, ExtentStore store, PartitionMaps maps, CatalogMirror mirror) {
     this.self = self;
     this.ledger = ledger;
     this.store = store;
@@ -131,7 +131,7 @@ public final class OldCopies {
       }
       if (isPresent && attempt == 0 && stored.contains(map.volume())) {
         boolean isIncomplete = mayLackFoldedData(map.volume());
-        replaceRecords(volume, map, isIncomplete ? ReplicaRecord.NONE : Freshness.OLD_COPY);
+        replaceRecords(volume, map, isIncomplete ? ReplicaRecord.NONE : RestoreDetection.OLD_COPY);
         if (isIncomplete) {
           mirror.volumesOf(map.volume()).forEach(each -> incomplete.add(each.name()));
         }
@@ -141,7 +141,7 @@ public final class OldCopies {
               .mapToObj(
                   p ->
                       isOnDisk.test(map.volume(), p)
-                          ? Freshness.RULES.withoutOldCopy(map.entry(p), self)
+                          ? RestoreDetection.RULES.withoutOldCopy(map.entry(p), self)
                           : map.entry(p))
               .toList();
       PartitionMap after = new PartitionMap(map.volume(), map.version(), entries);
@@ -169,7 +169,7 @@ public final class OldCopies {
 
   /** A single copy has no record. It gets one if its data are here, and so shows as stale. */
   private void replaceRecords(Volume volume, PartitionMap map, ReplicaRecord record) {
-    LineageLedger records = ledger.volume(map.volume(), map.size());
+    LineageMetadata records = ledger.volume(map.volume(), map.size());
     List<CompletableFuture<?>> saves = new ArrayList<>();
     for (int partition = 0; partition < map.size(); partition++) {
       if (!records.record(partition).isNone()

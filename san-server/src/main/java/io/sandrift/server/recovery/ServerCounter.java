@@ -1,7 +1,7 @@
 package io.sandrift.server.recovery;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Znodes;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * A counter that this server increments both on its disk and in ZooKeeper. If one of the two is restored from a backup, its value is behind the other's; see {@link Freshness}. Safe for all threads; blocks on the disk and on ZooKeeper.
+ * A counter that this server increments both on its disk and in ZooKeeper. If one of the two is restored from a backup, its value is behind the other's; see {@link RestoreDetection}. Safe for all threads; blocks on the disk and on ZooKeeper.
  */
 public final class ServerCounter {
   private final CuratorFramework zookeeper;
@@ -68,22 +68,22 @@ public final class ServerCounter {
     return file.state();
   }
 
-  synchronized Freshness.Age compare() {
+  synchronized RestoreDetection.Age compare() {
     return compare(find());
   }
 
   /** Doesn't block. */
-  Freshness.Age compare(Optional<ChildData> znode) {
+  RestoreDetection.Age compare(Optional<ChildData> znode) {
     CounterFile.State disk = state();
-    return Freshness.RULES.compareCounters(
+    return RestoreDetection.RULES.compareCounters(
         disk.confirmed(), disk.sent(), znode.map(ServerCounter::decode).orElse(0L));
   }
 
   /** Raises the counter, unless the disk and ZooKeeper differ; returns how they compare. */
-  synchronized Freshness.Age raise() throws IOException {
+  synchronized RestoreDetection.Age raise() throws IOException {
     Optional<ChildData> znode = find();
-    Freshness.Age age = compare(znode);
-    if (age == Freshness.Age.CURRENT) {
+    RestoreDetection.Age age = compare(znode);
+    if (age == RestoreDetection.Age.CURRENT) {
       raise(state().identity(), znode);
     }
     return age;

@@ -31,14 +31,14 @@ final class LineageMaps implements MapSource {
   private static final Topic<byte[], byte[]> FRESH = Topic.binary("map.fresh");
 
   private static final Duration SHORT_WAIT = Duration.ofMillis(250);
-  private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
-  private static final int ASKED = 2;
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+  private static final int PEERS_ASKED = 2;
 
   private final ReplicationContext context;
   private final PartitionMapFollower follower;
 
   /** The query to peers, shared by all callers that currently need one. Guarded by this. */
-  private CompletableFuture<?> question = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> peerQuery = CompletableFuture.completedFuture(null);
 
   LineageMaps(ReplicationContext context, PartitionMapFollower follower) {
     this.context = context;
@@ -99,26 +99,26 @@ final class LineageMaps implements MapSource {
   }
 
   private synchronized CompletableFuture<PartitionMap> askPeers() {
-    if (question.isDone()) {
+    if (peerQuery.isDone()) {
       List<ServerId> others = new ArrayList<>(current().servers());
       others.remove(context.self());
       Collections.shuffle(others);
-      question =
+      peerQuery =
           CompletableFuture.allOf(
                   others.stream()
-                      .limit(ASKED)
+                      .limit(PEERS_ASKED)
                       .map(server -> ask(server, KNOWN))
                       .toArray(CompletableFuture<?>[]::new))
               .orTimeout(SHORT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
-    return question.handle((done, failure) -> current());
+    return peerQuery.handle((done, failure) -> current());
   }
 
   private CompletableFuture<?> ask(ServerId server, Topic<byte[], byte[]> topic) {
     byte[] id = current().volume().toString().getBytes(StandardCharsets.UTF_8);
     return context
         .calls()
-        .ask(server, topic, id, CALL_LIMIT)
+        .ask(server, topic, id, CALL_TIMEOUT)
         .thenAcceptAsync(follower::takeFromPeer, context.loop()::soon);
   }
 }

@@ -8,7 +8,7 @@ import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.PendingLossNotices;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.disks.SpreadLineage;
+import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.replication.protocol.Replica;
@@ -49,13 +49,13 @@ import org.slf4j.event.Level;
  */
 public final class LineageReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(LineageReplicas.class);
-  private static final Duration FENCE_AGAIN = Duration.ofMillis(100);
-  private static final Duration FENCE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+  private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration START_POLL = Duration.ofMillis(200);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
 
   private final ReplicationContext context;
-  private final SpreadLineage extents;
+  private final DiskRouter extents;
   private final LineageGates owned;
   private final BatchedTask fences;
 
@@ -83,11 +83,11 @@ public final class LineageReplicas {
   /** One lifecycle for each partition; empty as long as no partition is replicated. */
   private volatile List<ReplicaLifecycle> lifecycles = List.of();
 
-  private volatile List<ReplicaStatus> standings = List.of();
+  private volatile List<ReplicaStatus> statuses = List.of();
   private volatile boolean isClosed;
   private PartitionMap map;
-  private boolean haveStandingsChanged;
-  private boolean willTell;
+  private boolean haveStatusesChanged;
+  private boolean willNotify;
 
   /** The answer of {@link #mayChangeMap} for this batch; null until it is asked. */
   private @Nullable Boolean mayChange;
@@ -96,7 +96,7 @@ public final class LineageReplicas {
       ReplicationContext context,
       LineageSpec volume,
       PartitionMap map,
-      SpreadLineage extents,
+      DiskRouter extents,
       LineageGates owned,
       NexusEpochs epochs) {
     this.context = context;
@@ -131,12 +131,12 @@ public final class LineageReplicas {
                         owned.snapshotGate().refreshForTakeover(), (logins, refreshed) -> logins)
                     .thenCombine(context.checks().save(volume.id()), (logins, saved) -> logins)
                     .orTimeout(
-                        FENCE_LIMIT.toMillis() * ProcessorLag.SYSTEM.stretch(),
+                        FENCE_TIMEOUT.toMillis() * ProcessorLag.SYSTEM.stretch(),
                         TimeUnit.MILLISECONDS)
                     .thenAccept(owned::admitOnly)
                     .whenComplete((done, failure) -> then.accept(failure == null)));
     if (map.isReplicated() || hasRecords()) {
-      takeCustody(map);
+      createLifecycles(map);
     }
     extents.onChange(() -> context.loop().soon(this::followLocations));
   }
@@ -152,9 +152,9 @@ public final class LineageReplicas {
 
   private void followLocations() {
     if (lifecycles.isEmpty() && hasRecords()) {
-      takeCustody(map);
+      createLifecycles(map);
     }
-    lifecycles.forEach(custody -> custody.follow(map));
+    lifecycles.forEach(lifecycle -> lifecycle.follow(map));
   }
 
   /**
@@ -231,13 +231,13 @@ public final class LineageReplicas {
   public void follow(PartitionMap newer) {
     extents.follow(newer);
     if (newer.isReplicated()) {
-      takeCustody(newer);
+      createLifecycles(newer);
     }
     owned.follow(newer);
     context.loop().soon(() -> take(newer));
   }
 
-  private synchronized void takeCustody(PartitionMap by) {
+  private synchronized void createLifecycles(PartitionMap by) {
     if (lifecycles.isEmpty() && !isClosed) {
 
       lifecycles =
@@ -254,7 +254,7 @@ public final class LineageReplicas {
     PartitionMap before = map;
     map = newer;
     mayChange = null;
-    lifecycles.forEach(custody -> custody.follow(newer));
+    lifecycles.forEach(lifecycle -> lifecycle.follow(newer));
     replicasChanged();
     Set<ServerId> behindBefore = behind(before);
     Set<ServerId> behind = behind(newer);
@@ -307,7 +307,7 @@ public final class LineageReplicas {
     Duration delay =
         leader == null || leader.entry().inSync().size() < minInSync
             ? Duration.ZERO
-            : MapWritePace.delay(
+            : MapWriteThrottle.delay(
                 leader.entry(), to, map.size(), ProcessorLag.SYSTEM.stretch(), System.nanoTime());
     if (delay.isZero()) {
       changeNow(partition, to, then);
@@ -382,7 +382,7 @@ public final class LineageReplicas {
           if (isDone) {
             then.run();
           } else if (!isClosed) {
-            context.loop().after(FENCE_AGAIN, () -> repeatUntilDone(task, then));
+            context.loop().after(RETRY_INTERVAL, () -> repeatUntilDone(task, then));
           }
         });
   }
@@ -432,7 +432,7 @@ public final class LineageReplicas {
 
   private void handOverNow(int partition, ServerId to) {
     if (!isClosed) {
-      custody(partition).handOver(to);
+      lifecycle(partition).handOver(to);
     }
   }
 
@@ -463,34 +463,34 @@ public final class LineageReplicas {
   }
 
   void replicasChanged() {
-    haveStandingsChanged = true;
-    if (!willTell) {
-      willTell = true;
-      context.loop().soon(this::tell);
+    haveStatusesChanged = true;
+    if (!willNotify) {
+      willNotify = true;
+      context.loop().soon(this::notifyChanged);
     }
   }
 
-  private void tell() {
-    willTell = false;
-    publishStandings();
+  private void notifyChanged() {
+    willNotify = false;
+    publishStatuses();
     context.changed().run();
   }
 
-  /** Brings {@link #standings} up to date. */
-  void publishStandings() {
-    if (haveStandingsChanged) {
-      standings =
+  /** Brings {@link #statuses} up to date. */
+  void publishStatuses() {
+    if (haveStatusesChanged) {
+      statuses =
           lifecycles.stream()
-              .filter(custody -> custody.partition() != null)
-              .map(ReplicaLifecycle::standing)
+              .filter(lifecycle -> lifecycle.partition() != null)
+              .map(ReplicaLifecycle::status)
               .toList();
-      haveStandingsChanged = !behind(map).isEmpty();
+      haveStatusesChanged = !behind(map).isEmpty();
     }
   }
 
-  /** Updates {@link #standings} after the work that is already queued on the loop. */
-  public CompletableFuture<Void> tellStandings() {
-    return CompletableFuture.runAsync(this::publishStandings, context.loop()::soon);
+  /** Updates {@link #statuses} after the work that is already queued on the loop. */
+  public CompletableFuture<Void> refreshStatuses() {
+    return CompletableFuture.runAsync(this::publishStatuses, context.loop()::soon);
   }
 
   /** Completes when the replicas here have a primary and their links, or have had time for that. */
@@ -526,7 +526,7 @@ public final class LineageReplicas {
 
   /** Starts clearing the resync marks and syncing the volume now, so that it can be closed. */
   public CompletableFuture<Void> prepareToClose() {
-    context.loop().soon(() -> disks.values().forEach(disk -> disk.idleSync().hasten()));
+    context.loop().soon(() -> disks.values().forEach(disk -> disk.idleSync().expedite()));
     return forEachReplica(Replica::clearMarks);
   }
 
@@ -546,16 +546,16 @@ public final class LineageReplicas {
   CompletableFuture<Void> close() {
     isClosed = true;
     List<CompletableFuture<Void>> all = new ArrayList<>();
-    for (ReplicaLifecycle custody : lifecycles) {
+    for (ReplicaLifecycle lifecycle : lifecycles) {
       CompletableFuture<Void> quiet = new CompletableFuture<>();
-      custody.close(() -> quiet.complete(null));
+      lifecycle.close(() -> quiet.complete(null));
       all.add(quiet);
     }
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
   }
 
-  ReplicaLifecycle custody(int partition) {
-    takeCustody(map);
+  ReplicaLifecycle lifecycle(int partition) {
+    createLifecycles(map);
     return lifecycles.get(partition);
   }
 
@@ -563,8 +563,8 @@ public final class LineageReplicas {
     return lifecycles;
   }
 
-  List<ReplicaStatus> standings() {
-    return standings;
+  List<ReplicaStatus> statuses() {
+    return statuses;
   }
 
   VolumeId id() {
@@ -575,7 +575,7 @@ public final class LineageReplicas {
     return map;
   }
 
-  SpreadLineage extents() {
+  DiskRouter extents() {
     return extents;
   }
 

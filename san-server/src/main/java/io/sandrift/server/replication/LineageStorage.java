@@ -5,7 +5,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.ledger.LineageMetadata;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.DiskWatch;
@@ -30,7 +30,7 @@ record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
     return location.extents();
   }
 
-  LineageLedger ledger() {
+  LineageMetadata ledger() {
     return location.ledger();
   }
 
@@ -42,7 +42,7 @@ record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
     return location.disk().store().waits();
   }
 
-  boolean hasRoom() {
+  boolean hasFreeSpace() {
     return location.disk().store().hasRoom();
   }
 

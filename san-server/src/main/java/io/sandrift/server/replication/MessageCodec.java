@@ -36,7 +36,7 @@ final class MessageCodec {
   private static final int REPAIR = 11;
 
   private static final int ASK_SALVAGE = 12;
-  private static final int ASK_MENDING = 13;
+  private static final int ASK_REPAIR = 13;
 
   private static final int ASK_HISTORY_DIGEST = 24;
   private static final int ASK_CHECKSUM_DIGEST = 25;
@@ -114,7 +114,7 @@ final class MessageCodec {
       WireFields.putRange(begin(out, ASK_SALVAGE, ask, ask.link()), ask.range());
       out.writeLong(ask.view());
     } else if (message instanceof Message.AskRepair ask) {
-      WireFields.putRange(begin(out, ASK_MENDING, ask), ask.range());
+      WireFields.putRange(begin(out, ASK_REPAIR, ask), ask.range());
       out.writeLong(ask.view());
     } else if (message instanceof Message.AskHistoryDigest ask) {
       WireFields.putRange(begin(out, ASK_HISTORY_DIGEST, ask, ask.link()), ask.grain());
@@ -233,7 +233,7 @@ final class MessageCodec {
       case ASK_SALVAGE ->
           new Message.AskSalvage(
               partition, WireFields.link(in), WireFields.range(in), in.readLong());
-      case ASK_MENDING -> new Message.AskRepair(partition, WireFields.range(in), in.readLong());
+      case ASK_REPAIR -> new Message.AskRepair(partition, WireFields.range(in), in.readLong());
       case ASK_HISTORY_DIGEST ->
           new Message.AskHistoryDigest(partition, WireFields.link(in), WireFields.range(in));
       case ASK_CHECKSUM_DIGEST, ASK_DATA_DIGEST, ASK_COMBINED_DIGEST, ASK_COMBINED_DATA_DIGEST ->

@@ -34,7 +34,7 @@ public interface ReplicaControl {
   }
 
   /** Sets the rate limiter of all resyncs. */
-  void setThrottle(ResyncPace pace);
+  void setThrottle(ResyncThrottle pace);
 
   /** Sets the listener for changes of a map or of a replica's role. It must not block. */
   void onChange(Runnable listener);
@@ -42,16 +42,16 @@ public interface ReplicaControl {
   /**
    * Returns the status of this server's replicas of replicated partitions, at most a second old.
    */
-  List<ReplicaStatus> standings(VolumeId volume);
+  List<ReplicaStatus> statuses(VolumeId volume);
 
   /**
    * Notes, by volume, the servers that lack space for its missing replicas. Replaces the previous
    * note.
    */
-  default void noteWithoutRoom(Map<VolumeId, Set<ServerId>> servers) {}
+  default void noteWithoutSpace(Map<VolumeId, Set<ServerId>> servers) {}
 
-  /** Returns the servers that {@link #noteWithoutRoom} last named for the volume. */
-  default Set<ServerId> withoutRoom(VolumeId volume) {
+  /** Returns the servers that {@link #noteWithoutSpace} last named for the volume. */
+  default Set<ServerId> withoutSpace(VolumeId volume) {
     return Set.of();
   }
 

@@ -4,8 +4,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExclusivePartitionAccess;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.ledger.LineageLedger;
-import io.sandrift.server.replication.ledger.PartitionLedger;
+import io.sandrift.server.replication.ledger.LineageMetadata;
+import io.sandrift.server.replication.ledger.PartitionMetadata;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.PrimaryRole;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaLifecycle {
   private static final Duration WAIT_FOR_QUIET = Duration.ofMillis(5);
 
-  private static final Duration RELEASE_AGAIN = Duration.ofMillis(400);
+  private static final Duration RELEASE_INTERVAL = Duration.ofMillis(400);
 
   private final LineageReplicas volume;
   private final ReplicationContext context;
@@ -58,7 +58,7 @@ final class ReplicaLifecycle {
 
   private PartitionEntry entry;
   private int changedBy;
-  private @Nullable ExclusivePartitionAccess lent;
+  private @Nullable ExclusivePartitionAccess exclusive;
   private volatile @Nullable ReplicatedPartition partition;
 
   /** Whether a step is in progress; {@link #resume} follows it. */
@@ -78,7 +78,7 @@ final class ReplicaLifecycle {
     Location usable = usableLocation();
     if (usable != null) {
       this.location = volume.onDisk(usable);
-      this.lent = usable.ledger().record(number).isNone() ? null : volume.owned().acquireForReplica(number);
+      this.exclusive = usable.ledger().record(number).isNone() ? null : volume.owned().acquireForReplica(number);
     }
   }
 
@@ -132,7 +132,7 @@ final class ReplicaLifecycle {
       }
     } else if (entry.isReplicated() && entry.replicas().contains(context.self())) {
       if (kept == null) {
-        keep(at);
+        startReplica(at);
       }
     } else if (kept == null && needsFence) {
       isBusy = true;
@@ -156,9 +156,9 @@ final class ReplicaLifecycle {
     }
     Disk disk = found.disk();
     boolean isInUse = location != null && location.storage().location().equals(found);
-    boolean mayGoOn =
+    boolean mayProceed =
         isInUse ? disk.state() != Disk.State.GONE : disk.answers() && disk.store().isHealthy();
-    return disk.isWorking() || (mayGoOn && entry.inSync().equals(List.of(context.self())))
+    return disk.isWorking() || (mayProceed && entry.inSync().equals(List.of(context.self())))
         ? found
         : null;
   }
@@ -174,10 +174,10 @@ final class ReplicaLifecycle {
     }
     location = usable == null ? null : volume.onDisk(usable);
     if (usable != null
-        && lent == null
+        && exclusive == null
         && !entry.replicas().contains(context.self())
         && !usable.ledger().record(number).isNone()) {
-      lent = volume.owned().acquireForReplica(number);
+      exclusive = volume.owned().acquireForReplica(number);
     }
   }
 
@@ -211,7 +211,7 @@ final class ReplicaLifecycle {
           .replicas()
           .release(
               new PartitionId(volume.id(), number), entry, others.get(attempt % others.size()));
-      context.loop().after(RELEASE_AGAIN, () -> releaseLead(attempt + 1));
+      context.loop().after(RELEASE_INTERVAL, () -> releaseLead(attempt + 1));
     }
   }
 
@@ -220,22 +220,22 @@ final class ReplicaLifecycle {
     return location == null && !isBusy && stillWriting.isEmpty();
   }
 
-  private void keep(LineageReplicas.OnDisk at) {
+  private void startReplica(LineageReplicas.OnDisk at) {
     FaultPoint.reach(context.self(), "placed");
-    if (lent == null) {
-      lent = volume.owned().acquireForReplica(number);
+    if (exclusive == null) {
+      exclusive = volume.owned().acquireForReplica(number);
       if (isPrimary()) {
         // While the partition was unreplicated, its writes bypassed the ledger.
         at.storage().ledger().setDirty();
       }
     }
-    if (lent == null) {
+    if (exclusive == null) {
       isBusy = true;
       context.loop().after(WAIT_FOR_QUIET, this::resume);
       return;
     }
-    StoredCopy copy =
-        new StoredCopy(
+    DiskReplicaStorage copy =
+        new DiskReplicaStorage(
             at.storage(),
             volume.owned().snapshotGate(),
             number,
@@ -246,9 +246,9 @@ final class ReplicaLifecycle {
         context.replicas().add(new PartitionId(volume.id(), number), copy, entry, at.idleSync());
     partition =
         new ReplicatedPartition(
-            replica, copy, lent, at.storage(), context.loop(), volume::minInSync);
+            replica, copy, exclusive, at.storage(), context.loop(), volume::minInSync);
     volume.replicasChanged();
-    context.replicas().meet(entry);
+    context.replicas().requestFromNewPeers(entry);
     replica.tick();
   }
 
@@ -277,15 +277,15 @@ final class ReplicaLifecycle {
     }
   }
 
-  private void giveBack(LineageLedger ledger) {
+  private void giveBack(LineageMetadata ledger) {
     ReplicaRecord record = ledger.record(number);
     // A record with a newer epoch than the entry's was saved by grow(), whose change may still
     // succeed.
     boolean isOutdated = !record.isNone() && record.member() <= entry.epoch();
-    if (lent != null && (!isOutdated || isPrimary())) {
+    if (exclusive != null && (!isOutdated || isPrimary())) {
       FaultPoint.reach(context.self(), "giving-back");
-      lent.release();
-      lent = null;
+      exclusive.release();
+      exclusive = null;
     }
     if (isOutdated) {
       isBusy = true;
@@ -301,7 +301,7 @@ final class ReplicaLifecycle {
     PrimaryRole leading = leading();
     if (leading != null) {
       leading.place(epoch, servers);
-    } else if (!entry.isReplicated() && lent == null && location != null) {
+    } else if (!entry.isReplicated() && exclusive == null && location != null) {
       grow(entry.placedAt(servers), location.storage());
     }
   }
@@ -312,7 +312,7 @@ final class ReplicaLifecycle {
    * stays dirty meanwhile.
    */
   private void grow(PartitionEntry grown, LineageStorage store) {
-    PartitionLedger ledger = store.ledger().partition(number);
+    PartitionMetadata ledger = store.ledger().partition(number);
     isBusy = true;
 
     Runnable change =
@@ -356,8 +356,8 @@ final class ReplicaLifecycle {
   }
 
   void setLed(boolean isLed) {
-    if (lent != null) {
-      lent.setPrimary(isLed);
+    if (exclusive != null) {
+      exclusive.setPrimary(isLed);
     }
     if (isLed) {
       FaultPoint.reach(context.self(), "leading");
@@ -381,7 +381,7 @@ final class ReplicaLifecycle {
     return kept == null ? CloseReadiness.READY : kept.replica().readiness();
   }
 
-  ReplicaStatus standing() {
+  ReplicaStatus status() {
     PrimaryRole leading = leading();
 
     ReplicatedPartition kept = Objects.requireNonNull(partition);
@@ -400,7 +400,7 @@ final class ReplicaLifecycle {
   private static Map<ServerId, Long> bytesOf(Map<ServerId, Integer> grains) {
     Map<ServerId, Long> bytes = new HashMap<>();
     grains.forEach(
-        (server, count) -> bytes.put(server, (long) count * PartitionLedger.GRAIN_BYTES));
+        (server, count) -> bytes.put(server, (long) count * PartitionMetadata.GRAIN_BYTES));
     return Map.copyOf(bytes);
   }
 

@@ -30,22 +30,22 @@ final class ReplicaLoop {
   private static final int SPINS = 256;
 
   /** The limit on deferred tasks, since each may hold a write's data. */
-  static final int MOST_DUE = 64;
+  static final int MAX_DEFERRED = 64;
 
   private final EventExecutor loop;
   private final ReentrantLock turn = new ReentrantLock();
   private final FastThreadLocal<Driver> drivers;
 
   /**
-   * @param guestLoop returns the calling thread's executor if that thread may be borrowed
+   * @param borrowedLoop returns the calling thread's executor if that thread may be borrowed
    */
-  ReplicaLoop(EventExecutor loop, Supplier<Optional<? extends Executor>> guestLoop) {
+  ReplicaLoop(EventExecutor loop, Supplier<Optional<? extends Executor>> borrowedLoop) {
     this.loop = loop;
     this.drivers =
         new FastThreadLocal<>() {
           @Override
           protected Driver initialValue() {
-            return new Driver(loop.inEventLoop(), guestLoop.get().orElse(null));
+            return new Driver(loop.inEventLoop(), borrowedLoop.get().orElse(null));
           }
         };
   }
@@ -108,7 +108,7 @@ final class ReplicaLoop {
     private final boolean isLoop;
 
     /** Null unless the thread may be borrowed. */
-    private final @Nullable Executor guest;
+    private final @Nullable Executor borrowed;
 
     /**
      * The work deferred until after the turn. It is queued, since each task may take another turn,
@@ -119,9 +119,9 @@ final class ReplicaLoop {
     private boolean isDoingDue;
     private boolean isDueScheduled;
 
-    Driver(boolean isLoop, @Nullable Executor guest) {
+    Driver(boolean isLoop, @Nullable Executor borrowed) {
       this.isLoop = isLoop;
-      this.guest = guest;
+      this.borrowed = borrowed;
     }
 
     /** On any thread. */
@@ -132,8 +132,8 @@ final class ReplicaLoop {
 
     void execute(Runnable work, Runnable ifDropped) {
       try {
-        if (guest != null) {
-          guest.execute(
+        if (borrowed != null) {
+          borrowed.execute(
               () -> {
                 if (!run(work)) {
                   ifDropped.run();
@@ -165,7 +165,7 @@ final class ReplicaLoop {
 
     /** Acquires the lock. Borrowed threads yield to the loop's thread, because it renews the leases. */
     private boolean begin() {
-      for (int spin = 0; spin < SPINS && (isLoop || guest != null); spin++) {
+      for (int spin = 0; spin < SPINS && (isLoop || borrowed != null); spin++) {
         if (!turn.hasQueuedThreads() && turn.tryLock()) {
           return true;
         }
@@ -181,12 +181,12 @@ final class ReplicaLoop {
       if (isDoingDue || due.isEmpty()) {
         return;
       }
-      if (due.size() >= MOST_DUE) {
+      if (due.size() >= MAX_DEFERRED) {
         doDue();
       } else if (!isDueScheduled) {
         isDueScheduled = true;
         try {
-          (guest != null ? guest : loop).execute(this::doScheduled);
+          (borrowed != null ? borrowed : loop).execute(this::doScheduled);
         } catch (RejectedExecutionException stopping) {
           doScheduled();
         }

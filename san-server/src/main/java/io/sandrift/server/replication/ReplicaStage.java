@@ -84,7 +84,7 @@ final class ReplicaStage implements Stage {
     }
     boolean isFlush = request.operation() == BlockRequest.Operation.FLUSH;
     boolean needsStore = !isFlush;
-    List<Consumer<Reply>> questions = new ArrayList<>();
+    List<Consumer<Reply>> replicaCalls = new ArrayList<>();
     for (ReplicaLifecycle lifecycle : inRange(request)) {
       PartitionEntry entry = lifecycle.entry();
       if (request.epoch() < lifecycle.changedBy()) {
@@ -95,17 +95,17 @@ final class ReplicaStage implements Stage {
           ? entry.inSync().contains(context.self())
           : entry.primary().equals(context.self())) {
         if (entry.isReplicated()) {
-          questions.add(question(lifecycle, isFlush));
+          replicaCalls.add(replicaCall(lifecycle, isFlush));
         } else {
           needsStore = true;
         }
       }
     }
     if (needsStore) {
-      request.onEnd((same, status) -> afterStore(same, status, questions));
+      request.onEnd((same, status) -> afterStore(same, status, replicaCalls));
       context.loop().afterTurn(() -> next.submit(request));
     } else {
-      askAll(request, questions);
+      askAll(request, replicaCalls);
     }
   }
 
@@ -122,7 +122,7 @@ final class ReplicaStage implements Stage {
     return some;
   }
 
-  private static Consumer<Reply> question(ReplicaLifecycle lifecycle, boolean isFlush) {
+  private static Consumer<Reply> replicaCall(ReplicaLifecycle lifecycle, boolean isFlush) {
     ReplicatedPartition partition = lifecycle.partition();
     long epoch = lifecycle.entry().epoch();
     if (partition != null && isFlush) {
@@ -132,18 +132,18 @@ final class ReplicaStage implements Stage {
     return primaryRole == null ? reply -> reply.end(RequestOutcome.MOVED) : primaryRole::confirm;
   }
 
-  private void afterStore(BlockRequest request, IoStatus status, List<Consumer<Reply>> questions) {
+  private void afterStore(BlockRequest request, IoStatus status, List<Consumer<Reply>> replicaCalls) {
     if (status != IoStatus.OK) {
       request.end(status);
-    } else if (!context.loop().run(() -> askAll(request, questions))) {
+    } else if (!context.loop().run(() -> askAll(request, replicaCalls))) {
       request.end(IoStatus.UNAVAILABLE);
     }
   }
 
-  private void askAll(BlockRequest request, List<Consumer<Reply>> questions) {
-    Reply all = new AllReplies(request, questions.size() + 1);
+  private void askAll(BlockRequest request, List<Consumer<Reply>> replicaCalls) {
+    Reply all = new AllReplies(request, replicaCalls.size() + 1);
     volume.awaited().add(all);
-    questions.forEach(question -> question.accept(all));
+    replicaCalls.forEach(replicaCall -> replicaCall.accept(all));
     all.end(RequestOutcome.DONE);
   }
 

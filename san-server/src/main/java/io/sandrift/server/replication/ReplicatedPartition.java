@@ -26,28 +26,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicatedPartition implements Stage {
   private final Replica replica;
-  private final StoredCopy copy;
-  private final ExclusivePartitionAccess lent;
+  private final DiskReplicaStorage copy;
+  private final ExclusivePartitionAccess exclusive;
   private final LineageStorage store;
   private final ReplicaLoop loop;
   private final IntSupplier minInSync;
 
   /** The number of changes in flight at the replica. Used on the loop. */
-  private int underWay;
+  private int inFlight;
 
   private boolean isDraining;
   private @Nullable Runnable whenDrained;
 
   ReplicatedPartition(
       Replica replica,
-      StoredCopy copy,
-      ExclusivePartitionAccess lent,
+      DiskReplicaStorage copy,
+      ExclusivePartitionAccess exclusive,
       LineageStorage store,
       ReplicaLoop loop,
       IntSupplier minInSync) {
     this.replica = replica;
     this.copy = copy;
-    this.lent = lent;
+    this.exclusive = exclusive;
     this.store = store;
     this.loop = loop;
     this.minInSync = minInSync;
@@ -57,7 +57,7 @@ final class ReplicatedPartition implements Stage {
     return replica;
   }
 
-  StoredCopy copy() {
+  DiskReplicaStorage copy() {
     return copy;
   }
 
@@ -78,7 +78,7 @@ final class ReplicatedPartition implements Stage {
    */
   void drain(Runnable then) {
     isDraining = true;
-    if (underWay == 0) {
+    if (inFlight == 0) {
       loop.soon(then);
     } else {
       whenDrained = then;
@@ -145,7 +145,7 @@ final class ReplicatedPartition implements Stage {
         (same, status) -> {
           same.setReportsUnverified(false);
           if (status == IoStatus.MEDIUM_ERROR && !isRepaired) {
-            onLoop(same, () -> mendAndRead(primaryRole, same));
+            onLoop(same, () -> repairAndRead(primaryRole, same));
           } else {
             answerRead(primaryRole, same, status);
           }
@@ -154,7 +154,7 @@ final class ReplicatedPartition implements Stage {
     store.location().disk().read(store.extents(), request);
   }
 
-  private void mendAndRead(PrimaryRole primaryRole, BlockRequest request) {
+  private void repairAndRead(PrimaryRole primaryRole, BlockRequest request) {
     request.leaveThread();
     primaryRole.repair(
         copy.rangeOf(request),
@@ -201,7 +201,7 @@ final class ReplicatedPartition implements Stage {
       loop.afterTurn(() -> request.end(refusal));
       return;
     }
-    underWay++;
+    inFlight++;
     Reply reply = outcome -> changed(primaryRole, request, outcome);
     long epoch = request.epoch();
     Range range = copy.rangeOf(request);
@@ -236,8 +236,8 @@ final class ReplicatedPartition implements Stage {
             || (status(outcome) == IoStatus.OK && !hasEnoughCopies(primaryRole, request));
     request.setDurable(outcome == RequestOutcome.DURABLE);
     endAfterTurn(request, isInDoubt ? IoStatus.CUT_OFF : status(outcome));
-    underWay--;
-    if (underWay == 0 && whenDrained != null) {
+    inFlight--;
+    if (inFlight == 0 && whenDrained != null) {
       loop.soon(whenDrained);
       whenDrained = null;
     }
@@ -281,7 +281,7 @@ final class ReplicatedPartition implements Stage {
   }
 
   private void end(BlockRequest request, IoStatus status) {
-    lent.count(request);
+    exclusive.count(request);
     request.end(status);
   }
 

@@ -14,14 +14,14 @@ import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.disks.SpreadLineage;
+import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Replicas;
-import io.sandrift.server.replication.protocol.Slices;
+import io.sandrift.server.replication.protocol.TimeSlicer;
 import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -61,13 +61,13 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   private static final int MANY_REPLICAS = 4096;
   private static final Duration PUBLISH_EVERY = Duration.ofMillis(500);
-  private static final int VOLUMES_IN_A_TURN = 16;
+  private static final int VOLUMES_PER_SLICE = 16;
 
   /**
    * How long a shutdown waits for other servers to take over. It is shorter than this server's
    * promise, after which it would become primary again.
    */
-  private static final Duration HAND_OVER_LIMIT = Duration.ofMillis(1300);
+  private static final Duration HAND_OVER_TIMEOUT = Duration.ofMillis(1300);
 
   /**
    * The other servers.
@@ -81,7 +81,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       PeerCalls calls,
       Supplier<Set<ServerId>> servers,
       Consumer<ServerId> suspect,
-      Splits splits,
+      SplitBrainGuard splits,
       BiPredicate<ServerId, Feature> hasFeature) {}
 
   private final Disks disks;
@@ -91,20 +91,20 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   private final PeerMessages messages;
   private final ReplicaLoop loop;
-  private final ResyncScheduler turns;
-  private final Splits splits;
+  private final ResyncScheduler resyncs;
+  private final SplitBrainGuard splits;
   private final ServerReplicaEnvironment environment;
   private final ReplicationContext context;
 
   private final Map<VolumeId, LineageReplicas> volumes = new ConcurrentHashMap<>();
-  private final Slices publishing =
-      new Slices(VOLUMES_IN_A_TURN, this::inNextTurn, System::nanoTime);
+  private final TimeSlicer publishing =
+      new TimeSlicer(VOLUMES_PER_SLICE, this::inNextTurn, System::nanoTime);
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Runnable listener = () -> {};
-  private volatile Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
+  private volatile Map<VolumeId, Set<ServerId>> withoutSpace = Map.of();
 
   private volatile Set<PartitionId> heldBack = Set.of();
-  private boolean wasWell = true;
+  private boolean wasHealthy = true;
   private boolean isTicking;
   private boolean isPublishing;
 
@@ -117,7 +117,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       ServerId self,
       Disks disks,
       EntryChanges entries,
-      CatalogChecks checks,
+      RestoreChecks checks,
       Peers peers,
       boolean hasLeases,
       Duration unsureWait) {
@@ -125,9 +125,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.store = disks.first().store();
     this.messages = peers.messages();
     this.splits = peers.splits();
-    this.loop = new ReplicaLoop(messages.loop(), messages::guestLoop);
-    this.turns = new ResyncScheduler(self, loop);
-    this.environment = new ServerReplicaEnvironment(peers, loop, volumes, turns, checks);
+    this.loop = new ReplicaLoop(messages.loop(), messages::borrowedLoop);
+    this.resyncs = new ResyncScheduler(self, loop);
+    this.environment = new ServerReplicaEnvironment(peers, loop, volumes, resyncs, checks);
     this.context =
         new ReplicationContext(
             self,
@@ -148,7 +148,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   /** Sets the source that says which slow replicas are to be kept out of their in-sync sets. */
-  public void follow(SlowCopies copies) {
+  public void follow(SlowReplicas copies) {
     environment.follow(copies);
   }
 
@@ -164,7 +164,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   public LineageReplicas open(
       LineageSpec volume,
       PartitionMap map,
-      SpreadLineage extents,
+      DiskRouter extents,
       LineageGates owned,
       NexusEpochs epochs) {
     LineageReplicas opened =
@@ -216,32 +216,32 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   private void tick() {
-    isTicking = !closed.isDone() && (context.replicas().size() > 0 || !wasWell);
+    isTicking = !closed.isDone() && (context.replicas().size() > 0 || !wasHealthy);
     if (!isTicking) {
       return;
     }
     boolean isCostly =
         context.replicas().awake() > MANY_REPLICAS || StretchLevels.isLagging(messages.stretch().own());
     loop.after(isCostly ? SLOW_TICK : TICK, this::tick);
-    boolean isWell = !store.health().isHung();
-    if (isWell != wasWell) {
-      wasWell = isWell;
+    boolean isDiskHealthy = !store.health().isHung();
+    if (isDiskHealthy != wasHealthy) {
+      wasHealthy = isDiskHealthy;
       LOG.warn(
-          isWell ? "The disk answers again" : "The disk doesn't answer; other replicas take over");
+          isDiskHealthy ? "The disk answers again" : "The disk doesn't answer; other replicas take over");
     }
-    if (isWell && splits.givesWayToAny()) {
+    if (isDiskHealthy && splits.yieldsToAny()) {
       context.replicas().handOverTo(splits::handsOverTo);
     }
-    context.replicas().tick(isWell);
+    context.replicas().tick(isDiskHealthy);
   }
 
   private void publish() {
-    isPublishing = !closed.isDone() && (isTicking || turns.bytesPerSecond() >= 1);
+    isPublishing = !closed.isDone() && (isTicking || resyncs.bytesPerSecond() >= 1);
     if (isPublishing) {
       loop.after(PUBLISH_EVERY, this::publish);
-      turns.measure(PUBLISH_EVERY);
+      resyncs.measure(PUBLISH_EVERY);
       if (!publishing.isBusy()) {
-        publishing.forEach(volumes.values(), LineageReplicas::publishStandings);
+        publishing.forEach(volumes.values(), LineageReplicas::publishStatuses);
       }
     }
   }
@@ -295,7 +295,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     boolean isQueued =
         failure != null
             && FaultHandler.unwrapped(failure) instanceof StillQueuedException
-            && wasWell
+            && wasHealthy
             && store.isHealthy()
             && !isRefusedInASplit(from, message);
     if (!isQueued) {
@@ -330,7 +330,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   private void handle(ServerId from, Message message, Consumer<Answer> reply) {
     FaultPoint.reach(context.self(), message);
-    if (splits.givesWayToAny() && isRefusedInASplit(from, message)) {
+    if (splits.yieldsToAny() && isRefusedInASplit(from, message)) {
       // This answer makes the primaries remove this server from their in-sync sets, so flushes no
       // longer need it.
       reply.accept(Answer.Plain.FAILED);
@@ -344,7 +344,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       return;
     }
     if (message instanceof Message.Open open) {
-      if (!wasWell || !store.isHealthy() || !disks.first().ledger().isHealthy()) {
+      if (!wasHealthy || !store.isHealthy() || !disks.first().ledger().isHealthy()) {
         reply.accept(Answer.Plain.FAILED);
         return;
       }
@@ -386,7 +386,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    * Whether the partition's disk has failed. A hung disk doesn't count: it may be back soon, and
    * FAILED makes the primary pause for long.
    */
-  private static boolean hasFailed(SpreadLineage extents, int partition) {
+  private static boolean hasFailed(DiskRouter extents, int partition) {
     Location location = extents.location(partition);
     return location == null
         ? extents.isLost(partition)
@@ -414,7 +414,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       throw new IllegalArgumentException(
           "the primary " + context.self() + " isn't among " + replicas);
     }
-    at(id, volume -> volume.custody(partition).place(epoch, replicas));
+    at(id, volume -> volume.lifecycle(partition).place(epoch, replicas));
   }
 
   @Override
@@ -466,13 +466,13 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   @Override
-  public void noteWithoutRoom(Map<VolumeId, Set<ServerId>> servers) {
-    withoutRoom = servers;
+  public void noteWithoutSpace(Map<VolumeId, Set<ServerId>> servers) {
+    withoutSpace = servers;
   }
 
   @Override
-  public Set<ServerId> withoutRoom(VolumeId id) {
-    return withoutRoom.getOrDefault(id, Set.of());
+  public Set<ServerId> withoutSpace(VolumeId id) {
+    return withoutSpace.getOrDefault(id, Set.of());
   }
 
   @Override
@@ -487,8 +487,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   @Override
-  public void setThrottle(ResyncPace pace) {
-    turns.setThrottle(pace);
+  public void setThrottle(ResyncThrottle pace) {
+    resyncs.setThrottle(pace);
   }
 
   @Override
@@ -497,19 +497,19 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   @Override
-  public List<ReplicaStatus> standings(VolumeId id) {
+  public List<ReplicaStatus> statuses(VolumeId id) {
     LineageReplicas volume = volumes.get(id);
-    return volume == null ? List.of() : volume.standings();
+    return volume == null ? List.of() : volume.statuses();
   }
 
   @Override
   public long copiedBytes() {
-    return turns.bytes();
+    return resyncs.bytes();
   }
 
   @Override
   public double copiedBytesPerSecond() {
-    return turns.bytesPerSecond();
+    return resyncs.bytesPerSecond();
   }
 
   @Override
@@ -527,9 +527,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    */
   @Override
   public void close() {
-    long deadline = System.nanoTime() + HAND_OVER_LIMIT.toNanos();
+    long deadline = System.nanoTime() + HAND_OVER_TIMEOUT.toNanos();
     if (loop.soon(() -> closeWhenLedElsewhere(context.replicas().handOverAll(), deadline))) {
-      closed.completeOnTimeout(null, 2 * HAND_OVER_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      closed.completeOnTimeout(null, 2 * HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
     }
   }
 

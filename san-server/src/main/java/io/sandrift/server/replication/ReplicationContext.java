@@ -20,7 +20,7 @@ record ReplicationContext(
     ReplicaLoop loop,
     Replicas replicas,
     EntryChanges entries,
-    CatalogChecks checks,
+    RestoreChecks checks,
     PeerRpc calls,
     Consumer<ServerId> suspect,
     Runnable changed,

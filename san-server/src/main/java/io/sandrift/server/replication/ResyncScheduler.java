@@ -31,7 +31,7 @@ final class ResyncScheduler {
   static final int SLOW_WINDOW = 4;
 
   /** A later answer of a receiver shows that grains queue on the way. */
-  static final Duration PROMPT = Duration.ofMillis(50);
+  static final Duration MAX_PROMPT_DELAY = Duration.ofMillis(50);
 
   private static final Comparator<Resync> ORDER =
       Comparator.<Resync>comparingInt(resync -> resync.inSync)
@@ -52,7 +52,7 @@ final class ResyncScheduler {
     final TreeSet<Resync> ready = new TreeSet<>(ORDER);
     final TreeSet<Resync> readyAndSlow = new TreeSet<>(ORDER);
     int resyncs;
-    int underWay;
+    int inFlight;
 
     Source(int disk) {
       this.disk = disk;
@@ -90,11 +90,11 @@ final class ResyncScheduler {
   private final Map<ServerId, Integer> receivers = new HashMap<>();
 
   private final AtomicLong bytes = new AtomicLong();
-  private volatile ResyncPace pace = (volume, partition, to, count) -> 0;
+  private volatile ResyncThrottle pace = (volume, partition, to, count) -> 0;
   private volatile double bytesPerSecond;
   private long begun;
-  private int underWay;
-  private int slowUnderWay;
+  private int inFlight;
+  private int slowInFlight;
   private long advancedBytes;
 
   /** The limit on the grains of all disks together. */
@@ -108,7 +108,7 @@ final class ResyncScheduler {
     this.loop = loop;
   }
 
-  void setThrottle(ResyncPace newPace) {
+  void setThrottle(ResyncThrottle newPace) {
     pace = newPace;
   }
 
@@ -132,8 +132,8 @@ final class ResyncScheduler {
       count(resync, 1);
     }
     resync.copies.add(copy);
-    file(resync);
-    loop.soon(this::goOn);
+    requeue(resync);
+    loop.soon(this::proceed);
   }
 
   private void count(Resync resync, int change) {
@@ -151,17 +151,17 @@ final class ResyncScheduler {
     if (resyncs.isEmpty()) {
       totalWindow = WINDOW;
       isWindowFull = false;
-    } else if (receivers.containsKey(server) && nanos > PROMPT.toNanos()) {
+    } else if (receivers.containsKey(server) && nanos > MAX_PROMPT_DELAY.toNanos()) {
       totalWindow = Math.max(WINDOW, totalWindow / 2);
       isWindowFull = false;
     } else if (receivers.containsKey(server) && isWindowFull) {
       totalWindow += WINDOW;
       isWindowFull = false;
-      loop.soon(this::goOn);
+      loop.soon(this::proceed);
     }
   }
 
-  private void file(Resync resync) {
+  private void requeue(Resync resync) {
     Source source = resync.source;
     source.ready.remove(resync);
     source.readyAndSlow.remove(resync);
@@ -176,16 +176,16 @@ final class ResyncScheduler {
   private @Nullable Resync next() {
     Resync best = null;
     for (Source source : sources.values()) {
-      best = source.underWay < DISK_WINDOW ? first(best, next(source)) : best;
+      best = source.inFlight < DISK_WINDOW ? first(best, next(source)) : best;
     }
     return best;
   }
 
   private @Nullable Resync next(Source source) {
     while (!source.ready.isEmpty() && source.ready.first().isSlow.getAsBoolean()) {
-      file(source.ready.first()); // it has turned slow while it waited
+      requeue(source.ready.first()); // it has turned slow while it waited
     }
-    boolean takesSlow = !source.readyAndSlow.isEmpty() && slowUnderWay < SLOW_WINDOW;
+    boolean takesSlow = !source.readyAndSlow.isEmpty() && slowInFlight < SLOW_WINDOW;
     return first(
         source.ready.isEmpty() ? null : source.ready.first(),
         takesSlow ? source.readyAndSlow.first() : null);
@@ -195,18 +195,18 @@ final class ResyncScheduler {
     return other == null || (one != null && ORDER.compare(one, other) < 0) ? one : other;
   }
 
-  private void goOn() {
+  private void proceed() {
     for (Resync resync = next(); resync != null; resync = next()) {
-      if (underWay - slowUnderWay >= totalWindow) {
+      if (inFlight - slowInFlight >= totalWindow) {
         isWindowFull = true;
         return;
       }
       PartitionId partition = resync.key.partition();
-      long wait = pace.untilTurn(partition.volume(), partition.number(), resync.key.to());
+      long wait = pace.nanosUntilAllowed(partition.volume(), partition.number(), resync.key.to());
       if (wait > 0) {
         resync.busy++;
         pause(resync, wait);
-        file(resync);
+        requeue(resync);
       } else {
         copyGrain(resync);
       }
@@ -216,32 +216,32 @@ final class ResyncScheduler {
   private void copyGrain(Resync resync) {
     var copy = resync.copies.remove();
     boolean isSlow = resync.source.readyAndSlow.contains(resync);
-    addUnderWay(resync, copy.grains(), isSlow);
+    addInFlight(resync, copy.grains(), isSlow);
     resync.busy++;
-    file(resync);
+    requeue(resync);
     copy.work().accept(sent -> loop.soon(() -> copied(resync, copy, isSlow, sent)));
   }
 
-  private void addUnderWay(Resync resync, int grains, boolean isSlow) {
-    underWay += grains;
-    resync.source.underWay += grains;
-    slowUnderWay += isSlow ? grains : 0;
+  private void addInFlight(Resync resync, int grains, boolean isSlow) {
+    inFlight += grains;
+    resync.source.inFlight += grains;
+    slowInFlight += isSlow ? grains : 0;
   }
 
   private void copied(Resync resync, Copy copy, boolean wasSlow, @Nullable Content sent) {
     int count = sent instanceof CopiedPart last ? last.bytesSoFar() : 0;
-    addUnderWay(resync, -copy.grains(), wasSlow);
+    addInFlight(resync, -copy.grains(), wasSlow);
     bytes.addAndGet(resync.key.to().equals(self) ? 0 : count);
     PartitionId partition = resync.key.partition();
     long pause =
-        count == 0 ? 0 : pace.due(partition.volume(), partition.number(), resync.key.to(), count);
+        count == 0 ? 0 : pace.recordCopied(partition.volume(), partition.number(), resync.key.to(), count);
     if (pause > 0) {
       pause(resync, pause);
     } else {
       resync.busy--;
     }
-    file(resync);
-    goOn();
+    requeue(resync);
+    proceed();
   }
 
   private void pause(Resync resync, long nanos) {
@@ -252,8 +252,8 @@ final class ResyncScheduler {
   private void paused(Resync resync) {
     resync.pauses--;
     resync.busy--;
-    file(resync);
-    goOn();
+    requeue(resync);
+    proceed();
   }
 
   void advanced(long count) {

@@ -56,7 +56,7 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   }
 
   @Override
-  public int doubtedSectors() {
+  public int unverifiedSectors() {
     return sectors.doubted().cardinality();
   }
 
@@ -72,7 +72,7 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   }
 
   @Override
-  public SalvagedRange believed() {
+  public SalvagedRange acceptUnverified() {
     return new SalvagedSectors(view, sectors.believed());
   }
 

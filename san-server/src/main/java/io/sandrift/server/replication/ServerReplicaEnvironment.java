@@ -9,7 +9,7 @@ import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.ledger.PartitionLedger;
+import io.sandrift.server.replication.ledger.PartitionMetadata;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.server.replication.protocol.Message;
@@ -43,32 +43,32 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final PeerMessages messages;
   private final ReplicaLoop loop;
   private final Map<VolumeId, LineageReplicas> volumes;
-  private final ResyncScheduler turns;
-  private final CatalogChecks checks;
+  private final ResyncScheduler resyncs;
+  private final RestoreChecks checks;
   private final Supplier<Set<ServerId>> servers;
-  private final Splits splits;
+  private final SplitBrainGuard splits;
   private final BiPredicate<ServerId, Feature> hasFeature;
   private final AtomicLong takeovers = new AtomicLong();
-  private volatile SlowCopies slowCopies = SlowCopies.NONE;
+  private volatile SlowReplicas slowCopies = SlowReplicas.NONE;
   private volatile Set<ServerId> left = Set.of();
 
   ServerReplicaEnvironment(
       Replication.Peers peers,
       ReplicaLoop loop,
       Map<VolumeId, LineageReplicas> volumes,
-      ResyncScheduler turns,
-      CatalogChecks checks) {
+      ResyncScheduler resyncs,
+      RestoreChecks checks) {
     this.messages = peers.messages();
     this.hasFeature = peers.hasFeature();
     this.loop = loop;
     this.volumes = volumes;
-    this.turns = turns;
+    this.resyncs = resyncs;
     this.checks = checks;
     this.servers = peers.servers();
     this.splits = peers.splits();
   }
 
-  void follow(SlowCopies copies) {
+  void follow(SlowReplicas copies) {
     slowCopies = copies;
   }
 
@@ -80,7 +80,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
-  public SumKind sumsKnownTo(List<ServerId> others) {
+  public SumKind checksumsKnownTo(List<ServerId> others) {
     return others.stream().allMatch(server -> hasFeature.test(server, Feature.COMBINED_CHECKSUMS))
         ? SumKind.COMBINED
         : SumKind.CRC32C;
@@ -91,7 +91,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
     if (!StretchLevels.isLagging(stretch(server))) { // otherwise the delay says nothing about the link
       slowCopies.answeredAfter(server, nanos);
     }
-    turns.answeredAfter(server, nanos);
+    resyncs.answeredAfter(server, nanos);
   }
 
   void noteLeft(Set<ServerId> removedAndStopped) {
@@ -228,13 +228,13 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   /** Hosts' writes wait for a run that they touch, and a low rate is kept only in small steps. */
   @Override
   public int longestRun(PartitionId partition, ServerId to) {
-    return slowCopies.isEitherSlow(partition, to) || turns.hasLowRate(partition, to)
+    return slowCopies.isEitherSlow(partition, to) || resyncs.hasLowRate(partition, to)
         ? 1
         : HistoryPart.MOST_GRAINS;
   }
 
   @Override
-  public void inTurn(
+  public void scheduleCopy(
       PartitionId partition,
       ServerId to,
       int inSync,
@@ -242,7 +242,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       Consumer<Consumer<@Nullable Content>> copy) {
     LineageReplicas volume = volumes.get(partition.volume());
     int disk = volume == null ? Disk.FIRST : volume.extents().diskOf(partition.number());
-    turns.add(
+    resyncs.add(
         partition,
         to,
         disk,
@@ -252,8 +252,8 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
-  public void advanced(int grains) {
-    turns.advanced((long) grains * PartitionLedger.GRAIN_BYTES);
+  public void resyncAdvanced(int grains) {
+    resyncs.advanced((long) grains * PartitionMetadata.GRAIN_BYTES);
   }
 
   @Override
@@ -268,7 +268,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
     at(
         partition,
         volume -> {
-          volume.custody(partition.number()).setLed(role == Replica.Role.LEADING);
+          volume.lifecycle(partition.number()).setLed(role == Replica.Role.LEADING);
           volume.replicasChanged();
         });
   }

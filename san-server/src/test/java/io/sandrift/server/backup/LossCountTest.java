@@ -8,7 +8,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.recovery.ClusterIdentity;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -87,8 +87,8 @@ class LossCountTest {
     PartitionEntry single = PartitionEntry.first(List.of(A));
     PartitionEntry replicated = PartitionEntry.first(List.of(A, B));
 
-    assertThat(Freshness.RULES.withoutOldCopy(single, A).losses()).isOne();
-    assertThat(Freshness.RULES.withoutOldCopy(replicated, A).losses()).isZero();
+    assertThat(RestoreDetection.RULES.withoutOldCopy(single, A).losses()).isOne();
+    assertThat(RestoreDetection.RULES.withoutOldCopy(replicated, A).losses()).isZero();
   }
 
   @Test

@@ -13,7 +13,7 @@ import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
-import io.sandrift.server.replication.ResyncPace;
+import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceMode;
@@ -69,7 +69,7 @@ class BalanceAgentTest {
         public void handOver(VolumeId volume, int partition, ServerId to) {}
 
         @Override
-        public void setThrottle(ResyncPace pace) {}
+        public void setThrottle(ResyncThrottle pace) {}
 
         @Override
         public void onChange(Runnable listener) {}

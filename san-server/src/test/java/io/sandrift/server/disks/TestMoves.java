@@ -41,7 +41,7 @@ public final class TestMoves {
       PartitionEntry entry = volume.refresh().join().entry(partition);
       if (disks.judge(volume.spec(), partition, entry, from) == Verdict.ERASE) {
         move.repairFrom(from, partition, arrival, () -> {});
-        disks.eraseStray(volume.spec(), partition, entry, from);
+        disks.eraseOrphan(volume.spec(), partition, entry, from);
       }
     }
   }

@@ -22,7 +22,7 @@ import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.Replication;
-import io.sandrift.server.replication.Splits;
+import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.repair.BlockRepairer;
@@ -116,7 +116,7 @@ public final class HostingServer implements AutoCloseable {
                 calls,
                 cluster.addresses::keySet,
                 links::suspect,
-                Splits.NONE,
+                SplitBrainGuard.NONE,
                 (server, feature) -> true),
             cluster.hasLeases,
             UNSURE_WAIT);

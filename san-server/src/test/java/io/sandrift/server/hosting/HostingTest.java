@@ -28,7 +28,7 @@ import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.Replication;
-import io.sandrift.server.replication.Splits;
+import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
@@ -714,7 +714,7 @@ class HostingTest {
                     new CallLinks(peers, links, loops.next()),
                     Set::of,
                     id -> {},
-                    Splits.NONE,
+                    SplitBrainGuard.NONE,
                     (server, feature) -> true),
                 true,
                 Duration.ofMinutes(5)),

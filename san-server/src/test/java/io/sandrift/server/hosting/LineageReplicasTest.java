@@ -17,7 +17,7 @@ import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.replication.Replication;
-import io.sandrift.server.replication.ResyncPace;
+import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Difference;
 import io.sandrift.server.replication.protocol.Range;
@@ -567,10 +567,10 @@ class LineageReplicasTest {
   }
 
   /** A pace that lets only so many pieces pass, one at a time. */
-  private static ResyncPace onlyPieces(AtomicInteger allowed) {
-    return new ResyncPace() {
+  private static ResyncThrottle onlyPieces(AtomicInteger allowed) {
+    return new ResyncThrottle() {
       @Override
-      public long due(VolumeId id, int partition, ServerId to, int bytes) {
+      public long recordCopied(VolumeId id, int partition, ServerId to, int bytes) {
         return 0;
       }
 
@@ -580,7 +580,7 @@ class LineageReplicasTest {
       }
 
       @Override
-      public long untilTurn(VolumeId id, int partition, ServerId to) {
+      public long nanosUntilAllowed(VolumeId id, int partition, ServerId to) {
         return allowed.getAndUpdate(left -> Math.max(0, left - 1)) > 0 ? 0 : 1_000_000;
       }
     };

@@ -19,7 +19,7 @@ import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.Replication;
-import io.sandrift.server.replication.Splits;
+import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
@@ -60,7 +60,7 @@ public final class StorageServer implements AutoCloseable {
 
   public final Set<ServerId> handsOverTo = ConcurrentHashMap.newKeySet();
 
-  private final class ScriptedSplits implements Splits {
+  private final class ScriptedSplits implements SplitBrainGuard {
     @Override
     public CompletableFuture<?> beforeRemoving(ServerId server, VolumeId volume) {
       // As without ZooKeeper.
@@ -70,7 +70,7 @@ public final class StorageServer implements AutoCloseable {
     }
 
     @Override
-    public boolean givesWayToAny() {
+    public boolean yieldsToAny() {
       return !yieldsTo.isEmpty() || !handsOverTo.isEmpty();
     }
 

@@ -31,7 +31,7 @@ class DiskLoopTest {
   }
 
   @Test
-  void callsAndTasksGoOnBesideCallsThatHang() {
+  void callsAndTasksContinueBesideCallsThatHang() {
     TestCall behind = new TestCall(AT_ONCE);
 
     add(new TestCall(disk), new TestCall(disk), behind);

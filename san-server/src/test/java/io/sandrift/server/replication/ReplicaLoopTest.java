@@ -132,14 +132,14 @@ class ReplicaLoopTest {
         session
             .submit(
                 () -> {
-                  for (int i = 0; i <= ReplicaLoop.MOST_DUE; i++) {
+                  for (int i = 0; i <= ReplicaLoop.MAX_DEFERRED; i++) {
                     loop.run(() -> loop.afterTurn(() -> unguarded++));
                   }
                   return unguarded;
                 })
             .get();
 
-    assertThat(doneInTheRow).isEqualTo(ReplicaLoop.MOST_DUE);
+    assertThat(doneInTheRow).isEqualTo(ReplicaLoop.MAX_DEFERRED);
   }
 
   @Test

@@ -52,7 +52,7 @@ class ResyncSchedulerTest {
   }
 
   @Test
-  void noMoreThanTheWindowIsUnderWay() {
+  void noMoreThanTheWindowIsInFlight() {
     IntStream.range(0, 100).forEach(p -> add(p, 1));
     time.runPendingTasks();
     ends.get(0).accept(null);
@@ -78,7 +78,7 @@ class ResyncSchedulerTest {
     IntStream.range(0, 1000).forEach(p -> add(p, 1));
     answer(50, 0);
 
-    answer(6, ResyncScheduler.PROMPT.toNanos() + 1);
+    answer(6, ResyncScheduler.MAX_PROMPT_DELAY.toNanos() + 1);
     begun.clear();
     List.copyOf(ends).forEach(end -> end.accept(null));
     time.runPendingTasks();

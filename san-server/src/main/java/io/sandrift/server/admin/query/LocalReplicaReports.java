@@ -163,7 +163,7 @@ public final class LocalReplicaReports
   private Map<Integer, Report.Replica> notable(HostedLineage volume) {
     PartitionMap map = volume.map();
     Map<Integer, Report.Replica> notable = new HashMap<>();
-    for (ReplicaStatus standing : replicas.standings(volume.spec().id())) {
+    for (ReplicaStatus standing : replicas.statuses(volume.spec().id())) {
       if (!isWhole(map.entry(standing.partition()), standing)) {
         long bytes = standing.bytesToCopy().values().stream().mapToLong(Long::longValue).sum();
         notable.put(
@@ -191,8 +191,8 @@ public final class LocalReplicaReports
 
   private Set<String> withoutRoom(VolumeId id) {
     return Stream.concat(
-            replicas.withoutRoom(id).stream(),
-            replicas.standings(id).stream().flatMap(standing -> standing.withoutSpace().stream()))
+            replicas.withoutSpace(id).stream(),
+            replicas.statuses(id).stream().flatMap(standing -> standing.withoutSpace().stream()))
         .map(ServerId::value)
         .collect(Collectors.toSet());
   }

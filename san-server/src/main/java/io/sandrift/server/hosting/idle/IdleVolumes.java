@@ -305,7 +305,7 @@ public final class IdleVolumes implements AutoCloseable {
   private CompletableFuture<HostedLineage> openHere(VolumeId id, Duration time) {
     return hosting
         .open(id, time)
-        .thenCompose(opened -> opened.replicas().tellStandings().thenApply(told -> opened));
+        .thenCompose(opened -> opened.replicas().refreshStatuses().thenApply(told -> opened));
   }
 
   private void closeUnused() {

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.ledger.LineageMetadata;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
@@ -57,7 +57,7 @@ final class LocalCopies {
                 && entry.inSync().stream().allMatch(isPresent);
         continue;
       }
-      LineageLedger records = disks.ledgerOf(id, partition).orElse(null);
+      LineageMetadata records = disks.ledgerOf(id, partition).orElse(null);
       ReplicaRecord record = records == null ? ReplicaRecord.NONE : records.record(partition);
       if (entry.isBlank() && entry.inSync().contains(self)) {
         // The copy gets this record when the volume is opened.

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.Splits;
+import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Collections;
@@ -96,7 +96,7 @@ final class SplitRule {
           || groups.values().stream().anyMatch(group -> group.leaving().contains(self));
     }
 
-    /** See {@link Splits#yieldsTo}. */
+    /** See {@link SplitBrainGuard#yieldsTo}. */
     boolean yields(ServerId self, ServerId other, @Nullable VolumeId volume) {
       if (volume == null) {
         return ahead.contains(other) && !servesAny;

@@ -21,7 +21,7 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.TimeoutStretch;
 import io.sandrift.server.net.zone.Zones;
-import io.sandrift.server.replication.Splits;
+import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The thread {@code splits} owns the state, and {@code splits-zk} waits for ZooKeeper. The public methods are safe for all threads, and never block.
  */
-public final class SplitWatch implements Splits, AutoCloseable {
+public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SplitWatch.class);
 
   private static final int FORMAT = 1;
@@ -234,7 +234,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   }
 
   @Override
-  public boolean givesWayToAny() {
+  public boolean yieldsToAny() {
     return staysOut || givesWayToAny;
   }
 

@@ -5,7 +5,7 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.disks.SpreadLineage;
+import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public record CutLineages(
     return open.orElseThrow(CutLineages::notOpen);
   }
 
-  SpreadLineage extents(VolumeId lineage) {
+  DiskRouter extents(VolumeId lineage) {
     return disks.opened(lineage).orElseThrow(CutLineages::notOpen);
   }
 

@@ -83,7 +83,7 @@ final class IndexSurvey {
   /** Refuses if a disk with one of the partitions is away: an answer without it would be wrong. */
   private <T> List<T> survey(Share share, BiFunction<LineageStore, LongPredicate, T> question) {
     try {
-      return lineages.extents(new VolumeId(share.lineage())).survey(share.partitions(), question);
+      return lineages.extents(new VolumeId(share.lineage())).queryLocations(share.partitions(), question);
     } catch (UncheckedIOException e) {
       throw refusal(String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
     }

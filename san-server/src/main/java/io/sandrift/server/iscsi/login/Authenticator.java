@@ -72,7 +72,7 @@ final class Authenticator {
   }
 
   /** Whether the initiator has chosen a method, and an exchange is in progress. */
-  boolean isUnderWay() {
+  boolean isInProgress() {
     return progress == Progress.CHOSEN || progress == Progress.CHALLENGED;
   }
 

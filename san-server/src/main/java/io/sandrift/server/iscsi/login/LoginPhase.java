@@ -329,7 +329,7 @@ public final class LoginPhase {
     boolean wantsToEnd = request.transit() && request.nextStage() == LoginStage.FULL_FEATURE_PHASE;
     if (request.transit() && state == State.SECURITY) {
       Authenticator authenticator = login.authenticator;
-      if (!authenticator.isSatisfied() && !authenticator.isUnderWay()) {
+      if (!authenticator.isSatisfied() && !authenticator.isInProgress()) {
         return fail(request, unauthenticated());
       }
     }

@@ -67,7 +67,7 @@ final class DataFlow {
 
   /** How many bytes the task may request now. After 0, {@link Task#goOn} is called later. */
   int room(Task task, int wanted) {
-    int room = share.room(wanted, transmitter.uncounted());
+    int room = share.allowance(wanted, transmitter.uncounted());
     if (room == 0 && waiting.add(task) && !isLooking) {
       share.countWait();
       lookLater();
@@ -130,7 +130,7 @@ final class DataFlow {
     resumeSoon();
     if (!waiting.isEmpty() && !isLookDue) {
       isLookDue = true;
-      channel.eventLoop().execute(this::look);
+      channel.eventLoop().execute(this::resumeWaiting);
     }
     if (isPaused && !share.isOver()) {
       isPaused = false;
@@ -148,14 +148,14 @@ final class DataFlow {
               FaultHandler.guarded(
                   () -> {
                     isLookScheduled = false;
-                    look();
+                    resumeWaiting();
                   }),
               LOOK_MILLIS,
               TimeUnit.MILLISECONDS);
     }
   }
 
-  private void look() {
+  private void resumeWaiting() {
     isLookDue = false;
     isLooking = true;
     for (int left = waiting.size(); left > 0 && !waiting.isEmpty(); left--) {

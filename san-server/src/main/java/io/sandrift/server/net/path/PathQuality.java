@@ -13,10 +13,10 @@ final class PathQuality {
   static final Duration ROUND = Duration.ofMillis(400);
 
   /** This many silent rounds are an outage: long enough for replicas to fall out of sync. */
-  static final int OUTAGE = 3;
+  static final int OUTAGE_ROUNDS = 3;
 
   /** A path that has flapped or lost packets is healthy after a minute without that. */
-  static final int CALM = 150;
+  static final int RECOVERY_ROUNDS = 150;
 
   private static final int FLAPS = 3;
 
@@ -51,10 +51,10 @@ final class PathQuality {
     } else if (answers.small() && expectsLarge) {
       roundsWithoutLarge++;
     }
-    if (silentRounds == OUTAGE && hasAnswered) {
+    if (silentRounds == OUTAGE_ROUNDS && hasAnswered) {
       outages++;
       outageAt = round;
-    } else if (round - outageAt > CALM) {
+    } else if (round - outageAt > RECOVERY_ROUNDS) {
       outages = 0;
     }
     countLosses(answers.small() && answers.large() == expectsLarge);
@@ -67,7 +67,7 @@ final class PathQuality {
   void compare(boolean passesLargeElsewhere) {
     if (passesLargeElsewhere) {
       expectsLarge = true;
-    } else if (roundsWithoutLarge >= CALM) {
+    } else if (roundsWithoutLarge >= RECOVERY_ROUNDS) {
       expectsLarge = false;
       hasAnsweredLarge = false;
       roundsWithoutLarge = 0;
@@ -75,11 +75,11 @@ final class PathQuality {
   }
 
   private void countLosses(boolean hasPassed) {
-    if (hasPassed && failedRounds > 0 && failedRounds < OUTAGE) {
+    if (hasPassed && failedRounds > 0 && failedRounds < OUTAGE_ROUNDS) {
       losses.add(round);
     }
     failedRounds = hasPassed ? 0 : failedRounds + 1;
-    losses.removeIf(at -> round - at > CALM);
+    losses.removeIf(at -> round - at > RECOVERY_ROUNDS);
     isLossy = losses.size() >= (isLossy ? 2 : LOSSES);
   }
 
@@ -88,11 +88,11 @@ final class PathQuality {
   }
 
   boolean hasAnsweredLargeLately() {
-    return hasAnsweredLarge && roundsWithoutLarge < CALM;
+    return hasAnsweredLarge && roundsWithoutLarge < RECOVERY_ROUNDS;
   }
 
   /** Whether it is clearly better than a faulty path, and not just short of a verdict. */
-  boolean isSound() {
+  boolean isHealthy() {
     return hasAnswered && fault() == null && losses.size() < 2 && outages < 2;
   }
 
@@ -100,10 +100,10 @@ final class PathQuality {
     if (outages >= FLAPS) {
       return PathFault.FLAPPING;
     }
-    if (silentRounds >= OUTAGE) {
+    if (silentRounds >= OUTAGE_ROUNDS) {
       return PathFault.DOWN;
     }
-    if (roundsWithoutLarge >= 2 * OUTAGE) {
+    if (roundsWithoutLarge >= 2 * OUTAGE_ROUNDS) {
       return PathFault.LARGE_FRAMES;
     }
     return isLossy ? PathFault.LOSSY : null;

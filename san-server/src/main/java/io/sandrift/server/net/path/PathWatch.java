@@ -44,8 +44,8 @@ public final class PathWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PathWatch.class);
   private static final int FORMAT = 1;
-  private static final int MOST_SERVERS = 4;
-  private static final int MOST_HOSTS = 8;
+  private static final int MAX_SERVERS = 4;
+  private static final int MAX_HOSTS = 8;
   private static final int ROUTED_MTU = 1280;
   private static final int LARGEST_MTU = 9216;
 
@@ -92,7 +92,7 @@ public final class PathWatch implements AutoCloseable {
 
     /** Whether the other servers' paths there may be judged by this one. */
     boolean isModel() {
-      return quality.isSound() && pinger != null && pinger.answersNewcomers();
+      return quality.isHealthy() && pinger != null && pinger.answersNewcomers();
     }
 
     int largeBytes() {
@@ -117,11 +117,11 @@ public final class PathWatch implements AutoCloseable {
   private final ZnodeTable<PathReport> table;
   private final Worker thread;
   private final Worker waiting = new Worker("paths-zk");
-  private final Names names = new Names(InetAddress::getByName);
+  private final HostNameResolver names = new HostNameResolver(InetAddress::getByName);
   private final Map<String, Probe> probes = new HashMap<>();
   private final NavigableMap<ServerId, Seen> servers = new TreeMap<>();
   private final Map<String, Long> hostsSeen = new HashMap<>();
-  private CompletableFuture<?> telling = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> publishing = CompletableFuture.completedFuture(null);
   private long round;
   private boolean hasWarned;
 
@@ -191,8 +191,8 @@ public final class PathWatch implements AutoCloseable {
     servers.keySet().removeIf(server -> !running.containsKey(server) && around.isRemoved(server));
     remember(around.hosts());
     PathReport own = measure(around, running.keySet());
-    if (telling.isDone() && !own.equals(table.cached(self.value()).orElse(PathReport.NONE))) {
-      telling = waiting.submit(() -> tell(own));
+    if (publishing.isDone() && !own.equals(table.cached(self.value()).orElse(PathReport.NONE))) {
+      publishing = waiting.submit(() -> publish(own));
     }
     Map<ServerId, PathReport> reports = new HashMap<>(Map.of(self, own));
     running
@@ -219,7 +219,7 @@ public final class PathWatch implements AutoCloseable {
     }
   }
 
-  private void tell(PathReport own) {
+  private void publish(PathReport own) {
     if (!hasReadBefore) {
       before = table.read(self.value()).orElse(PathReport.NONE);
       hasReadBefore = true;
@@ -230,7 +230,7 @@ public final class PathWatch implements AutoCloseable {
   private void remember(Set<String> hosts) {
     hostsSeen.entrySet().removeIf(seen -> round - seen.getValue() > MEMORY_ROUNDS);
     for (String host : hosts) {
-      if (hostsSeen.size() < MOST_HOSTS || hostsSeen.containsKey(host)) {
+      if (hostsSeen.size() < MAX_HOSTS || hostsSeen.containsKey(host)) {
         hostsSeen.put(host, round);
       }
     }
@@ -241,9 +241,9 @@ public final class PathWatch implements AutoCloseable {
     Map<ServerId, Addresses> watched = new HashMap<>();
     Stream.concat(
             servers.tailMap(self).entrySet().stream(), servers.headMap(self).entrySet().stream())
-        .limit(MOST_SERVERS)
+        .limit(MAX_SERVERS)
         .forEach(each -> watched.put(each.getKey(), each.getValue().addresses()));
-    Set<String> hostSide = new HashSet<>(view.hosts().limit(MOST_HOSTS).toList());
+    Set<String> hostSide = new HashSet<>(view.hosts().limit(MAX_HOSTS).toList());
     watched.values().forEach(each -> hostSide.addAll(each.portals()));
     Set<String> peerSide =
         watched.values().stream().map(Addresses::peer).collect(Collectors.toSet());
@@ -282,7 +282,7 @@ public final class PathWatch implements AutoCloseable {
       Addresses server, Set<String> reached, boolean isRegistered) {
     Probe probe = probe(server.peer());
     if (!isRegistered
-        && probe.quality.isSound()
+        && probe.quality.isHealthy()
         && server.portals().stream()
             .map(each -> probe(each).quality)
             .anyMatch(its -> its.hasAnswered() && its.fault() == PathFault.DOWN)) {
@@ -304,7 +304,7 @@ public final class PathWatch implements AutoCloseable {
           }
         });
     probes.keySet().retainAll(addresses);
-    if (round % PathQuality.CALM == 0) {
+    if (round % PathQuality.RECOVERY_ROUNDS == 0) {
       probes.values().removeIf(probe -> probe.pinger == null); // It may have a route by now.
     }
     for (String address : addresses) {

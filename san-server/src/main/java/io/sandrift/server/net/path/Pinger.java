@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Pinger implements AutoCloseable {
 
   /** An answer may take this many rounds, since a full link isn't a faulty one. */
-  static final int PATIENCE = 3;
+  static final int TIMEOUT_ROUNDS = 3;
 
   private static final short AF_INET = 2;
   private static final short AF_INET6 = 10;
@@ -26,7 +26,7 @@ final class Pinger implements AutoCloseable {
   private static final int ICMP6 = 58;
   private static final int HEADER_BYTES = 8;
   private static final int SMALL_BYTES = HEADER_BYTES + Long.BYTES;
-  private static final int MOST_READS = 256;
+  private static final int MAX_READS = 256;
 
   /** This many pings in a row under new ids go unanswered behind a firewall, and seldom by chance. */
   private static final int NEW_IDS = 3;
@@ -86,11 +86,11 @@ final class Pinger implements AutoCloseable {
   /** Pings again, and returns what came of the round whose time is up. */
   Optional<PathQuality.Answers> nextRound() {
     unanswered.removeAll(receive(socket));
-    if ((next - first) % (2 * PATIENCE) == 0) {
+    if ((next - first) % (2 * TIMEOUT_ROUNDS) == 0) {
       pingAsNewcomer();
     }
     hasJustMissedLarge = unanswered.contains(next - 1) && !unanswered.contains(next - 2);
-    long due = next - 2 * PATIENCE;
+    long due = next - 2 * TIMEOUT_ROUNDS;
     send(SMALL_BYTES);
     send(largeBytes);
     return due - first < 0
@@ -154,7 +154,7 @@ final class Pinger implements AutoCloseable {
   private Set<Long> receive(LinuxSocket from) {
     Set<Long> answered = new HashSet<>();
     try {
-      for (int i = 0; i < MOST_READS; i++) {
+      for (int i = 0; i < MAX_READS; i++) {
         ByteBuffer packet = from.receive(128).order(ByteOrder.BIG_ENDIAN);
         // A raw socket of IPv4 puts the IP header first.
         int at = packet.hasRemaining() && packet.get(0) >> 4 == 4 ? 4 * (packet.get(0) & 15) : 0;

@@ -22,14 +22,14 @@ final class PeerBackpressure {
   private static final int MAX_WAITING = 1 << 16;
 
   /** Interval of checks for memory that other connections have freed. */
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   private final Channel channel;
   private final DataShare share;
   private final Consumer<IoFrame> begin;
   private final Queue<IoFrame> waiting = new ArrayDeque<>();
-  private boolean isLooking;
-  private boolean isLookScheduled;
+  private boolean isResuming;
+  private boolean isResumeScheduled;
   private long heldBytes;
 
   /**
@@ -48,7 +48,7 @@ final class PeerBackpressure {
     updateReading();
   }
 
-  /** Refunds data. The caller then calls {@link #look}, unless the connection has ended. */
+  /** Refunds data. The caller then calls {@link #resumeWaiting}, unless the connection has ended. */
   void giveBack(int bytes) {
     heldBytes -= bytes;
     share.giveBack(bytes);
@@ -56,12 +56,12 @@ final class PeerBackpressure {
 
   /** Whether the read must wait, because there is no memory for it or earlier reads are waiting. */
   boolean mustWait(IoFrame read) {
-    return !waiting.isEmpty() || !hasRoom(read);
+    return !waiting.isEmpty() || !hasMemoryFor(read);
   }
 
-  private boolean hasRoom(IoFrame read) {
+  private boolean hasMemoryFor(IoFrame read) {
     int size = FrameHeader.BYTES + read.length();
-    return heldBytes + size <= MAX_HELD_BYTES && share.hasRoom(size);
+    return heldBytes + size <= MAX_HELD_BYTES && share.allows(size);
   }
 
   /**
@@ -75,7 +75,7 @@ final class PeerBackpressure {
     }
     share.countWait();
     waiting.add(read);
-    lookLater();
+    resumeLater();
     return true;
   }
 
@@ -83,34 +83,34 @@ final class PeerBackpressure {
    * Starts the waiting reads for which there is memory now. Reentrant: a read may complete at once
    * and call this again.
    */
-  void look() {
-    if (isLooking) {
+  void resumeWaiting() {
+    if (isResuming) {
       return;
     }
-    isLooking = true;
-    for (IoFrame next = waiting.peek(); next != null && hasRoom(next); next = waiting.peek()) {
+    isResuming = true;
+    for (IoFrame next = waiting.peek(); next != null && hasMemoryFor(next); next = waiting.peek()) {
       waiting.remove();
       begin.accept(next);
     }
-    isLooking = false;
+    isResuming = false;
     updateReading();
   }
 
-  private void lookLater() {
-    if (!isLookScheduled) {
-      isLookScheduled = true;
+  private void resumeLater() {
+    if (!isResumeScheduled) {
+      isResumeScheduled = true;
       channel
           .eventLoop()
           .schedule(
               FaultHandler.guarded(
                   () -> {
-                    isLookScheduled = false;
-                    look();
+                    isResumeScheduled = false;
+                    resumeWaiting();
                     if (!waiting.isEmpty()) {
-                      lookLater();
+                      resumeLater();
                     }
                   }),
-              LOOK_MILLIS,
+              POLL_MILLIS,
               TimeUnit.MILLISECONDS);
     }
   }

@@ -36,12 +36,12 @@ final class PeerClock {
   private final ServerId peer;
   private final PeerClocks clocks;
   private PeerClocks.@Nullable Reading reading;
-  private long nextQuestionNanos;
+  private long nextRequestNanos;
 
   PeerClock(ServerId peer, PeerClocks clocks) {
     this.peer = peer;
     this.clocks = clocks;
-    this.nextQuestionNanos = clocks.now();
+    this.nextRequestNanos = clocks.now();
   }
 
   /** The time by this server's clock that a deadline from a peer stands for. */
@@ -52,13 +52,13 @@ final class PeerClock {
   }
 
   /** Registers a request for a clock reading and returns its frame, or null if none is due. */
-  @Nullable ClockFrame askIfDue(PendingRequests underWay) {
+  @Nullable ClockFrame askIfDue(PendingRequests inFlight) {
     long now = clocks.now();
-    if (now - nextQuestionNanos < 0) {
+    if (now - nextRequestNanos < 0) {
       return null;
     }
-    nextQuestionNanos = now + INTERVAL_NANOS;
-    return clocks.question(underWay.add(new PendingClock(this, now)), peer);
+    nextRequestNanos = now + INTERVAL_NANOS;
+    return clocks.request(inFlight.add(new PendingClock(this, now)), peer);
   }
 
   /** Takes the reading of an answer that has just come. */

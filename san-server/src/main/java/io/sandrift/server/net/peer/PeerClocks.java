@@ -43,7 +43,7 @@ final class PeerClocks {
   }
 
   /** The request for a peer's next reading. */
-  ClockFrame question(int id, ServerId peer) {
+  ClockFrame request(int id, ServerId peer) {
     Reading known = last.get(peer);
     return known == null
         ? new ClockFrame(id, 0, 0)

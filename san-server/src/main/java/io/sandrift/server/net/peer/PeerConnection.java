@@ -47,7 +47,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   /**
    * How long a peer that is {@linkplain #suspect suspected} may be silent, or take for a request.
    */
-  private static final long SUSPECT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SUSPECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long SUSPICION_NANOS = TimeUnit.SECONDS.toNanos(4);
 
@@ -65,7 +65,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final Channel channel;
   private final PeerFrameDecoder decoder;
   private final FrameSender sender;
-  private final PendingRequests underWay;
+  private final PendingRequests inFlight;
   private final LongAdder failures;
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
 
@@ -80,7 +80,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private int version;
   private long lastHeardNanos = RunningClock.SYSTEM.getAsLong();
   private long suspectedUntil = lastHeardNanos;
-  private boolean isPingUnderWay;
+  private boolean isPingInFlight;
 
   /** Whether a block request was sent since the last probe. */
   private boolean isUsed;
@@ -110,8 +110,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     this.limits = limits;
     this.channel = channel;
     this.hello = handshake.hello(lane);
-    this.underWay = new PendingRequests(limits);
-    this.decoder = new PeerFrameDecoder(underWay, Handshake.MAX_BYTES);
+    this.inFlight = new PendingRequests(limits);
+    this.decoder = new PeerFrameDecoder(inFlight, Handshake.MAX_BYTES);
     this.sender = new FrameSender(channel);
     this.worker = new Worker(channel.eventLoop());
     this.ticks = worker.whileNeeded(TICK, this::tick);
@@ -163,7 +163,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   /** Whether it is open, and was not used for so long. */
   boolean isIdleFor(Duration time) {
     return isOpen()
-        && underWay.isEmpty()
+        && inFlight.isEmpty()
         && RunningClock.SYSTEM.getAsLong() - lastHeardNanos > time.toNanos();
   }
 
@@ -188,7 +188,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     List<Consumer<Boolean>> told = List.copyOf(waiting);
     waiting.clear();
     told.forEach(listener -> listener.accept(false));
-    underWay.takeAll().forEach(PendingRequest::cutOff);
+    inFlight.takeAll().forEach(PendingRequest::cutOff);
   }
 
   /**
@@ -234,7 +234,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   /** Sends a block request, or ends it with UNAVAILABLE when too much is in flight. */
   void submit(int handle, BlockRequest request) {
     PendingIo io = new PendingIo(request);
-    if (!underWay.hasRoom(io)) {
+    if (!inFlight.hasCapacityFor(io)) {
       request.end(IoStatus.UNAVAILABLE);
       return;
     }
@@ -286,12 +286,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   private int enter(PendingRequest request) {
     wake();
-    return underWay.add(request);
+    return inFlight.add(request);
   }
 
   /** Begins to watch the peer, if no request was in flight until now. */
   private void wake() {
-    if (underWay.isEmpty()) {
+    if (inFlight.isEmpty()) {
       lastHeardNanos = RunningClock.SYSTEM.getAsLong();
       ticks.wake();
       askForClock();
@@ -302,7 +302,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    * Goes ahead of further requests, so that a peer that was paused knows it before it serves them.
    */
   private void askForClock() {
-    ClockFrame question = clock.askIfDue(underWay);
+    ClockFrame question = clock.askIfDue(inFlight);
     if (question != null) {
       sender.send(question);
     }
@@ -314,7 +314,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     if (frame instanceof AnswerFrame answer && state == State.OPEN) {
       answered(answer);
     } else if (frame instanceof CallFailedFrame failure && state == State.OPEN) {
-      PendingRequest call = underWay.take(failure.id());
+      PendingRequest call = inFlight.take(failure.id());
       if (call != null) {
         call.failed(failure);
       }
@@ -362,11 +362,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   private void answered(AnswerFrame answer) {
 
-    PendingRequest request = underWay.take(answer.id());
+    PendingRequest request = inFlight.take(answer.id());
     if (request == null) {
       // A PING's.
       answer.release();
-      isPingUnderWay = false;
+      isPingInFlight = false;
     } else {
       if (answer.status() == IoStatus.MEDIUM_ERROR) {
         failures.increment();
@@ -383,8 +383,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   /** Returns whether requests are still in flight. */
   private boolean tick() {
-    if (underWay.isEmpty()) {
-      isPingUnderWay = false;
+    if (inFlight.isEmpty()) {
+      isPingInFlight = false;
       return false;
     }
     askForClock();
@@ -394,10 +394,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       channel
           .eventLoop()
           .schedule(FaultHandler.guarded(this::closeIfOverdue), 0, TimeUnit.NANOSECONDS);
-    } else if (!isPingUnderWay
+    } else if (!isPingInFlight
         && RunningClock.SYSTEM.getAsLong() - lastHeardNanos
-            > Math.min(limits.silence().toNanos(), SUSPECT_LIMIT_NANOS) / 3) {
-      isPingUnderWay = true;
+            > Math.min(limits.silence().toNanos(), SUSPECT_TIMEOUT_NANOS) / 3) {
+      isPingInFlight = true;
       sender.send(new PingFrame(0));
     }
     return true;
@@ -407,17 +407,17 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private @Nullable String overdue() {
     long now = RunningClock.SYSTEM.getAsLong();
     long silence = now - lastHeardNanos;
-    long waited = underWay.longestWait(now);
+    long waited = inFlight.longestWait(now);
     int factor = stretch.of(peer);
     // A closed connection would cost an overloaded server all its other copies, too.
-    long suspectLimit = SUSPECT_LIMIT_NANOS * factor * (StretchLevels.isOverloaded(factor) ? 3 : 1);
+    long suspectTimeout = SUSPECT_TIMEOUT_NANOS * factor * (StretchLevels.isOverloaded(factor) ? 3 : 1);
     // The suspicion lasts for as long as a request from its time is unanswered.
     boolean isSuspected = suspectedUntil - (now - waited) > 0;
     if (silence > factor * limits.silence().toNanos()
-        || (isSuspected && isPingUnderWay && silence > suspectLimit)) {
+        || (isSuspected && isPingInFlight && silence > suspectTimeout)) {
       return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";
     }
-    return isSuspected && waited > suspectLimit
+    return isSuspected && waited > suspectTimeout
         ? "other servers have declared it lost, and a request has waited for "
             + TimeUnit.NANOSECONDS.toMillis(waited)
             + " ms"
@@ -425,7 +425,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void closeIfOverdue() {
-    String why = underWay.isEmpty() ? null : overdue();
+    String why = inFlight.isEmpty() ? null : overdue();
     if (why != null) {
       close(why);
     }

@@ -47,13 +47,13 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   /** Minimum size of a receive buffer. */
-  private static final int LEAST_RECEIVE_BYTES = 64 * 1024;
+  private static final int MIN_RECEIVE_BYTES = 64 * 1024;
 
   /** The longest buffer that Netty pools, with a heap of more than 512 MiB. */
-  private static final int MOST_RECEIVE_BYTES = 1 << 20;
+  private static final int MAX_RECEIVE_BYTES = 1 << 20;
 
   private final Destination destination;
-  private final ReceiveBuffers buffers = new ReceiveBuffers(LEAST_RECEIVE_BYTES);
+  private final ReceiveBuffers buffers = new ReceiveBuffers(MIN_RECEIVE_BYTES);
   private final CRC32C crc = new CRC32C();
 
   /** The received part of the next frame's header; complete while the frame's data are awaited. */
@@ -228,7 +228,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
       int missing = data == null ? 0 : data.writableBytes();
       long expected = Math.max(destination.expectedBytes(), missing + FrameHeader.BYTES);
       return (int)
-          Math.min(Math.max(expected, of.freshBytes(MOST_RECEIVE_BYTES)), MOST_RECEIVE_BYTES);
+          Math.min(Math.max(expected, of.freshBytes(MAX_RECEIVE_BYTES)), MAX_RECEIVE_BYTES);
     }
   }
 }

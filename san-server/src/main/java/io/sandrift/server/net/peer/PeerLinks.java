@@ -40,7 +40,7 @@ public final class PeerLinks implements AutoCloseable {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** A firewall may have forgotten an idle connection, and a write lost there costs a replica. */
-  private static final Duration GUEST_IDLE_LIMIT = Duration.ofMinutes(1);
+  private static final Duration CROSS_LANE_IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   private final ServerId self;
   private final PeerSecurity security;
@@ -57,7 +57,7 @@ public final class PeerLinks implements AutoCloseable {
   private final Class<? extends Channel> channelType;
   private final Function<ServerId, Optional<InetSocketAddress>> addresses;
   private final PeerAddressResolver names = new PeerAddressResolver();
-  private final Map<Way, OfLoop> loops = new ConcurrentHashMap<>();
+  private final Map<PoolKey, OfLoop> loops = new ConcurrentHashMap<>();
   private final LongAdder failures = new LongAdder();
   private final PeerClocks clocks = new PeerClocks(DeadlineClock.SYSTEM);
   private final TimeoutStretch stretch = new TimeoutStretch();
@@ -118,12 +118,12 @@ public final class PeerLinks implements AutoCloseable {
 
   /** Returns an event loop's connections that the peers serve on another event loop's lane. */
   OfLoop toLane(EventLoop loop, EventLoop lane) {
-    return loops.computeIfAbsent(new Way(loop, lanes.nameOf(lane), false), OfLoop::new);
+    return loops.computeIfAbsent(new PoolKey(loop, lanes.nameOf(lane), false), OfLoop::new);
   }
 
   /** Returns a lane's second set of connections; see {@link PeerCalls#withLargeFrames}. */
   OfLoop forProbes(EventLoop lane) {
-    return loops.computeIfAbsent(new Way(lane, lanes.nameOf(lane), true), OfLoop::new);
+    return loops.computeIfAbsent(new PoolKey(lane, lanes.nameOf(lane), true), OfLoop::new);
   }
 
   /** Shortens the timeout of block requests to a server that was removed from a replica set. */
@@ -175,7 +175,7 @@ public final class PeerLinks implements AutoCloseable {
   /**
    * @param lane the lane on which the peer serves the connection; empty for none
    */
-  private record Way(EventLoop loop, String lane, boolean isForProbes) {}
+  private record PoolKey(EventLoop loop, String lane, boolean isForProbes) {}
 
   /** Confined to its event loop. */
   final class OfLoop {
@@ -184,23 +184,23 @@ public final class PeerLinks implements AutoCloseable {
     private final String lane;
 
     /** Whether the lane is another event loop's. */
-    private final boolean isGuest;
+    private final boolean isCrossLane;
 
     private final boolean hasSmallFrames;
 
     private final Map<ServerId, PeerConnection> connections = new HashMap<>();
     private final Map<ServerId, Long> failedNanos = new HashMap<>();
 
-    private OfLoop(Way way) {
+    private OfLoop(PoolKey way) {
       this.loop = way.loop;
       this.lane = way.lane;
       this.hasSmallFrames = lane.equals(Lanes.CALLS) && !way.isForProbes;
-      this.isGuest = !lane.equals(lanes.nameOf(loop));
+      this.isCrossLane = !lane.equals(lanes.nameOf(loop));
     }
 
     @Nullable PeerConnection find(ServerId peer) {
       PeerConnection connection = connections.get(peer);
-      if (isGuest && connection != null && connection.isIdleFor(GUEST_IDLE_LIMIT)) {
+      if (isCrossLane && connection != null && connection.isIdleFor(CROSS_LANE_IDLE_TIMEOUT)) {
         connection.closeQuietly("it was idle");
       }
       if (connection != null && !connection.isClosed()) {
@@ -286,7 +286,7 @@ public final class PeerLinks implements AutoCloseable {
         SmallFrames.use(channel);
       }
       channels.add(channel);
-      if (!isGuest && lane.equals(Lanes.REPLICAS)) {
+      if (!isCrossLane && lane.equals(Lanes.REPLICAS)) {
         replicaChannels.put(peer, channel);
       }
       channel.closeFuture().addListener(closed -> channels.remove(channel));
@@ -301,14 +301,14 @@ public final class PeerLinks implements AutoCloseable {
      */
     private void closed(ServerId peer) {
       failedNanos.put(peer, System.nanoTime());
-      if (!isGuest && !lane.isEmpty()) {
-        onEachLoop(its -> its.closeIfGuestOf(lane, peer));
+      if (!isCrossLane && !lane.isEmpty()) {
+        onEachLoop(its -> its.closeIfCrossLaneTo(lane, peer));
       }
     }
 
-    private void closeIfGuestOf(String lost, ServerId peer) {
+    private void closeIfCrossLaneTo(String lost, ServerId peer) {
       PeerConnection connection = connections.get(peer);
-      if (isGuest && lane.equals(lost) && connection != null) {
+      if (isCrossLane && lane.equals(lost) && connection != null) {
         connection.closeQuietly("the lane's connection was lost");
       }
     }

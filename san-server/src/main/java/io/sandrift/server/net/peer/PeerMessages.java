@@ -55,7 +55,7 @@ public final class PeerMessages {
   }
 
   /** The calling thread, if it is an event loop of sessions, or a helper of the lane. */
-  public Optional<EventLoop> guestLoop() {
+  public Optional<EventLoop> borrowedLoop() {
     return sessionLoop().or(this::helperLoop);
   }
 

@@ -31,10 +31,10 @@ public final class PeerPrimary implements RemotePrimary {
   private static final int MAX_WAITING = 4096;
 
   /** How long requests wait for the opening. Then they are retried, perhaps at a newer primary. */
-  private static final Duration WAIT_LIMIT = Duration.ofMillis(200);
+  private static final Duration WAIT_TIMEOUT = Duration.ofMillis(200);
 
   /** Timeout for reading the epoch from ZooKeeper. */
-  private static final Duration LOOK_UP_LIMIT = Duration.ofSeconds(2);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
   private final PeerLinks links;
   private final EventLoop loop;
@@ -114,7 +114,7 @@ public final class PeerPrimary implements RemotePrimary {
                 isWaitTimed = false;
                 endWaiting(IoStatus.UNAVAILABLE);
               }),
-          WAIT_LIMIT.toMillis(),
+          WAIT_TIMEOUT.toMillis(),
           TimeUnit.MILLISECONDS);
     }
   }
@@ -167,7 +167,7 @@ public final class PeerPrimary implements RemotePrimary {
   private void lookUp(PeerConnection next) {
     epochs
         .isCurrent(volume, login.nexus(), login.epoch())
-        .orTimeout(LOOK_UP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .whenCompleteAsync(
             (current, failure) -> {
               if (failure != null) {

@@ -19,7 +19,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
   private long cost;
 
   /** The total expected length of the answers to all pending requests, as far as is known. */
-  private long owedBytes;
+  private long pendingAnswerBytes;
 
   /** The requests up to this number were sent by {@link #markedAt}. */
   private int markedId;
@@ -35,7 +35,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
   }
 
   /** Whether another request may be sent now. */
-  boolean hasRoom(PendingRequest request) {
+  boolean hasCapacityFor(PendingRequest request) {
     return pending.size() < limits.requests() && cost + request.cost() <= limits.bytes();
   }
 
@@ -46,7 +46,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
     } while (lastId == 0 || pending.containsKey(lastId));
     pending.put(lastId, request);
     cost += request.cost();
-    owedBytes += FrameHeader.BYTES + request.answerBytes();
+    pendingAnswerBytes += FrameHeader.BYTES + request.answerBytes();
     return lastId;
   }
 
@@ -55,7 +55,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
     PendingRequest request = pending.remove(id);
     if (request != null) {
       cost -= request.cost();
-      owedBytes -= FrameHeader.BYTES + request.answerBytes();
+      pendingAnswerBytes -= FrameHeader.BYTES + request.answerBytes();
     }
     return request;
   }
@@ -78,7 +78,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
     List<PendingRequest> all = new ArrayList<>(pending.values());
     pending.clear();
     cost = 0;
-    owedBytes = 0;
+    pendingAnswerBytes = 0;
     return all;
   }
 
@@ -93,6 +93,6 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
 
   @Override
   public long expectedBytes() {
-    return owedBytes;
+    return pendingAnswerBytes;
   }
 }

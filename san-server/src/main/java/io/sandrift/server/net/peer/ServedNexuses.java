@@ -35,7 +35,7 @@ final class ServedNexuses {
   private final PeerServer server;
   private final Channel channel;
   private final FrameSender sender;
-  private final PeerBackpressure room;
+  private final PeerBackpressure backpressure;
   private final IntObjectMap<Opened> handles = new IntObjectHashMap<>();
   private int lastHandle;
   private boolean isStopped;
@@ -44,11 +44,11 @@ final class ServedNexuses {
     this.server = server;
     this.channel = channel;
     this.sender = sender;
-    this.room = new PeerBackpressure(channel, share, this::begin);
+    this.backpressure = new PeerBackpressure(channel, share, this::begin);
   }
 
-  PeerBackpressure room() {
-    return room;
+  PeerBackpressure backpressure() {
+    return backpressure;
   }
 
   /** Answers nothing any more. */
@@ -62,7 +62,7 @@ final class ServedNexuses {
       opened.volume.close(opened.gate);
     }
     handles.clear();
-    room.clear();
+    backpressure.clear();
   }
 
   /**
@@ -151,9 +151,9 @@ final class ServedNexuses {
       io.release();
       throw new MalformedFrameException("a request beyond its unit: " + io);
     }
-    if (opened == null || io.operation() != Operation.READ || !room.mustWait(io)) {
+    if (opened == null || io.operation() != Operation.READ || !backpressure.mustWait(io)) {
       begin(opened, io);
-    } else if (!room.keep(io)) {
+    } else if (!backpressure.keep(io)) {
       sender.send(AnswerFrame.of(io.id(), IoStatus.UNAVAILABLE));
     }
   }
@@ -174,7 +174,7 @@ final class ServedNexuses {
       int size = FrameHeader.BYTES + io.length();
       buffer = channel.alloc().directBuffer(size, size).setIndex(FrameHeader.BYTES, size);
     }
-    room.take(buffer.capacity());
+    backpressure.take(buffer.capacity());
     BlockRequest request =
         new BlockRequest(
             io.operation(),
@@ -208,7 +208,7 @@ final class ServedNexuses {
     int size = buffer.capacity();
     if (isStopped) {
       buffer.release();
-      room.giveBack(size);
+      backpressure.giveBack(size);
       return;
     }
     if (request.operation() == Operation.READ && status == IoStatus.OK) {
@@ -222,7 +222,7 @@ final class ServedNexuses {
       int detail = request.isDurable() ? AnswerFrame.DURABLE : request.mismatchOffset();
       sender.send(new AnswerFrame(id, status, 0, detail, data));
     }
-    room.giveBack(size);
-    room.look();
+    backpressure.giveBack(size);
+    backpressure.resumeWaiting();
   }
 }

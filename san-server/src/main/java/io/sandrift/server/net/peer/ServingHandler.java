@@ -70,14 +70,14 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
     this.lanes = server.lanes();
     this.limits = limits;
     DataShare share = server.dataInFlight().share();
-    UnsentData unsent = new UnsentData(channel, share, () -> room().look());
+    UnsentData unsent = new UnsentData(channel, share, () -> backpressure().resumeWaiting());
     this.sender = new FrameSender(channel, unsent::flushed);
     this.nexuses = new ServedNexuses(server, channel, sender, share);
     this.topics = server.topics();
   }
 
-  private PeerBackpressure room() {
-    return nexuses.room();
+  private PeerBackpressure backpressure() {
+    return nexuses.backpressure();
   }
 
   @Override
@@ -164,7 +164,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-    room().updateReading();
+    backpressure().updateReading();
   }
 
   @Override
@@ -246,7 +246,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
    * Moves the connection to another event loop. The peer waits for READY, so none of its frames is
    * being decoded meanwhile.
    */
-  private void join(Channel channel, EventLoop lane, Runnable goOn) {
+  private void join(Channel channel, EventLoop lane, Runnable proceed) {
     if (timer != null) {
       timer.cancel(false);
     }
@@ -260,7 +260,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
                           if (!joined.isSuccess()) {
                             channel.close();
                           } else if (state == State.JOINING) {
-                            goOn.run();
+                            proceed.run();
                           }
                         }));
   }

@@ -57,14 +57,14 @@ public final class ClusterVersions {
    * Says which running servers are too old for this one to start beside them. A server that has run
    * this release before starts anyway, so that one outdated server can't keep all others from restarting.
    *
-   * @param patience how long the registration of a killed server may outlast it
+   * @param timeout how long the registration of a killed server may outlast it
    */
   public static List<String> obstacles(
-      CuratorFramework zookeeper, ServerId server, Duration patience) throws Exception {
+      CuratorFramework zookeeper, ServerId server, Duration timeout) throws Exception {
     if (zookeeper.checkExists().forPath(path(server, PeerVersions.OURS.newest())) != null) {
       return List.of();
     }
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     try (Membership membership = new Membership(zookeeper)) {
       membership.watch();
       while (true) {

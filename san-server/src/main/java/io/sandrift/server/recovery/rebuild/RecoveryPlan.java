@@ -7,7 +7,7 @@ import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.server.recovery.rebuild.RecoveryOutlook.ServerState;
 import io.sandrift.server.recovery.rebuild.RecoveryOutlook.VolumeState;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.scsi.unit.UnitState;
 import io.sandrift.server.scsi.unit.UnitStateCodec;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -105,13 +105,13 @@ record RecoveryPlan(
                     server, off.contains(server) ? ServerState.OFF : ServerState.MISSING));
     servers.keySet().forEach(server -> counters.putIfAbsent(server, 0L));
     counters.replaceAll(
-        (server, value) -> current.contains(server) ? value : value + Freshness.JUMP);
+        (server, value) -> current.contains(server) ? value : value + RestoreDetection.RECOVERY_INCREMENT);
 
     Map<VolumeName, VolumeState> volumes = new TreeMap<>();
     for (VolumeId lineage : draft.lineages()) {
       boolean isDecided =
           draft.entries(lineage).stream()
-              .allMatch(entry -> Freshness.RULES.isDecided(entry, current));
+              .allMatch(entry -> RestoreDetection.RULES.isDecided(entry, current));
       VolumeState state =
           newest.hasConflict(lineage)
               ? VolumeState.CONFLICT
@@ -122,9 +122,9 @@ record RecoveryPlan(
       }
       UnaryOperator<PartitionEntry> recovered =
           entry ->
-              Freshness.RULES.recovered(
+              RestoreDetection.RULES.recovered(
                   state == VolumeState.CONFLICT
-                      ? Freshness.RULES.afterDroppedHistory(entry)
+                      ? RestoreDetection.RULES.afterDroppedHistory(entry)
                       : entry,
                   current);
       draft

@@ -7,7 +7,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.EndListener;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.ledger.ReplicaMetadataStore;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreOpener;
@@ -50,8 +50,8 @@ public final class Disk implements AutoCloseable {
   /** The number of the data directory. */
   public static final int FIRST = 0;
 
-  private static final long LOOK_MILLIS = 100;
-  private static final long CALL_LIMIT_NANOS = Duration.ofMinutes(3).toNanos();
+  private static final long POLL_MILLIS = 100;
+  private static final long CALL_TIMEOUT_NANOS = Duration.ofMinutes(3).toNanos();
 
   /** Whether a disk can be used. */
   public enum State {
@@ -80,7 +80,7 @@ public final class Disk implements AutoCloseable {
 
   private final int number;
   private final ExtentStore store;
-  private final Ledger ledger;
+  private final ReplicaMetadataStore ledger;
   private final Worker thread;
   private final Set<OwnRead> reads = ConcurrentHashMap.newKeySet();
   private volatile State state = State.WORKING;
@@ -88,7 +88,7 @@ public final class Disk implements AutoCloseable {
   private volatile Standing standing = Standing.NORMAL;
   private volatile StoreUsage usage = new StoreUsage(0, 0, 0);
 
-  public Disk(int number, ExtentStore store, Ledger ledger) {
+  public Disk(int number, ExtentStore store, ReplicaMetadataStore ledger) {
     this.number = number;
     this.store = store;
     this.ledger = ledger;
@@ -108,17 +108,17 @@ public final class Disk implements AutoCloseable {
     // It is inside the store's directory, so that the two are emptied, moved and restored together.
     Path path = opener.directory().resolve("ledger");
     ExtentStore store =
-        opener.open(id -> Files.exists(path) && Ledger.hasNotedFailedSync(files, path, id));
-    Ledger ledger = null;
+        opener.open(id -> Files.exists(path) && ReplicaMetadataStore.hasNotedFailedSync(files, path, id));
+    ReplicaMetadataStore ledger = null;
     try {
       Files.createDirectories(path);
       DurableFiles.syncDirectory(opener.directory());
       String id = Superblock.readOrCreate(path.resolveSibling("store.json"), false).id();
       RunRecord run = store.run();
-      Ledger.Store described =
-          new Ledger.Store(
+      ReplicaMetadataStore.Store described =
+          new ReplicaMetadataStore.Store(
               id, store.volumes(), store::isHealthy, run.hasUnreportedLoss(), store.waits().sync);
-      ledger = Ledger.open(files, path, described, run.cacheId());
+      ledger = ReplicaMetadataStore.open(files, path, described, run.cacheId());
       store.log().start(ledger.loggedMarks());
       return new Disk(number, store, ledger);
     } catch (IOException | StoreException | RuntimeException e) {
@@ -143,7 +143,7 @@ public final class Disk implements AutoCloseable {
     return store;
   }
 
-  public Ledger ledger() {
+  public ReplicaMetadataStore ledger() {
     return ledger;
   }
 
@@ -237,11 +237,11 @@ public final class Disk implements AutoCloseable {
    */
   public <T> T call(Callable<T> work) throws StoreException {
     CompletableFuture<T> result = thread.submit(work);
-    long deadline = System.nanoTime() + CALL_LIMIT_NANOS;
+    long deadline = System.nanoTime() + CALL_TIMEOUT_NANOS;
     try {
       while (true) {
         try {
-          return result.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+          return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
           if (!answers() || System.nanoTime() - deadline > 0) {
             result.cancel(false);

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 public final class DiskClasses implements AutoCloseable {
   private static final Topic<Boolean, Free> FREE =
       Topic.json("disks.free", Boolean.class, Free.class);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration REFRESH = Duration.ofSeconds(10);
 
@@ -129,11 +129,11 @@ public final class DiskClasses implements AutoCloseable {
         : Optional.of(
             "each partition of volume '%s' may grow to %s, which fits no disk that can take it (%s at most); writes fail then. %s"
                 .formatted(
-                    volume.name(), new ByteSize(bytes), new ByteSize(disk), wayOut(volume, disk)));
+                    volume.name(), new ByteSize(bytes), new ByteSize(disk), outgrowingAdvice(volume, disk)));
   }
 
   /** What to do about partitions that outgrow disks of this size. */
-  public static String wayOut(LineageSpec volume, long diskBytes) {
+  public static String outgrowingAdvice(LineageSpec volume, long diskBytes) {
     long partitions = FixedProperties.partitionsFor(volume.sizeBytes(), diskBytes / 4);
     return "A partition can't span disks: add larger ones"
         + (partitions <= volume.partitions()
@@ -170,7 +170,7 @@ public final class DiskClasses implements AutoCloseable {
   private CompletableFuture<Void> ask(Collection<ServerId> servers) {
     List<ServerId> others = servers.stream().filter(id -> !id.equals(self)).toList();
     return new PeerRpc(peers)
-        .askAll(others, FREE, true, ANSWER_LIMIT)
+        .askAll(others, FREE, true, ANSWER_TIMEOUT)
         .thenAccept(
             answers -> others.forEach(id -> heard.put(id, Optional.ofNullable(answers.get(id)))));
   }
@@ -187,7 +187,7 @@ public final class DiskClasses implements AutoCloseable {
   private Free free() {
     return new Free(
         disks.takingCopies().stream()
-            .collect(Collectors.toMap(this::classOf, this::room, Long::sum)),
+            .collect(Collectors.toMap(this::classOf, this::freeBytes, Long::sum)),
         disks.takingCopies().stream()
             .mapToLong(disk -> disks.fullness(disk).capacityBytes())
             .max()
@@ -200,9 +200,9 @@ public final class DiskClasses implements AutoCloseable {
     if (ofClass.size() == 1) {
       return ofClass;
     }
-    List<Disk> roomy =
+    List<Disk> spacious =
         ofClass.stream().filter(disk -> Admission.RELIEF.room(disks.fullness(disk)) > 0).toList();
-    return roomy.isEmpty() ? ofClass : roomy;
+    return spacious.isEmpty() ? ofClass : spacious;
   }
 
   /** Falls back to the fastest class with free space: a copy matters more than its class. */
@@ -211,15 +211,15 @@ public final class DiskClasses implements AutoCloseable {
       return candidates;
     }
     String wanted = volume.diskClass().isEmpty() ? choose(volume, map) : volume.diskClass();
-    Map<String, List<Disk>> withRoom =
+    Map<String, List<Disk>> withSpace =
         candidates.stream()
-            .filter(disk -> room(disk) > 0)
+            .filter(disk -> freeBytes(disk) > 0)
             .collect(Collectors.groupingBy(this::classOf));
-    return withRoom.getOrDefault(
+    return withSpace.getOrDefault(
         wanted,
-        withRoom.keySet().stream()
+        withSpace.keySet().stream()
             .min(DiskClass.FASTEST_FIRST)
-            .map(withRoom::get)
+            .map(withSpace::get)
             .orElse(candidates));
   }
 
@@ -246,7 +246,7 @@ public final class DiskClasses implements AutoCloseable {
     return disks.classOf(disk.number());
   }
 
-  private long room(Disk disk) {
+  private long freeBytes(Disk disk) {
     return Math.max(0, disks.fullness(disk).roomBelow(Level.NEARLY_FULL));
   }
 }

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.ledger.LineageMetadata;
 import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
@@ -63,7 +63,7 @@ public final class Disks {
   private final Disk first;
   private final LocationRecords records;
   private final Map<Integer, Disk> open = new ConcurrentSkipListMap<>();
-  private final Map<VolumeId, SpreadLineage> lineages = new ConcurrentHashMap<>();
+  private final Map<VolumeId, DiskRouter> lineages = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final RandomGenerator random = new SplittableRandom();
   private volatile Map<VolumeId, Map<Integer, Integer>> planned = Map.of();
@@ -110,7 +110,7 @@ public final class Disks {
   /** The names of the disks that don't work, and may come back. */
   public List<String> awaited() {
     return records.disks().stream()
-        .filter(disk -> !isWorking(disk) && !records.isGivenUp(disk))
+        .filter(disk -> !isWorking(disk) && !records.isAbandoned(disk))
         .sorted()
         .map(records::nameOf)
         .toList();
@@ -198,7 +198,7 @@ public final class Disks {
   /** Doesn't block. After a disk works again, call {@link #reopenLocations}. */
   public void setState(Disk disk, Disk.State state) {
     disk.setState(state);
-    lineages.values().forEach(SpreadLineage::changed);
+    lineages.values().forEach(DiskRouter::changed);
     listeners.forEach(Runnable::run);
   }
 
@@ -229,10 +229,10 @@ public final class Disks {
    * Returns a lineage, and opens it if necessary. Partitions that are placed on this server get
    * locations.
    */
-  public synchronized SpreadLineage open(LineageSpec spec, PartitionMap map) throws StoreException {
-    SpreadLineage lineage = lineages.get(spec.id());
+  public synchronized DiskRouter open(LineageSpec spec, PartitionMap map) throws StoreException {
+    DiskRouter lineage = lineages.get(spec.id());
     if (lineage == null) {
-      lineage = new SpreadLineage(self, spec, map, id -> onUnplaced.accept(id));
+      lineage = new DiskRouter(self, spec, map, id -> onUnplaced.accept(id));
       correctLocations(spec, map, any -> true);
     }
     giveLocations(spec, map);
@@ -241,7 +241,7 @@ public final class Disks {
     return lineage;
   }
 
-  public Optional<SpreadLineage> opened(VolumeId id) {
+  public Optional<DiskRouter> opened(VolumeId id) {
     return Optional.ofNullable(lineages.get(id));
   }
 
@@ -297,7 +297,7 @@ public final class Disks {
   }
 
   /** The ledger at a partition's location; empty if there is none, or its disk doesn't work. */
-  public Optional<LineageLedger> ledgerOf(VolumeId id, int partition) {
+  public Optional<LineageMetadata> ledgerOf(VolumeId id, int partition) {
     return find(locationsOf(id).diskOf(partition))
         .filter(Disk::isWorking)
         .flatMap(disk -> disk.ledger().find(id));
@@ -425,7 +425,7 @@ public final class Disks {
 
   /** Gives locations to the partitions that are placed here and have none. */
   public synchronized void place(LineageSpec spec, PartitionMap map) throws StoreException {
-    SpreadLineage lineage = lineages.get(spec.id());
+    DiskRouter lineage = lineages.get(spec.id());
     boolean isNewer = lineage != null && lineage.map().version() > map.version();
     giveLocations(spec, lineage != null && isNewer ? lineage.map() : map);
     if (lineage != null && !isComplete(lineage)) {
@@ -433,7 +433,7 @@ public final class Disks {
     }
   }
 
-  private boolean isComplete(SpreadLineage lineage) {
+  private boolean isComplete(DiskRouter lineage) {
     Locations locations = locationsOf(lineage.spec().id());
     return lineage.locations().equals(locations)
         && working().stream()
@@ -449,7 +449,7 @@ public final class Disks {
    * @throws CatalogException if the outcome is unknown; the partitions must stay unused until a
    *     repetition succeeds
    */
-  public synchronized void changeLocations(SpreadLineage lineage, Map<Integer, Integer> disks) {
+  public synchronized void changeLocations(DiskRouter lineage, Map<Integer, Integer> disks) {
     VolumeId id = lineage.spec().id();
     // A lineage that was deleted must not get a record again.
     if (lineage.equals(lineages.get(id))) {
@@ -472,7 +472,7 @@ public final class Disks {
    * Prepares a disk as the target of a move: opens the lineage there, erases what it has of the
    * given partitions, and notes that what it gets is no copy yet.
    */
-  public Location prepare(SpreadLineage lineage, Disk disk, Collection<Integer> partitions)
+  public Location prepare(DiskRouter lineage, Disk disk, Collection<Integer> partitions)
       throws StoreException {
     LineageSpec spec = lineage.spec();
     Location location;
@@ -492,9 +492,9 @@ public final class Disks {
       location = openLocation(spec, disk);
     }
     for (int partition : partitions) {
-      Leftover leftover = new Leftover(spec, partition, lineage.map().entry(partition), disk, true);
-      leftover.disown();
-      leftover.erase();
+      Orphan orphan = new Orphan(spec, partition, lineage.map().entry(partition), disk, true);
+      orphan.disown();
+      orphan.erase();
     }
     return location;
   }
@@ -523,13 +523,13 @@ public final class Disks {
   /**
    * Erases a partition's orphaned data from a disk, as long as the verdict is {@link Verdict#ERASE}.
    */
-  public void eraseStray(LineageSpec spec, int partition, PartitionEntry entry, Disk disk)
+  public void eraseOrphan(LineageSpec spec, int partition, PartitionEntry entry, Disk disk)
       throws StoreException {
-    new Leftover(spec, partition, entry, disk, false).erase();
+    new Orphan(spec, partition, entry, disk, false).erase();
   }
 
   /** The only way to erase what a disk has of a partition whose location it isn't. */
-  private final class Leftover {
+  private final class Orphan {
     private final LineageSpec spec;
     private final int partition;
     private final PartitionEntry entry;
@@ -539,7 +539,7 @@ public final class Disks {
     /**
      * @param isWanted whether the disk is to become the partition's location
      */
-    Leftover(LineageSpec spec, int partition, PartitionEntry entry, Disk disk, boolean isWanted) {
+    Orphan(LineageSpec spec, int partition, PartitionEntry entry, Disk disk, boolean isWanted) {
       this.spec = spec;
       this.partition = partition;
       this.entry = entry;
@@ -564,7 +564,7 @@ public final class Disks {
     void disown() throws StoreException {
       ifAllowed(
           () -> {
-            LineageLedger ledger = disk.ledger().volume(spec.id(), spec.partitions());
+            LineageMetadata ledger = disk.ledger().volume(spec.id(), spec.partitions());
             ledger.partition(partition).save(ReplicaRecord.NONE, () -> {});
             ledger.saveMove(partition, LocationChoice.NO_COPY).get(1, TimeUnit.MINUTES);
             return IoStatus.OK;
@@ -660,7 +660,7 @@ public final class Disks {
     for (Disk disk : candidates) {
       for (int partition : unlocated) {
         if (Objects.equals(chosen.get(partition), disk.number())) {
-          new Leftover(spec, partition, map.entry(partition), disk, true).erase();
+          new Orphan(spec, partition, map.entry(partition), disk, true).erase();
         }
       }
     }
@@ -669,7 +669,7 @@ public final class Disks {
     }
   }
 
-  private void openLocationsOrWarn(SpreadLineage lineage, Set<Integer> moved) {
+  private void openLocationsOrWarn(DiskRouter lineage, Set<Integer> moved) {
     try {
       openLocations(lineage, moved);
     } catch (StoreException | UncheckedIOException e) {
@@ -679,7 +679,7 @@ public final class Disks {
   }
 
   /** A failure of an added disk costs only its own partitions. */
-  private void openLocations(SpreadLineage lineage, Set<Integer> moved) throws StoreException {
+  private void openLocations(DiskRouter lineage, Set<Integer> moved) throws StoreException {
     Locations locations = locationsOf(lineage.spec().id());
     Map<Integer, Location> found = new HashMap<>();
     try {
@@ -714,7 +714,7 @@ public final class Disks {
    * Gives a location the move numbers that it lacks, also after a crash at the end of a move. A
    * record that may be out of date gives none.
    */
-  private Location numbered(Location location, SpreadLineage lineage, Set<Integer> moved)
+  private Location numbered(Location location, DiskRouter lineage, Set<Integer> moved)
       throws StoreException {
     Locations locations = locationsOf(lineage.spec().id());
     if (!hasAdded() || !location.disk().isWorking()) {

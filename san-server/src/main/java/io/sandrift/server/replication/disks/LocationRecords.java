@@ -19,7 +19,7 @@ public interface LocationRecords {
   boolean takesCopies(int disk);
 
   /** Whether a disk is still listed, but will never be used again. */
-  boolean isGivenUp(int disk);
+  boolean isAbandoned(int disk);
 
   /** The name by which administrators know a disk. */
   default String nameOf(int disk) {

@@ -20,7 +20,7 @@ record StoredCopies(Disks disks, LocationRecords records, LineageSpec spec, int 
             disk ->
                 new LocationChoice.Copy(
                     disk.number(),
-                    records.isGivenUp(disk.number()),
+                    records.isAbandoned(disk.number()),
                     moveOn(disk),
                     recordOn(disk),
                     () -> unitsOn(disk).count()))

@@ -38,7 +38,7 @@ final class CleanFlag implements TableChange {
   private boolean isRetired;
 
   /** Owned by the ledger's thread. */
-  private int row = LedgerTable.NO_ROW;
+  private int row = MirroredTable.NO_ROW;
 
   CleanFlag(VolumeId volume, GroupCommit commits) {
     this.volume = volume;
@@ -101,14 +101,14 @@ final class CleanFlag implements TableChange {
   }
 
   @Override
-  public void stage(LedgerTable table) throws IOException {
-    if (row == LedgerTable.NO_ROW && isClean) {
+  public void stage(MirroredTable table) throws IOException {
+    if (row == MirroredTable.NO_ROW && isClean) {
       row = table.freeRow();
     }
     synchronized (this) {
       isStagedDirty = !isClean;
       waiters.stage();
-      if (row != LedgerTable.NO_ROW && !isRetired) {
+      if (row != MirroredTable.NO_ROW && !isRetired) {
         table.put(row, new Row(volume, isClean).content());
       }
     }
@@ -135,7 +135,7 @@ final class CleanFlag implements TableChange {
   /** Stops saving the flag, and releases its row. Runs on the ledger's thread. */
   void retire(IntConsumer rows) {
     synchronized (this) {
-      if (!isRetired && row != LedgerTable.NO_ROW) {
+      if (!isRetired && row != MirroredTable.NO_ROW) {
         rows.accept(row);
       }
       isRetired = true;

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory bitmap with one bit for each grain of a {@link Span}, in words of 32 bits. Only regions that are partly marked take heap. Not thread-safe.
+ * An in-memory bitmap with one bit for each grain of a {@link ResyncBitmapSegment}, in words of 32 bits. Only regions that are partly marked take heap. Not thread-safe.
  */
 final class GrainBits {
-  static final int REGION_WORDS = GrainPage.WORDS / Span.REGIONS;
+  static final int REGION_WORDS = GrainPage.WORDS / ResyncBitmapSegment.REGIONS;
 
   private static final int[] NONE = new int[REGION_WORDS];
   private static final int[] ALL = Arrays.stream(NONE).map(word -> -1).toArray();
@@ -30,7 +30,7 @@ final class GrainBits {
       return;
     }
     if (regions == null) {
-      regions = new int[Span.REGIONS][];
+      regions = new int[ResyncBitmapSegment.REGIONS][];
       Arrays.fill(regions, NONE);
     }
     int[] words = regions[word / REGION_WORDS].clone();
@@ -58,7 +58,7 @@ final class GrainBits {
   /** The regions with at least this many marked grains; the number must be positive. */
   long regionsWith(int grains) {
     long found = 0;
-    for (int region = 0; region < Span.REGIONS && regions != null; region++) {
+    for (int region = 0; region < ResyncBitmapSegment.REGIONS && regions != null; region++) {
       found |= countIn(region) >= grains ? 1L << region : 0;
     }
     return found;

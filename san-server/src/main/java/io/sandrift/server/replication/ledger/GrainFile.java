@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The file that holds the resync bitmaps at grain resolution, with one {@link GrainPage} for each {@link Span}. Page 0 holds the format number. Only the ledger's thread uses it.
+ * The file that holds the resync bitmaps at grain resolution, with one {@link GrainPage} for each {@link ResyncBitmapSegment}. Page 0 holds the format number. Only the ledger's thread uses it.
  *
  * <p>The current marks are on the heap. A commit writes a segment's page with every grain of its marked regions set, so after a kill those regions are resynced completely. Only an orderly stop writes their exact marks. The file grows in steps that are written and synced before their use.
  */
@@ -25,7 +25,7 @@ final class GrainFile {
   private final ExtentFile file;
 
   /** By page, the spans whose pages have whole regions. */
-  private final Map<Integer, Span> coarse = new HashMap<>();
+  private final Map<Integer, ResyncBitmapSegment> coarse = new HashMap<>();
 
   private long filledBytes;
   private boolean needsSync;
@@ -64,7 +64,7 @@ final class GrainFile {
   }
 
   /** Brings a span's page up to date with the row that is about to be saved. */
-  void save(Span span, RegionRow row, GrainBits marks) throws IOException {
+  void save(ResyncBitmapSegment span, RegionRow row, GrainBits marks) throws IOException {
     needsSync |= row.isExact();
 
     write(span.row(), row.regions(), marks);
@@ -85,7 +85,7 @@ final class GrainFile {
 
   /** Makes the marks durable. None may be made afterwards. */
   void sync() throws IOException {
-    for (Span span : coarse.values()) {
+    for (ResyncBitmapSegment span : coarse.values()) {
       write(span.row(), 0, span.marks());
     }
     file.sync();
@@ -101,7 +101,7 @@ final class GrainFile {
     byte[] bytes = new byte[GrainPage.BYTES];
     GrainPage page = new GrainPage(ByteBuffer.wrap(bytes), number);
     for (int word = 0; word < GrainPage.WORDS; word++) {
-      page.set(word, (wholeRegions & Span.regionOf(word)) != 0 ? -1 : marks.get(word));
+      page.set(word, (wholeRegions & ResyncBitmapSegment.regionOf(word)) != 0 ? -1 : marks.get(word));
     }
     file.write(ByteBuffer.wrap(bytes), (long) number * GrainPage.BYTES);
   }
@@ -113,7 +113,7 @@ final class GrainFile {
     byte[] filler = new byte[(int) (end - filledBytes)];
     Arrays.fill(filler, FILLER);
     if (filledBytes == 0) {
-      ByteBuffer.wrap(filler).putInt(LedgerTable.FORMAT);
+      ByteBuffer.wrap(filler).putInt(MirroredTable.FORMAT);
     }
     file.write(ByteBuffer.wrap(filler), filledBytes);
     file.sync();

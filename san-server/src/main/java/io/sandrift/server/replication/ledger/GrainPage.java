@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 
 /**
- * One 4 KiB page of the {@link GrainFile}: the resync marks of one {@link Span}, in words of 32 bits. Each word shares eight aligned bytes with its checksum, so damage is detected.
+ * One 4 KiB page of the {@link GrainFile}: the resync marks of one {@link ResyncBitmapSegment}, in words of 32 bits. Each word shares eight aligned bytes with its checksum, so damage is detected.
  */
 final class GrainPage {
 
@@ -27,11 +27,11 @@ final class GrainPage {
     bytes.putLong(word * Long.BYTES, checked(marks));
   }
 
-  boolean isWhole() {
-    return IntStream.range(0, WORDS).allMatch(this::isWhole);
+  boolean isIntact() {
+    return IntStream.range(0, WORDS).allMatch(this::isIntact);
   }
 
-  boolean isWhole(int word) {
+  boolean isIntact(int word) {
     return bytes.getLong(word * Long.BYTES) == checked(get(word));
   }
 

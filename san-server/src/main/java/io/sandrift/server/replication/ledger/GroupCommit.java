@@ -10,9 +10,9 @@ import java.util.Set;
 /** Gathers the changes to one table, and makes them durable together. */
 final class GroupCommit {
 
-  private final LedgerTable table;
+  private final MirroredTable table;
   private final Runnable wake;
-  private final LedgerWriter.Task syncPrepared;
+  private final ReplicaMetadataWriter.Task syncPrepared;
 
   /** Guarded by this. */
   private final Set<TableChange> waiting = new LinkedHashSet<>();
@@ -20,14 +20,14 @@ final class GroupCommit {
   /** Changes that the write log covers, deferred until its next checkpoint. Guarded by this. */
   private final Set<TableChange> deferred = new LinkedHashSet<>();
 
-  GroupCommit(LedgerTable table, Runnable wake) {
+  GroupCommit(MirroredTable table, Runnable wake) {
     this(table, wake, () -> {});
   }
 
   /**
    * @param syncPrepared makes durable what the changes have prepared
    */
-  GroupCommit(LedgerTable table, Runnable wake, LedgerWriter.Task syncPrepared) {
+  GroupCommit(MirroredTable table, Runnable wake, ReplicaMetadataWriter.Task syncPrepared) {
     this.syncPrepared = syncPrepared;
     this.table = table;
     this.wake = wake;

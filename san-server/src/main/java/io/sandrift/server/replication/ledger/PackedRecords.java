@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the replica records and move numbers of a volume's unused partitions in little memory: equal records share one object. Guarded by its {@link LineageLedger}.
+ * Holds the replica records and move numbers of a volume's unused partitions in little memory: equal records share one object. Guarded by its {@link LineageMetadata}.
  */
 final class PackedRecords {
 
@@ -33,7 +33,7 @@ final class PackedRecords {
 
   void remove(int partition) {
     if (partition < rows.length) {
-      rows[partition] = LedgerTable.NO_ROW;
+      rows[partition] = MirroredTable.NO_ROW;
       records[partition] = null;
     }
     if (partition < moves.length) {
@@ -47,7 +47,7 @@ final class PackedRecords {
   }
 
   int row(int partition) {
-    return partition < rows.length ? rows[partition] : LedgerTable.NO_ROW;
+    return partition < rows.length ? rows[partition] : MirroredTable.NO_ROW;
   }
 
   ReplicaRecord record(int partition) {

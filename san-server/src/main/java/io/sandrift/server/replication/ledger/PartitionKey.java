@@ -15,7 +15,7 @@ record PartitionKey(VolumeId volume, int partition) {
 
   /** A row's content that begins with this key, and so is never all zeros. */
   ByteBuffer newRow() {
-    return LedgerTable.content()
+    return MirroredTable.content()
         .putLong(volume.value().getMostSignificantBits())
         .putLong(volume.value().getLeastSignificantBits())
         .putInt(partition + 1);

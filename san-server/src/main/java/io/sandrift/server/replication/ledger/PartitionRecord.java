@@ -17,7 +17,7 @@ final class PartitionRecord implements TableChange {
   private volatile boolean isRetired;
 
   /** Owned by the ledger's thread. */
-  private int row = LedgerTable.NO_ROW;
+  private int row = MirroredTable.NO_ROW;
 
   PartitionRecord(PartitionKey key, GroupCommit commits) {
     this.key = key;
@@ -56,11 +56,11 @@ final class PartitionRecord implements TableChange {
   }
 
   @Override
-  public void stage(LedgerTable table) throws IOException {
+  public void stage(MirroredTable table) throws IOException {
     if (isRetired) {
       return;
     }
-    if (row == LedgerTable.NO_ROW) {
+    if (row == MirroredTable.NO_ROW) {
       row = table.freeRow();
     }
     synchronized (this) {
@@ -83,7 +83,7 @@ final class PartitionRecord implements TableChange {
 
   /** Stops saving the record, and releases its row. */
   synchronized void retire(IntConsumer rows) {
-    if (!isRetired && row != LedgerTable.NO_ROW) {
+    if (!isRetired && row != MirroredTable.NO_ROW) {
       rows.accept(row);
     }
     isRetired = true;

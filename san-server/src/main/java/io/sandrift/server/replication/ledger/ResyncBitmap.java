@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.replication.ledger.PartitionLedger.Writer;
+import io.sandrift.server.replication.ledger.PartitionMetadata.Writer;
 import io.sandrift.server.replication.protocol.GrainSet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResyncBitmap implements TableChange {
 
-  private static final Span[] NO_SPANS = {};
+  private static final ResyncBitmapSegment[] NO_SPANS = {};
 
   /** The most spans whose empty regions one write marks. */
   private static final int WIDEST = 32;
@@ -32,13 +32,13 @@ final class ResyncBitmap implements TableChange {
   private final CommitWaiters waiters = new CommitWaiters();
 
   /** By number; null where nothing was ever marked. */
-  private volatile @Nullable Span[] spans = NO_SPANS;
+  private volatile @Nullable ResyncBitmapSegment[] spans = NO_SPANS;
 
   /** Like the next field, it takes no memory while it is empty: most partitions are idle. */
-  private Set<Span> changed = Set.of();
+  private Set<ResyncBitmapSegment> changed = Set.of();
 
   /** The rows of the commit in progress. */
-  private Map<Span, RegionRow> staged = Map.of();
+  private Map<ResyncBitmapSegment, RegionRow> staged = Map.of();
 
   private boolean isRetired;
 
@@ -52,8 +52,8 @@ final class ResyncBitmap implements TableChange {
     this.budget = budget;
   }
 
-  synchronized void add(Span span) {
-    @Nullable Span[] all = spans;
+  synchronized void add(ResyncBitmapSegment span) {
+    @Nullable ResyncBitmapSegment[] all = spans;
     if (span.number() >= all.length) {
       all = Arrays.copyOf(all, Math.max(span.number() + 1, 2 * all.length));
     }
@@ -70,17 +70,17 @@ final class ResyncBitmap implements TableChange {
     return budget.grainsSoFar();
   }
 
-  boolean mark(int first, int count, PartitionLedger.Allocation allocation, Writer writer) {
+  boolean mark(int first, int count, PartitionMetadata.Allocation allocation, Writer writer) {
     Objects.checkFromIndexSize(first, count, Integer.MAX_VALUE);
     boolean isWritable = true;
     int grain = first;
     int end = first + count;
     while (grain < end) {
-      int number = grain / Span.GRAINS;
-      int offset = grain % Span.GRAINS;
-      int length = Math.min(end - grain, Span.GRAINS - offset);
+      int number = grain / ResyncBitmapSegment.GRAINS;
+      int offset = grain % ResyncBitmapSegment.GRAINS;
+      int length = Math.min(end - grain, ResyncBitmapSegment.GRAINS - offset);
       int last = offset + length - 1;
-      Span span = find(number);
+      ResyncBitmapSegment span = find(number);
       if (span == null || !span.isWritable(offset, last)) {
         isWritable &=
             writer == Writer.LOGGED
@@ -117,16 +117,16 @@ final class ResyncBitmap implements TableChange {
   }
 
   synchronized boolean isMarked(int grain) {
-    Span span = find(grain / Span.GRAINS);
-    return span != null && span.isMarked(grain % Span.GRAINS);
+    ResyncBitmapSegment span = find(grain / ResyncBitmapSegment.GRAINS);
+    return span != null && span.isMarked(grain % ResyncBitmapSegment.GRAINS);
   }
 
-  synchronized void turn() {
-    all().forEach(Span::turn);
+  synchronized void rotate() {
+    all().forEach(ResyncBitmapSegment::rotate);
   }
 
   synchronized void drop() {
-    for (Span span : all()) {
+    for (ResyncBitmapSegment span : all()) {
       if (span.drop(budget)) {
         submit(span);
       }
@@ -136,7 +136,7 @@ final class ResyncBitmap implements TableChange {
   /** An idle partition gets no clearings, so it would keep its part of the budget for ever. */
   synchronized void releaseIfIdle() {
     if (!isInUse) {
-      for (Span span : all()) {
+      for (ResyncBitmapSegment span : all()) {
         if (span.releaseUnusedRegions(budget)) {
           submit(span);
         }
@@ -146,10 +146,10 @@ final class ResyncBitmap implements TableChange {
   }
 
   @Override
-  public void prepare(LedgerTable table) throws IOException {
-    for (Map.Entry<Span, RegionRow> entry : takeChanged().entrySet()) {
-      Span span = entry.getKey();
-      if (span.row() == LedgerTable.NO_ROW) {
+  public void prepare(MirroredTable table) throws IOException {
+    for (Map.Entry<ResyncBitmapSegment, RegionRow> entry : takeChanged().entrySet()) {
+      ResyncBitmapSegment span = entry.getKey();
+      if (span.row() == MirroredTable.NO_ROW) {
         place(span, table);
       }
       grains.save(span, entry.getValue(), marksOf(span));
@@ -157,7 +157,7 @@ final class ResyncBitmap implements TableChange {
   }
 
   /** The page is initialized before a row points to it. */
-  private void place(Span span, LedgerTable table) throws IOException {
+  private void place(ResyncBitmapSegment span, MirroredTable table) throws IOException {
     int row = table.freeRow();
     grains.provide(row);
     synchronized (this) {
@@ -166,12 +166,12 @@ final class ResyncBitmap implements TableChange {
     table.put(row, new RegionRow(key, span.number(), 0, false).content());
   }
 
-  private synchronized GrainBits marksOf(Span span) {
+  private synchronized GrainBits marksOf(ResyncBitmapSegment span) {
     return span.marks();
   }
 
   @Override
-  public synchronized void stage(LedgerTable table) {
+  public synchronized void stage(MirroredTable table) {
     staged.forEach(
         (span, row) -> {
           if (span.replaceRow(row)) {
@@ -183,7 +183,7 @@ final class ResyncBitmap implements TableChange {
   @Override
   public void committed() {
     synchronized (this) {
-      staged.forEach(Span::committed);
+      staged.forEach(ResyncBitmapSegment::committed);
       staged = Map.of();
     }
     waiters.answer(true);
@@ -201,7 +201,7 @@ final class ResyncBitmap implements TableChange {
   /** Refuses all marks from now on, and releases its rows and their pages. */
   void retire(Collection<Integer> rows) {
     synchronized (this) {
-      all().stream().map(Span::row).filter(row -> row != LedgerTable.NO_ROW).forEach(rows::add);
+      all().stream().map(ResyncBitmapSegment::row).filter(row -> row != MirroredTable.NO_ROW).forEach(rows::add);
       all().forEach(span -> span.retire(budget));
       isRetired = true;
       spans = NO_SPANS;
@@ -216,7 +216,7 @@ final class ResyncBitmap implements TableChange {
     if (isRetired) {
       return false;
     }
-    Span span = provide(number);
+    ResyncBitmapSegment span = provide(number);
     if (span.mark(first, last, false, budget)) {
       defer(span);
     }
@@ -229,12 +229,12 @@ final class ResyncBitmap implements TableChange {
    * @param waits whether this write waits for its marks; if not, it goes to the log
    */
   private synchronized boolean markWidely(
-      int number, int first, int last, PartitionLedger.Allocation allocation, boolean waits) {
+      int number, int first, int last, PartitionMetadata.Allocation allocation, boolean waits) {
     if (isRetired) {
       return false;
     }
     isInUse = true;
-    Span span = provide(number);
+    ResyncBitmapSegment span = provide(number);
     long regionsBefore = span.wholeRegions();
     boolean isRepeated = span.isMarked(first);
     boolean isChanged = span.mark(first, last, true, budget);
@@ -246,57 +246,57 @@ final class ResyncBitmap implements TableChange {
     if ((isAwaited && changed.contains(span)) || span.wholeRegions() != regionsBefore) {
       commits.submit(this);
     }
-    int regionStart = number * Span.GRAINS + first - first % Span.REGION_GRAINS;
+    int regionStart = number * ResyncBitmapSegment.GRAINS + first - first % ResyncBitmapSegment.REGION_GRAINS;
     if ((isChanged || isAwaited)
         && !span.isInWholeRegion(first)
         && !span.hasEmptyRegions()
-        && allocation.isEmpty(regionStart, Span.REGION_GRAINS)) {
+        && allocation.isEmpty(regionStart, ResyncBitmapSegment.REGION_GRAINS)) {
       markEmptyRegionsAround(number, allocation);
     }
     return isWritable;
   }
 
   /** One first write has to wait for its mark. The same commit spares its neighbours that wait. */
-  private void markEmptyRegionsAround(int number, PartitionLedger.Allocation allocation) {
+  private void markEmptyRegionsAround(int number, PartitionMetadata.Allocation allocation) {
     // The partition's end isn't known here. The group reaches at most twice as far.
     int width = Math.min(WIDEST, Integer.highestOneBit(2 * number + 1));
     int from = number - number % width;
     for (int each = from; each < from + width && budget.hasEmptySpansLeft(); each++) {
-      Span span = provide(each);
+      ResyncBitmapSegment span = provide(each);
       if (span.markEmptyRegions(allocation, budget)) {
         submit(span);
       }
     }
   }
 
-  private Span provide(int number) {
-    Span span = find(number);
+  private ResyncBitmapSegment provide(int number) {
+    ResyncBitmapSegment span = find(number);
     if (span == null) {
-      span = new Span(number);
+      span = new ResyncBitmapSegment(number);
       add(span);
     }
     return span;
   }
 
-  private void defer(Span span) {
+  private void defer(ResyncBitmapSegment span) {
     addChanged(span);
     commits.defer(this);
   }
 
-  private void submit(Span span) {
+  private void submit(ResyncBitmapSegment span) {
     addChanged(span);
     commits.submit(this);
   }
 
-  private void addChanged(Span span) {
+  private void addChanged(ResyncBitmapSegment span) {
     if (changed.isEmpty()) {
       changed = new LinkedHashSet<>();
     }
     changed.add(span);
   }
 
-  private synchronized Map<Span, RegionRow> takeChanged() {
-    Map<Span, RegionRow> rows = new HashMap<>();
+  private synchronized Map<ResyncBitmapSegment, RegionRow> takeChanged() {
+    Map<ResyncBitmapSegment, RegionRow> rows = new HashMap<>();
     staged.keySet().forEach(this::addChanged); // of a commit that never ended
     changed.forEach(span -> rows.put(span, span.stage(key)));
     changed = Set.of();
@@ -305,14 +305,14 @@ final class ResyncBitmap implements TableChange {
     return staged;
   }
 
-  private @Nullable Span find(int number) {
-    @Nullable Span[] all = spans;
+  private @Nullable ResyncBitmapSegment find(int number) {
+    @Nullable ResyncBitmapSegment[] all = spans;
     return number < all.length ? all[number] : null;
   }
 
-  private List<Span> all() {
-    List<Span> all = new ArrayList<>();
-    for (Span span : spans) {
+  private List<ResyncBitmapSegment> all() {
+    List<ResyncBitmapSegment> all = new ArrayList<>();
+    for (ResyncBitmapSegment span : spans) {
       if (span != null) {
         all.add(span);
       }

@@ -32,13 +32,13 @@ final class ResyncMarkBudget {
   /** Notes that a span's whole regions have changed. */
   void change(long before, long after) {
     if (regions.addAndGet(Long.bitCount(after) - Long.bitCount(before)) > SPARE_REGIONS) {
-      add(Long.bitCount(after & ~before) * Span.REGION_GRAINS);
+      add(Long.bitCount(after & ~before) * ResyncBitmapSegment.REGION_GRAINS);
     }
   }
 
   /** After a start, the empty regions of the last run are among the whole ones. */
   boolean hasEmptySpansLeft() {
-    return emptySpans.get() + regions() / Span.REGIONS < EMPTY_SPANS;
+    return emptySpans.get() + regions() / ResyncBitmapSegment.REGIONS < EMPTY_SPANS;
   }
 
   void addEmptySpans(int count) {

@@ -60,7 +60,7 @@ record RunRow(State state, UUID boot, boolean hasFlags, boolean syncsPages) {
   }
 
   ByteBuffer content() {
-    return LedgerTable.content()
+    return MirroredTable.content()
         .put(state.code)
         .putLong(boot.getMostSignificantBits())
         .putLong(boot.getLeastSignificantBits())

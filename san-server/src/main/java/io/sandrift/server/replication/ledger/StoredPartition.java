@@ -5,10 +5,10 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
 /**
- * The {@link PartitionLedger} that combines a partition's record, its resync bitmap and its volume's clean flag. Each is saved separately.
+ * The {@link PartitionMetadata} that combines a partition's record, its resync bitmap and its volume's clean flag. Each is saved separately.
  */
 record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag flag)
-    implements PartitionLedger {
+    implements PartitionMetadata {
 
   @Override
   public ReplicaRecord record() {
@@ -56,8 +56,8 @@ record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag fla
   }
 
   @Override
-  public void turnMarks() {
-    marked.turn();
+  public void rotateMarks() {
+    marked.rotate();
   }
 
   @Override

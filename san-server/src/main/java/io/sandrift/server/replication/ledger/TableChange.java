@@ -8,10 +8,10 @@ import java.io.IOException;
 interface TableChange {
 
   /** Writes what has to be durable before the rows that {@link #stage} puts. */
-  default void prepare(LedgerTable table) throws IOException {}
+  default void prepare(MirroredTable table) throws IOException {}
 
   /** Puts the changed rows. This commit serves all current waiters. */
-  void stage(LedgerTable table) throws IOException;
+  void stage(MirroredTable table) throws IOException;
 
   /** Called when the staged change is durable. */
   void committed();

@@ -5,7 +5,7 @@ package io.sandrift.server.replication.protocol;
  */
 public final class ChangedBlocks {
 
-  static final int MOST_CHANGES = 16_384;
+  static final int MAX_CHANGES = 16_384;
   private static final int BLOCK_BYTES = 4096;
 
   /** Blocks that lie 4 TiB apart share a number. */
@@ -16,7 +16,7 @@ public final class ChangedBlocks {
 
   public synchronized void add(Range range) {
     long end = (range.end() - 1) / BLOCK_BYTES + 1;
-    for (long block = range.offset() / BLOCK_BYTES; block < end && changes < MOST_CHANGES; ) {
+    for (long block = range.offset() / BLOCK_BYTES; block < end && changes < MAX_CHANGES; ) {
       int first = (int) (block % NUMBERS);
       int count = (int) Math.min(end - block, NUMBERS - first);
       int before = blocks.size();
@@ -27,6 +27,6 @@ public final class ChangedBlocks {
   }
 
   public synchronized boolean mayContain(long offset) {
-    return changes == MOST_CHANGES || blocks.contains((int) (offset / BLOCK_BYTES % NUMBERS));
+    return changes == MAX_CHANGES || blocks.contains((int) (offset / BLOCK_BYTES % NUMBERS));
   }
 }

@@ -5,12 +5,12 @@ package io.sandrift.server.replication.protocol;
  */
 public interface Content {
 
-  /** Whether this is the last part that {@link LocalCopy#readToCopy} returns for its grain. */
+  /** Whether this is the last part that {@link ReplicaStorage#readToCopy} returns for its grain. */
   default boolean isLastPart() {
     return true;
   }
 
-  /** Whether {@link LocalCopy#readToCopy} has found blocks that are damaged or unverified. */
+  /** Whether {@link ReplicaStorage#readToCopy} has found blocks that are damaged or unverified. */
   default boolean isDamaged() {
     return false;
   }
@@ -20,7 +20,7 @@ public interface Content {
     return false;
   }
 
-  /** Whether a {@link LocalCopy.Logged} content has been written, and needs no sync. */
+  /** Whether a {@link ReplicaStorage.Logged} content has been written, and needs no sync. */
   default boolean isDurable() {
     return false;
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class DurableWrite {
 
   /** Snapshots and handovers wait for writes, so a slower sync is left to a flush. */
-  static final long PATIENCE = Duration.ofMillis(50).toNanos();
+  static final long SYNC_TIMEOUT = Duration.ofMillis(50).toNanos();
 
   private final Replica replica;
   private final ReplicaSet set;
@@ -49,8 +49,8 @@ final class DurableWrite {
     this.usesLogs = !isPossible || !replica.store().prepareSync(range);
   }
 
-  LocalCopy.Durability way() {
-    return usesLogs ? LocalCopy.Durability.BY_LOG : LocalCopy.Durability.BY_SYNC;
+  ReplicaStorage.Durability durability() {
+    return usesLogs ? ReplicaStorage.Durability.BY_LOG : ReplicaStorage.Durability.BY_SYNC;
   }
 
   /** Tells whether one replica, which has answered the write, has it in its log. */
@@ -81,7 +81,7 @@ final class DurableWrite {
    */
   void syncHere(Reply then, Runnable onFailure) {
     reply = then;
-    until = replica.now() + PATIENCE;
+    until = replica.now() + SYNC_TIMEOUT;
     if (!isPossible) {
       end(RequestOutcome.DONE);
       return;

@@ -25,10 +25,10 @@ final class FollowedPrimary {
   }
 
   /** The primary takes a replica out of the in-sync set if a write fails there, and shouldn't wait. */
-  void stored(UnfinishedWrites.Received write, LocalCopy.Written result) {
-    if (result != LocalCopy.Written.DONE) {
+  void stored(UnfinishedWrites.Received write, ReplicaStorage.Written result) {
+    if (result != ReplicaStorage.Written.DONE) {
       reads.returnLease();
     }
-    unfinished.stored(write, result == LocalCopy.Written.DONE);
+    unfinished.stored(write, result == ReplicaStorage.Written.DONE);
   }
 }

@@ -136,7 +136,7 @@ final class GrainCopier {
       if (mode == Mode.UNLESS_EQUAL && !member.isClosed()) {
         member.ask(
             new Message.AskHistoryDigest(replica.partition(), member.link, grain),
-            SecondaryLink.PATIENCE_WITH_WRITES,
+            SecondaryLink.WRITE_TIMEOUT,
             this::compare);
       } else {
         read(null);
@@ -166,7 +166,7 @@ final class GrainCopier {
         read(null);
       } else {
         differing.forEach(member.backlog::add);
-        replica.environment().advanced(-differing.size());
+        replica.environment().resyncAdvanced(-differing.size());
         then.ended(Result.EQUAL, null);
       }
     }
@@ -197,24 +197,24 @@ final class GrainCopier {
       } else if (mode == Mode.IF_EMPTY && !content.isEmpty() && content.isLastPart()) {
         // A grain of several parts is sent to its end, since its first part has pinned its layers.
         then.ended(Result.NOT_SENT, null);
-      } else if (mustLookFirst(content)) {
+      } else if (mustInspectFirst(content)) {
         mayRepair = false;
         inspectFrom(content, grain, true, (isWhole, last) -> repairUnless(isWhole));
       } else {
         isSound &= !content.isDamaged();
         member.ask(
             writes.copy(member, grain, content),
-            SecondaryLink.PATIENCE_WITH_WRITES,
+            SecondaryLink.WRITE_TIMEOUT,
             answer -> answered(content, answer));
       }
     }
 
     private boolean knowsOurChecksums() {
-      return replica.environment().sumsKnownTo(List.of(member.server)) == SumKind.COMBINED;
+      return replica.environment().checksumsKnownTo(List.of(member.server)) == SumKind.COMBINED;
     }
 
     /** Damage may also lie in a later part, while an earlier one already changes the layers. */
-    private boolean mustLookFirst(Content first) {
+    private boolean mustInspectFirst(Content first) {
       return mayRepair
           && (first.isDamaged() || (!first.isLastPart() && !member.isNew))
           && member.isCatchingUp();
@@ -223,7 +223,7 @@ final class GrainCopier {
     private void repairUnless(boolean isWhole) {
       if (isWhole) {
         read(null);
-      } else if (writes.isTakingBack(grain)) {
+      } else if (writes.isRollingBack(grain)) {
         // A repair could spread the refused write.
         sendUnlessNeeded(Set.of(member.server));
       } else {
@@ -245,9 +245,9 @@ final class GrainCopier {
       if (answer == Answer.Plain.DONE && !content.isLastPart()) {
         read(content);
       } else if (answer == Answer.Plain.DONE) {
-        LocalCopy store = replica.store();
+        ReplicaStorage store = replica.store();
         if (!member.isCounted) {
-          member.soundGrains.set(
+          member.undamagedGrains.set(
               store.grainAt(grain.offset()), store.grainAt(grain.end() - 1) + 1, isSound);
         }
         then.ended(Result.EQUAL, content);

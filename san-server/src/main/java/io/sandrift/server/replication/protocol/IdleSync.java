@@ -16,22 +16,22 @@ import java.util.function.Consumer;
 public final class IdleSync {
 
   /** A flushed volume is synced and marked clean after this idle time. */
-  private static final long PAUSE_IF_FLUSHED = Duration.ofSeconds(1).toNanos();
+  private static final long IDLE_TIME_IF_FLUSHED = Duration.ofSeconds(1).toNanos();
 
   /**
    * The idle time for a volume with unflushed writes. It is longer, since that sync is expensive.
    */
-  private static final long PAUSE = Duration.ofSeconds(10).toNanos();
+  private static final long IDLE_TIME = Duration.ofSeconds(10).toNanos();
 
   /** The volume on this server's disk. */
   public interface Disk {
-    /** See {@link LocalCopy#sync}. */
+    /** See {@link ReplicaStorage#sync}. */
     void sync(Consumer<Boolean> then);
 
     boolean isClean();
 
     /**
-     * Marks the volume clean. The next {@link LocalCopy#write} durably removes the mark before it
+     * Marks the volume clean. The next {@link ReplicaStorage#write} durably removes the mark before it
      * begins.
      */
     void setClean();
@@ -46,7 +46,7 @@ public final class IdleSync {
 
   private long lastActivity;
   private long idleSince;
-  private boolean isHastened;
+  private boolean isExpedited;
   private boolean isSyncing;
 
   /**
@@ -63,8 +63,8 @@ public final class IdleSync {
   }
 
   /** Syncs at the next tick without a write in flight, as the volume is about to be closed. */
-  public void hasten() {
-    isHastened = true;
+  public void expedite() {
+    isExpedited = true;
   }
 
   void add(Replica replica) {
@@ -86,9 +86,9 @@ public final class IdleSync {
       lastActivity = activity;
       idleSince = now;
     }
-    boolean isDue = isHastened || now - idleSince >= pause();
+    boolean isDue = isExpedited || now - idleSince >= pause();
     if (isDue && !isWriting()) {
-      isHastened = false;
+      isExpedited = false;
       isSyncing = true;
       idleSince = now;
       if (rules.has(SafetyRule.COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN)) {
@@ -110,8 +110,8 @@ public final class IdleSync {
 
   private long pause() {
     return replicas.stream().allMatch(replica -> replica.copy().isFlushed())
-        ? PAUSE_IF_FLUSHED
-        : PAUSE;
+        ? IDLE_TIME_IF_FLUSHED
+        : IDLE_TIME;
   }
 
   /** Grows with each write that begins. */

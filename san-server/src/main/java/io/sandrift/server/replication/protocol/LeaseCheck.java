@@ -31,8 +31,8 @@ final class LeaseCheck {
    * Returns until when the leases allow answers, if the members stay the same; {@code now} if they
    * allow none.
    */
-  long sureUntil(long now) {
-    long left = Leases.SERVE;
+  long validUntil(long now) {
+    long left = Leases.LEASE_DURATION;
     for (SecondaryLink member : members) {
       if (member.isCounted) {
         LeaseTerm lease = member.usableLease();
@@ -65,14 +65,14 @@ final class LeaseCheck {
   /**
    * @param answer runs when the request may be answered, perhaps before this returns
    */
-  void whenSure(Runnable answer) {
-    whenSure(needNextRenewal(), answer);
+  void whenConfirmed(Runnable answer) {
+    whenConfirmed(needNextRenewal(), answer);
   }
 
   /**
-   * Like {@link #whenSure(Runnable)}, for a request that has called {@link #askFromNow} earlier.
+   * Like {@link #whenConfirmed(Runnable)}, for a request that has called {@link #askFromNow} earlier.
    */
-  void whenSure(long renewal, Runnable answer) {
+  void whenConfirmed(long renewal, Runnable answer) {
     if (isSure(renewal)) {
       answer.run();
     } else {

@@ -41,7 +41,7 @@ final class LeaseContacts {
 
   /** Whether its last lease would still hold, but for pauses here and a lack of processor time. */
   boolean hasJustGranted(ServerRun secondary) {
-    return isWithin(grants, secondary, Leases.SERVE);
+    return isWithin(grants, secondary, Leases.LEASE_DURATION);
   }
 
   /**
@@ -51,7 +51,7 @@ final class LeaseContacts {
    * @param delay how much longer this replica lets others go first
    */
   boolean hasJustAsked(ServerRun primary, long delay) {
-    return isWithin(requests, primary, Leases.PROMISE + delay) && !hasRestarted(primary);
+    return isWithin(requests, primary, Leases.PROMISE_DURATION + delay) && !hasRestarted(primary);
   }
 
   /** Whether another process of the server has answered since this one last asked. */

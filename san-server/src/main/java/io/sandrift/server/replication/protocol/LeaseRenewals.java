@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 final class LeaseRenewals {
 
   /** If fewer servers share replicas with this one, others are asked too, for {@link #delays}. */
-  private static final int LEAST_ASKED = 4;
+  private static final int MIN_PEERS_ASKED = 4;
 
   private final ServerId self;
   private final ReplicaEnvironment environment;
@@ -41,11 +41,11 @@ final class LeaseRenewals {
   private final Map<ServerId, Set<Replica>> due = new HashMap<>();
 
   /** The last answer of each server that the awake replicas are yet to get. */
-  private final Map<ServerId, Consumer<Replica>> untold = new HashMap<>();
+  private final Map<ServerId, Consumer<Replica>> undelivered = new HashMap<>();
 
   private long next = 1;
   private long renewAt;
-  private volatile boolean isWell = true;
+  private volatile boolean isHealthy = true;
 
   /**
    * @param replicas all replicas of this server; maintained by the caller
@@ -80,22 +80,22 @@ final class LeaseRenewals {
     return contacts;
   }
 
-  boolean isWell() {
-    return isWell;
+  boolean isHealthy() {
+    return isHealthy;
   }
 
   /**
-   * @param isWell false while the store hangs; no leases are requested then
+   * @param isHealthy false while the store hangs; no leases are requested then
    */
-  void tick(boolean isWell) {
-    this.isWell = isWell;
+  void tick(boolean isHealthy) {
+    this.isHealthy = isHealthy;
     long now = environment.now();
-    if (isWell && now - renewAt >= 0) {
-      renewAt = now + Leases.RENEW;
+    if (isHealthy && now - renewAt >= 0) {
+      renewAt = now + Leases.RENEWAL_INTERVAL;
       Set<ServerId> shared = new TreeSet<>(sharing.keySet());
       Set<ServerId> running = new TreeSet<>(environment.runningServers());
       running.remove(self);
-      int lacking = shared.isEmpty() ? 0 : LEAST_ASKED;
+      int lacking = shared.isEmpty() ? 0 : MIN_PEERS_ASKED;
       lacking -= (int) running.stream().filter(shared::contains).count();
       for (ServerId server : running) {
         if (lacking > 0 && shared.add(server)) {
@@ -128,9 +128,9 @@ final class LeaseRenewals {
    * Requests leases from new peers at once, since a short resync ends before the next periodic
    * renewal.
    */
-  void meet(PartitionEntry entry) {
+  void requestFromNewPeers(PartitionEntry entry) {
     for (ServerId server : entry.replicas()) {
-      if (isWell && !server.equals(self) && asked.add(server)) {
+      if (isHealthy && !server.equals(self) && asked.add(server)) {
         renew(server, tell -> tellAwake(server, tell), false);
       }
     }
@@ -155,7 +155,7 @@ final class LeaseRenewals {
    *     their link.
    */
   private void renew(ServerId server, Consumer<Consumer<Replica>> concerned, boolean isPeriodic) {
-    if (!isWell) {
+    if (!isHealthy) {
       return;
     }
     long number = next++;
@@ -183,16 +183,16 @@ final class LeaseRenewals {
 
   /** The answers that arrive during other loops share one pass. */
   private void tellAwake(ServerId server, Consumer<Replica> tell) {
-    boolean isPassDue = !untold.isEmpty();
-    untold.put(server, tell);
+    boolean isPassDue = !undelivered.isEmpty();
+    undelivered.put(server, tell);
     if (!isPassDue) {
       ticks.afterLoops(this::passAnswersOn);
     }
   }
 
   private void passAnswersOn() {
-    Map<ServerId, Consumer<Replica>> answers = Map.copyOf(untold);
-    untold.clear();
+    Map<ServerId, Consumer<Replica>> answers = Map.copyOf(undelivered);
+    undelivered.clear();
     ticks.forEachAwake(
         replica -> {
           for (ServerId server : replica.entry().replicas()) {

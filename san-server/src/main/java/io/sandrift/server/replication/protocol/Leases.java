@@ -22,9 +22,9 @@ import java.util.function.BinaryOperator;
  */
 final class Leases {
 
-  static final long SERVE = Duration.ofSeconds(1).toNanos();
-  static final long PROMISE = Duration.ofMillis(1500).toNanos();
-  static final long RENEW = Duration.ofMillis(250).toNanos();
+  static final long LEASE_DURATION = Duration.ofSeconds(1).toNanos();
+  static final long PROMISE_DURATION = Duration.ofMillis(1500).toNanos();
+  static final long RENEWAL_INTERVAL = Duration.ofMillis(250).toNanos();
 
   private final long process;
   private final SafetyRule.Book rules;
@@ -59,10 +59,10 @@ final class Leases {
     ask.heard().forEach(toTell::remove);
     // An expired promise is kept for a while: replicas later in the takeover order count their
     // delay from its end.
-    promised.values().removeIf(term -> !term.holds(now - PROMISE));
+    promised.values().removeIf(term -> !term.holds(now - PROMISE_DURATION));
     promised
         .computeIfAbsent(new ServerRun(primary, ask.process()), by -> new LeaseTerm(now))
-        .extend(now + PROMISE);
+        .extend(now + PROMISE_DURATION);
     boolean tells = rules.has(SafetyRule.LEASES_NAME_WHAT_WAS_LEFT);
     return new Answer.Granted(process, tells ? new LinkedHashMap<>(toTell) : Map.of());
   }
@@ -75,7 +75,7 @@ final class Leases {
    */
   void granted(ServerId secondary, Answer.Granted answer, long renewal, long askedAt) {
     LeaseTerm lease = from(new ServerRun(secondary, answer.process()), askedAt);
-    lease.extend(askedAt + SERVE);
+    lease.extend(askedAt + LEASE_DURATION);
     lease.renewedBy(renewal);
     heard.put(secondary, answer.left());
   }

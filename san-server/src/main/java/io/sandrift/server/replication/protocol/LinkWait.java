@@ -66,7 +66,7 @@ final class LinkWait {
    * @param delay how much longer this replica lets others go first
    */
   boolean isWithinStretchedPromise(long delay, int stretch) {
-    long extra = (Leases.PROMISE + delay) * stretch - Leases.PROMISE;
+    long extra = (Leases.PROMISE_DURATION + delay) * stretch - Leases.PROMISE_DURATION;
     return promiseEndsAt + extra - environment.runningTime() > 0;
   }
 }

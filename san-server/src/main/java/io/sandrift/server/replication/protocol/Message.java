@@ -98,10 +98,10 @@ public sealed interface Message {
   /** The sender has found damage in its replica, and asks the primary to repair the range. */
   record AskRepair(PartitionId partition, Range range, long view) implements OfPartition {}
 
-  /** Asks for the receiver's {@link LocalCopy#digestHistory}. The primary has locked the grain. */
+  /** Asks for the receiver's {@link ReplicaStorage#digestHistory}. The primary has locked the grain. */
   record AskHistoryDigest(PartitionId partition, LinkId link, Range grain) implements OfPartition {}
 
-  /** Asks for the receiver's {@link LocalCopy#digestViews}. The primary has locked the range. */
+  /** Asks for the receiver's {@link ReplicaStorage#digestViews}. The primary has locked the range. */
   record AskViewDigest(
       PartitionId partition,
       LinkId link,

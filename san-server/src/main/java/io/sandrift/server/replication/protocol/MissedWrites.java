@@ -66,12 +66,12 @@ final class MissedWrites {
     ChangedBlocks blocks = missed.get(server);
     boolean hasMissedNothing = blocks != null && !blocks.mayContain(offset);
     boolean isUnmarkedInSet =
-        vouches(
+        provesUnchanged(
                 replica.copy().record(),
                 replica.store().isMarked(replica.store().grainAt(offset)),
                 record)
             || members.stream()
-                .anyMatch(member -> vouches(member.record(), member.isMarked(), record));
+                .anyMatch(member -> provesUnchanged(member.record(), member.isMarked(), record));
     if (!said.isMarked() && (hasMissedNothing || isUnmarkedInSet)) {
       return Recency.SAME;
     }
@@ -82,7 +82,7 @@ final class MissedWrites {
   }
 
   /** Whether a member's marks show that it hasn't changed a grain since it equalled the other's. */
-  private static boolean vouches(ReplicaRecord member, boolean isMarked, ReplicaRecord other) {
+  private static boolean provesUnchanged(ReplicaRecord member, boolean isMarked, ReplicaRecord other) {
     return !isMarked && other.isCoveredBy(member.cleared()) && member.isCoveredBy(other.cleared());
   }
 }

@@ -15,13 +15,13 @@ import java.util.Set;
 final class PeerDelays {
 
   /** An answer that takes longer is late. */
-  private static final long PROMPT = Duration.ofMillis(300).toNanos();
+  private static final long MAX_PROMPT_DELAY = Duration.ofMillis(300).toNanos();
 
   /** A server is late after so many late answers in a row. One pause here delays only one. */
   private static final int LATE_ANSWERS = 3;
 
   /** A server stays late for so long, since a slow link is fast whenever its queue is empty. */
-  private static final long MEMORY = Duration.ofSeconds(5).toNanos();
+  private static final long LATE_PERIOD = Duration.ofSeconds(5).toNanos();
 
   private static final class Peer {
     int lateInARow;
@@ -42,7 +42,7 @@ final class PeerDelays {
   PeerDelays(ReplicaEnvironment environment, SafetyRule.Book rules) {
     this.environment = environment;
     this.rules = rules;
-    this.promptAt = environment.now() - MEMORY;
+    this.promptAt = environment.now() - LATE_PERIOD;
   }
 
   /** Names the running servers that are asked. */
@@ -69,22 +69,22 @@ final class PeerDelays {
     }
     peer.refuses = !(answer instanceof Answer.Granted);
     int stretch = environment.stretch(server);
-    peer.heardUntil = now + 2 * Leases.RENEW * stretch;
-    if (now - askedAt <= PROMPT * stretch || StretchLevels.isStarved(stretch)) {
+    peer.heardUntil = now + 2 * Leases.RENEWAL_INTERVAL * stretch;
+    if (now - askedAt <= MAX_PROMPT_DELAY * stretch || StretchLevels.isStarved(stretch)) {
       peer.lateInARow = 0;
       promptAt = askedAt - promptAt > 0 ? askedAt : promptAt;
     } else if (isPeriodic && ++peer.lateInARow >= LATE_ANSWERS) {
-      peer.lateUntil = now + MEMORY;
+      peer.lateUntil = now + LATE_PERIOD;
     }
   }
 
   /** Whether this server's link is slow: most of the others answer, but late. */
-  boolean isMostLate() {
+  boolean areMostPeersLate() {
     return canTell() && 2 * peers.keySet().stream().filter(this::isLate).count() > peers.size();
   }
 
   /** Whether this server may be cut off: nothing that it has asked since got a prompt answer. */
-  boolean hearsNobodySince(long time) {
+  boolean hasNoPromptAnswerSince(long time) {
     return canTell() && promptAt - time < 0;
   }
 
@@ -107,7 +107,7 @@ final class PeerDelays {
   }
 
   /** Whether a server has just granted a renewal. */
-  boolean isHeard(ServerId server) {
+  boolean isResponsive(ServerId server) {
     Peer peer = peers.get(server);
     return peer != null
         && !peer.refuses

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class PrimaryRole {
 
   /** Requests in flight beyond this number are answered with BUSY. */
-  static final int MAX_UNDER_WAY = 4096;
+  static final int MAX_IN_FLIGHT = 4096;
 
   /** Computes the data that COMPARE AND WRITE or an OR write stores, from the existing data. */
   public interface Change {
@@ -63,7 +63,7 @@ public final class PrimaryRole {
     private void end(RequestOutcome outcome) {
       if (requests.remove(this)) {
         reply.end(outcome);
-        becomeQuiet();
+        finishHandOverIfIdle();
       }
     }
   }
@@ -78,9 +78,9 @@ public final class PrimaryRole {
   private final ReplicaResync resyncing;
   private final LeaseCheck leaseCheck;
   private final ResyncMarkClearer clearing;
-  private final OldCopies oldCopies;
+  private final StaleReplicaReader oldCopies;
   private final MissedWrites missed;
-  private final DropCheck dropCheck;
+  private final ReplicaRemovalCheck dropCheck;
   private List<Runnable> flushes = new ArrayList<>();
 
   /** The last epoch at which a server was added to the in-sync set. */
@@ -90,7 +90,7 @@ public final class PrimaryRole {
   private @Nullable ServerId successor;
 
   /** Until when the leases allow reads to be answered. Reading threads access it. */
-  private volatile long sureUntil;
+  private volatile long leaseValidUntil;
 
   /**
    * @param settled the other in-sync members, each with the ranges in which it may differ
@@ -102,15 +102,15 @@ public final class PrimaryRole {
     this.missed = missed;
     this.since = replica.entry().epoch();
     this.grownAt = since;
-    this.sureUntil = replica.now();
+    this.leaseValidUntil = replica.now();
     this.membership = new ReplicaSet(replica, this);
     this.writes = new ReplicatedWrites(replica, membership.members(), this::lost);
     this.copier = new GrainCopier(replica, this, ranges, writes);
     this.resyncing = new ReplicaResync(replica, this, ranges, writes, copier, isResumed);
     this.leaseCheck = new LeaseCheck(replica, membership.members());
     this.clearing = new ResyncMarkClearer(replica, this, membership, writes);
-    this.oldCopies = new OldCopies(replica);
-    this.dropCheck = new DropCheck(replica, this, ranges, copier);
+    this.oldCopies = new StaleReplicaReader(replica);
+    this.dropCheck = new ReplicaRemovalCheck(replica, this, ranges, copier);
     settled.forEach(
         (server, unfinished) -> resyncing.begin(membership.open(server, true), unfinished));
   }
@@ -132,17 +132,17 @@ public final class PrimaryRole {
         && writes.size() == 0
         && successor == null
         && !membership.isChanging()
-        && !clearing.isUnderWay()
+        && !clearing.isInProgress()
         && !dropCheck.isReading()
-        && membership.members().stream().allMatch(PrimaryRole::isAtRest);
+        && membership.members().stream().allMatch(PrimaryRole::isMemberIdle);
   }
 
-  private static boolean isAtRest(SecondaryLink member) {
+  private static boolean isMemberIdle(SecondaryLink member) {
     if (member.isCounted) {
       return !member.isLost && member.step == SecondaryLink.Step.COMPLETE;
     }
     return member.step == SecondaryLink.Step.OPENING
-        || (member.backlog.isStanding() && member.backlog.underWay() == 0);
+        || (member.backlog.isStalled() && member.backlog.inFlight() == 0);
   }
 
   /** See {@link Replica#waitsForNothingUntil}. */
@@ -150,14 +150,14 @@ public final class PrimaryRole {
     return requests.isEmpty()
         && writes.size() == 0
         && successor == null
-        && clearing.restsUntil(time)
+        && clearing.isIdleUntil(time)
         && !oldCopies.isAsking()
-        && membership.isAtRest();
+        && membership.isSteady();
   }
 
   void clearMarks() {
     replica.wake();
-    clearing.hasten();
+    clearing.expedite();
   }
 
   ReplicaSet membership() {
@@ -177,7 +177,7 @@ public final class PrimaryRole {
    * #confirm}. On any thread.
    */
   public boolean mayAnswer() {
-    return sureUntil - replica.now() > 0 || !replica.rules().has(SafetyRule.READS_NEED_THE_LEASE);
+    return leaseValidUntil - replica.now() > 0 || !replica.rules().has(SafetyRule.READS_NEED_THE_LEASE);
   }
 
   /** Replies DONE once data read from the local replica during this term may be answered. */
@@ -189,7 +189,7 @@ public final class PrimaryRole {
     Request request = admit(since, reply);
     if (request != null) {
       publishLease(); // Renewals skip a sleeping replica.
-      leaseCheck.whenSure(() -> request.end(RequestOutcome.DONE));
+      leaseCheck.whenConfirmed(() -> request.end(RequestOutcome.DONE));
     }
   }
 
@@ -197,7 +197,7 @@ public final class PrimaryRole {
    * Tells a secondary that it has every acknowledged write. It knows itself that it hasn't taken
    * over, so a confirmation is needed only if there are other members.
    */
-  void vouchFor(ServerId reader, Message.AskReadLease ask, Consumer<Answer> reply) {
+  void answerReadLeaseRequest(ServerId reader, Message.AskReadLease ask, Consumer<Answer> reply) {
     Reply answer =
         outcome ->
             reply.accept(
@@ -223,8 +223,8 @@ public final class PrimaryRole {
     if (ask.wantsLease() && replica.hasLeases() && membership.mayGiveReadLeases()) {
       nanos =
           replica.rules().has(SafetyRule.READ_LEASES_END_WITH_THE_PRIMARYS)
-              ? leaseCheck.sureUntil(now) - now
-              : Leases.SERVE;
+              ? leaseCheck.validUntil(now) - now
+              : Leases.LEASE_DURATION;
       replica.host().readPromises().promise(replica.partition(), reader, member.link, now, nanos);
     }
     return new Answer.ReadLease(nanos, writes.finished());
@@ -274,7 +274,7 @@ public final class PrimaryRole {
   /** Makes the running resyncs copy a range again, since a repair replaces the primary's version of it. */
   void copyAgain(Range range) {
     membership.closeResyncing(
-        member -> member.step == SecondaryLink.Step.OPENING || resyncing.takeBack(member, range));
+        member -> member.step == SecondaryLink.Step.OPENING || resyncing.rollBack(member, range));
   }
 
   /** See {@link RangeComparison}. */
@@ -300,7 +300,7 @@ public final class PrimaryRole {
   /** Updates the deadline that {@link #mayAnswer} checks, from the current members and leases. */
   void publishLease() {
     long now = replica.now();
-    sureUntil = isOver ? now : leaseCheck.sureUntil(now);
+    leaseValidUntil = isOver ? now : leaseCheck.validUntil(now);
   }
 
   /** Whether a request would be admitted now. */
@@ -386,7 +386,7 @@ public final class PrimaryRole {
           boolean isDone = id != null && replica.ids().contains(id);
           if (isDone || !replica.ids().reachesBackTo(first)) {
             ranges.release(hold);
-            leaseCheck.whenSure(
+            leaseCheck.whenConfirmed(
                 () -> request.end(isDone ? RequestOutcome.DONE : RequestOutcome.UNKNOWN));
             return;
           }
@@ -419,7 +419,7 @@ public final class PrimaryRole {
     Content content = there == null || isOver ? null : change.of(there);
     if (content != null) {
       Content expected = change.expected();
-      if (id != null && expected != null && new Refusal(request, hold).refuses(false)) {
+      if (id != null && expected != null && new NoSpacePolicy(request, hold).refuses(false)) {
         // A write with an id can't be rolled back if a replica is full. So rewrite the existing
         // data first: that write may be refused, and it allocates the space.
         write(request, hold, expected, null, () -> write(request, hold, content, id));
@@ -432,7 +432,7 @@ public final class PrimaryRole {
     if (there == null) {
       fail(request, RequestOutcome.FAILED);
     } else {
-      leaseCheck.whenSure(() -> request.end(RequestOutcome.MISCOMPARE));
+      leaseCheck.whenConfirmed(() -> request.end(RequestOutcome.MISCOMPARE));
     }
   }
 
@@ -466,7 +466,7 @@ public final class PrimaryRole {
     if (isOver) {
       return;
     }
-    Refusal refusal = new Refusal(request, hold);
+    NoSpacePolicy refusal = new NoSpacePolicy(request, hold);
     // A member records the id as executed, so a write with an id can't be rolled back.
     writes.write(
         hold.range,
@@ -476,17 +476,17 @@ public final class PrimaryRole {
         request.syncs,
         written -> {
           missed.add(hold.range);
-          if (refusal.isTakenBack) {
+          if (refusal.isRolledBack) {
             request.end(RequestOutcome.NO_SPACE);
-          } else if (written == LocalCopy.Written.DONE) {
+          } else if (written == ReplicaStorage.Written.DONE) {
             onWritten.run();
           } else {
             // This comes first: the next write would tell the members that this one has finished.
             stepDown();
             ranges.release(hold);
-            boolean canTakeBack = written == LocalCopy.Written.FULL && id == null;
+            boolean canRollBack = written == ReplicaStorage.Written.FULL && id == null;
             membership.closeResyncing(
-                member -> canTakeBack && resyncing.takeBack(member, hold.range));
+                member -> canRollBack && resyncing.rollBack(member, hold.range));
             request.end(outcome(written));
           }
         });
@@ -496,12 +496,12 @@ public final class PrimaryRole {
    * Refuses a write that lacks space if too few replicas would remain without the full one, or if
    * only the primary would remain and it is full too.
    */
-  private final class Refusal implements ReplicatedWrites.WhenFull {
+  private final class NoSpacePolicy implements ReplicatedWrites.WhenFull {
     private final Request request;
     private final RangeLocks.Hold hold;
-    private boolean isTakenBack;
+    private boolean isRolledBack;
 
-    Refusal(Request request, RangeLocks.Hold hold) {
+    NoSpacePolicy(Request request, RangeLocks.Hold hold) {
       this.request = request;
       this.hold = hold;
     }
@@ -518,11 +518,11 @@ public final class PrimaryRole {
     }
 
     @Override
-    public void takeBack(List<SecondaryLink> members, Runnable then) {
-      isTakenBack = true;
+    public void rollBack(List<SecondaryLink> members, Runnable then) {
+      isRolledBack = true;
       missed.add(hold.range);
       ranges.release(hold);
-      membership.closeResyncing(member -> resyncing.takeBack(member, hold.range));
+      membership.closeResyncing(member -> resyncing.rollBack(member, hold.range));
       Map<SecondaryLink, List<Range>> grains = new LinkedHashMap<>();
       if (replica.rules().has(SafetyRule.REFUSED_WRITES_ARE_TAKEN_BACK)) {
         members.forEach(member -> grains.put(member, copier.grainsOf(hold.range)));
@@ -531,7 +531,7 @@ public final class PrimaryRole {
     }
   }
 
-  private static RequestOutcome outcome(LocalCopy.Written written) {
+  private static RequestOutcome outcome(ReplicaStorage.Written written) {
     return switch (written) {
       case DONE -> RequestOutcome.DONE;
       case FULL -> RequestOutcome.NO_SPACE;
@@ -546,7 +546,7 @@ public final class PrimaryRole {
    */
   private void acknowledge(Request request, RequestOutcome outcome) {
     if (replica.hasLeases()) {
-      leaseCheck.whenSure(() -> request.end(outcome));
+      leaseCheck.whenConfirmed(() -> request.end(outcome));
     } else {
       request.end(outcome);
     }
@@ -584,7 +584,7 @@ public final class PrimaryRole {
     if (!isDone) {
       fail(request, RequestOutcome.FAILED);
     } else if (replica.rules().has(SafetyRule.FLUSHES_ARE_CONFIRMED)) {
-      leaseCheck.whenSure(renewal, () -> request.end(RequestOutcome.DONE));
+      leaseCheck.whenConfirmed(renewal, () -> request.end(RequestOutcome.DONE));
     } else {
       request.end(RequestOutcome.DONE);
     }
@@ -595,7 +595,7 @@ public final class PrimaryRole {
       reply.end(RequestOutcome.MOVED);
       return null;
     }
-    if (requests.size() >= MAX_UNDER_WAY) {
+    if (requests.size() >= MAX_IN_FLIGHT) {
       reply.end(RequestOutcome.BUSY);
       return null;
     }
@@ -625,7 +625,7 @@ public final class PrimaryRole {
     if (next != null) {
       release(next, false);
     } else if (membership.members().stream().anyMatch(member -> member.isCounted)) {
-      replica.leadNoMore("its own copy has failed");
+      replica.stopLeading("its own copy has failed");
     }
   }
 
@@ -642,7 +642,7 @@ public final class PrimaryRole {
   boolean handOver() {
     successor = next();
     replica.wake();
-    becomeQuiet();
+    finishHandOverIfIdle();
     return successor != null || isOver;
   }
 
@@ -666,12 +666,12 @@ public final class PrimaryRole {
     if (mayLead(to)) {
       successor = to;
       replica.wake();
-      becomeQuiet();
+      finishHandOverIfIdle();
     }
   }
 
   /**
-   * Changes which servers hold the partition, unless the entry has changed since that epoch. A call that removes a replica must be repeated until the {@link DropCheck} has passed.
+   * Changes which servers hold the partition, unless the entry has changed since that epoch. A call that removes a replica must be repeated until the {@link ReplicaRemovalCheck} has passed.
    */
   public void place(long epoch, List<ServerId> servers) {
     if (epoch == replica.entry().epoch() && successor == null && dropCheck.allows(servers)) {
@@ -695,7 +695,7 @@ public final class PrimaryRole {
     for (SecondaryLink member : membership.members()) {
       if (!member.isCounted
           && member.step != SecondaryLink.Step.OPENING
-          && !member.backlog.isStanding()) {
+          && !member.backlog.isStalled()) {
         grains.put(member.server, member.backlog.size());
       }
     }
@@ -705,14 +705,14 @@ public final class PrimaryRole {
   /** How many grains each replica lacks whose resync has stalled. */
   public Map<ServerId, Integer> grainsWithoutSpace() {
     return membership.members().stream()
-        .filter(member -> member.backlog.isStanding())
+        .filter(member -> member.backlog.isStalled())
         .collect(Collectors.toMap(member -> member.server, member -> member.backlog.size()));
   }
 
   /** The servers whose resyncs have stalled for lack of space. */
   public Set<ServerId> withoutSpace() {
     return membership.members().stream()
-        .filter(member -> member.backlog.isStanding())
+        .filter(member -> member.backlog.isStalled())
         .map(member -> member.server)
         .collect(Collectors.toUnmodifiableSet());
   }
@@ -748,7 +748,7 @@ public final class PrimaryRole {
    * take long and are repeated at the successor. It does wait for a change of the entry, which
    * would make the successor's compare-and-set fail.
    */
-  private void becomeQuiet() {
+  private void finishHandOverIfIdle() {
     if (successor != null
         && !isOver
         && mayLead(successor)
@@ -765,7 +765,7 @@ public final class PrimaryRole {
     if (isWhole) {
       replica.handsOver(entry.inSync().stream().filter(this::mayLead).toList());
     }
-    replica.leadNoMore("gives the lead to " + next);
+    replica.stopLeading("gives the lead to " + next);
     boolean hasReaders = replica.host().hasReadersBesides(next, replica.partition(), entry);
     if (hasReaders) {
       replica.awaitSuccessor();
@@ -793,7 +793,7 @@ public final class PrimaryRole {
     if (successor == null) {
       oldCopies.tick(now);
     } else {
-      oldCopies.giveUp(); // hosts wait until the handover has finished
+      oldCopies.abandonRequests(); // hosts wait until the handover has finished
     }
     resyncing.tick();
     clearing.tick(now);
@@ -803,7 +803,7 @@ public final class PrimaryRole {
       }
     }
     changed();
-    becomeQuiet();
+    finishHandOverIfIdle();
   }
 
   void resync(SecondaryLink member) {
@@ -859,7 +859,7 @@ public final class PrimaryRole {
     publishLease();
     membership.closeAll();
     writes.end();
-    oldCopies.giveUp();
+    oldCopies.abandonRequests();
     ranges.releaseAll();
     for (Request request : new ArrayList<>(requests)) {
       request.end(RequestOutcome.MOVED);

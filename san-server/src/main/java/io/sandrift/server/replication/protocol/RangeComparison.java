@@ -58,7 +58,7 @@ final class RangeComparison {
                 ranges.release(hold);
                 judge();
               };
-          if (writes.isTakingBack(range)) {
+          if (writes.isRollingBack(range)) {
             end.run();
           } else {
             gather(end);
@@ -74,13 +74,13 @@ final class RangeComparison {
     if (areAllWhole()) {
       List<Long> views = replica.store().views();
       SumKind sums =
-          replica.environment().sumsKnownTo(members.stream().map(member -> member.server).toList());
+          replica.environment().checksumsKnownTo(members.stream().map(member -> member.server).toList());
       for (SecondaryLink member : members) {
         Runnable answered = left.add();
         member.ask(
             new Message.AskViewDigest(
                 replica.partition(), member.link, range, views, readsData, sums),
-            SecondaryLink.PATIENCE_WITH_WRITES,
+            SecondaryLink.WRITE_TIMEOUT,
             answer -> {
               if (answer instanceof Answer.Digested found) {
                 digests.put(member.server, found.digest());

@@ -20,7 +20,7 @@ final class RangeRepair {
   private final Replica replica;
   private final PrimaryRole primaryRole;
   private final ReplicatedWrites writes;
-  private final OldCopies oldCopies;
+  private final StaleReplicaReader oldCopies;
   private final Range range;
   private final Set<ServerId> unread = new HashSet<>();
   private RequestOutcome outcome = RequestOutcome.DONE;
@@ -36,7 +36,7 @@ final class RangeRepair {
       Replica replica,
       PrimaryRole primaryRole,
       ReplicatedWrites writes,
-      OldCopies oldCopies,
+      StaleReplicaReader oldCopies,
       Range range) {
     this.replica = replica;
     this.primaryRole = primaryRole;
@@ -98,7 +98,7 @@ final class RangeRepair {
     }
     Range part =
         new Range(offset, Math.min(range.end() - offset, STEP_BYTES - offset % STEP_BYTES));
-    look(part, view, false, then);
+    salvagePart(part, view, false, then);
   }
 
   /** Repairs a snapshot's blocks in its own view, since that is the same in all replicas. */
@@ -113,7 +113,7 @@ final class RangeRepair {
         });
   }
 
-  private void look(Range part, long view, boolean hasTriedSnapshots, Runnable then) {
+  private void salvagePart(Range part, long view, boolean hasTriedSnapshots, Runnable then) {
     replica
         .store()
         .salvage(
@@ -126,17 +126,17 @@ final class RangeRepair {
                 unread.add(replica.self());
                 then.run();
               } else if (!own.hasSharedFlaw() || hasTriedSnapshots) {
-                new Gathering(part, view, own, then).askMembers();
+                new SectorSearch(part, view, own, then).askMembers();
               } else if (skipsSharedFlaws) {
                 step(part.end(), view, then);
               } else {
-                repairSnapshots(part, () -> look(part, view, true, then));
+                repairSnapshots(part, () -> salvagePart(part, view, true, then));
               }
             });
   }
 
   /** The search for the lost sectors of one part: first at the in-sync replicas, then at the others. */
-  private final class Gathering {
+  private final class SectorSearch {
     private final Range part;
     private final long view;
     private final int flawedHere;
@@ -144,35 +144,35 @@ final class RangeRepair {
     private final Iterator<SecondaryLink> members =
         List.copyOf(primaryRole.membership().members()).iterator();
     private final Iterator<ServerId> replicas = replica.entry().replicas().iterator();
-    private final Set<ServerId> untold = new HashSet<>(replica.entry().replicas());
+    private final Set<ServerId> unanswered = new HashSet<>(replica.entry().replicas());
     private final List<Answer.Salvaged> ofMembers = new ArrayList<>();
     private SalvagedRange soFar;
-    private boolean haveMembersTold = true;
+    private boolean haveMembersAnswered = true;
 
     /** Whether an out-of-sync replica has supplied its version of an unverified block. */
     private boolean hasOtherVersion;
 
-    Gathering(Range part, long view, SalvagedRange own, Runnable then) {
+    SectorSearch(Range part, long view, SalvagedRange own, Runnable then) {
       this.part = part;
       this.view = view;
       this.flawedHere = own.flawedSectors();
       this.then = then;
       this.soFar = own;
-      untold.remove(replica.self());
+      unanswered.remove(replica.self());
     }
 
-    private boolean goesOn() {
+    private boolean needsMoreSectors() {
       return !soFar.isWhole() && !primaryRole.isOver();
     }
 
     void askMembers() {
-      while (goesOn() && members.hasNext()) {
+      while (needsMoreSectors() && members.hasNext()) {
         SecondaryLink member = members.next();
         if (member.step == SecondaryLink.Step.COMPLETE && !member.isLost && !member.isClosed()) {
           ask(member, answer -> memberAnswered(member.server, answer));
           return;
         }
-        haveMembersTold &= !member.isCounted;
+        haveMembersAnswered &= !member.isCounted;
       }
       askOldCopies();
     }
@@ -181,18 +181,18 @@ final class RangeRepair {
       if (answer instanceof Answer.Salvaged other) {
         soFar = soFar.with(other.salvage());
         ofMembers.add(other);
-        untold.remove(server);
+        unanswered.remove(server);
       } else {
-        haveMembersTold = false;
+        haveMembersAnswered = false;
       }
       askMembers();
     }
 
     private void askOldCopies() {
       // A silent member would keep its own version of an unverified block.
-      while (goesOn() && (haveMembersTold || soFar.doubtedSectors() == 0) && replicas.hasNext()) {
+      while (needsMoreSectors() && (haveMembersAnswered || soFar.unverifiedSectors() == 0) && replicas.hasNext()) {
         ServerId server = replicas.next();
-        if (untold.contains(server)
+        if (unanswered.contains(server)
             && !replica.entry().inSync().contains(server)
             && !replica.environment().hasLeft(server)) {
           askOldCopy(server, answer -> oldCopyAnswered(server, answer));
@@ -215,13 +215,13 @@ final class RangeRepair {
     private void ask(SecondaryLink member, Consumer<Answer> reply) {
       member.ask(
           new Message.AskSalvage(replica.partition(), member.link, part, view),
-          SecondaryLink.PATIENCE_WITH_WRITES,
+          SecondaryLink.WRITE_TIMEOUT,
           reply);
     }
 
     private void oldCopyAnswered(ServerId server, Answer answer) {
       if (answer instanceof Answer.Salvaged old) {
-        int doubted = soFar.doubtedSectors();
+        int doubted = soFar.unverifiedSectors();
         soFar =
             soFar.withOutdated(
                 old.salvage(),
@@ -229,8 +229,8 @@ final class RangeRepair {
                     primaryRole
                         .missedWrites()
                         .recency(server, old, part.offset() + offset, ofMembers));
-        hasOtherVersion |= soFar.doubtedSectors() < doubted;
-        untold.remove(server);
+        hasOtherVersion |= soFar.unverifiedSectors() < doubted;
+        unanswered.remove(server);
       }
       askOldCopies();
     }
@@ -241,13 +241,13 @@ final class RangeRepair {
         then.run();
         return;
       }
-      if (haveMembersTold && (sendsAll || untold.stream().noneMatch(this::isCatchingUp))) {
-        soFar = soFar.believed();
+      if (haveMembersAnswered && (sendsAll || unanswered.stream().noneMatch(this::isCatchingUp))) {
+        soFar = soFar.acceptUnverified();
       }
       if (!soFar.isWhole()) {
-        unread.addAll(untold);
+        unread.addAll(unanswered);
         if (outcome != RequestOutcome.FAILED) {
-          outcome = haveMembersTold ? RequestOutcome.FAILED : RequestOutcome.BUSY;
+          outcome = haveMembersAnswered ? RequestOutcome.FAILED : RequestOutcome.BUSY;
         }
       }
       boolean isBetter = soFar.flawedSectors() < flawedHere;

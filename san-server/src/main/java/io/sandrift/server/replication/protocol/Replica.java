@@ -52,21 +52,21 @@ public final class Replica {
    * How long a newly opened replica allows for the other members to open the volume, or for a
    * takeover.
    */
-  private static final long STARTING = Duration.ofSeconds(5).toNanos();
+  private static final long STARTUP_GRACE = Duration.ofSeconds(5).toNanos();
 
-  private static final long OFFER_AGAIN = Duration.ofMillis(400).toNanos();
+  private static final long OFFER_INTERVAL = Duration.ofMillis(400).toNanos();
 
   private final long openedAt;
   private final PartitionId partition;
-  private final ReplicaHost host;
-  private final LocalCopy store;
-  private final TrackedCopy copy;
+  private final SharedReplicaState host;
+  private final ReplicaStorage store;
+  private final TrackedStorage copy;
   private final SecondaryRole secondary;
-  private final Candidacy candidacy;
+  private final PrimaryEligibility candidacy;
   private final LinkWait linkWait;
 
   /** Null unless the entry was blank when this replica was opened. */
-  private final @Nullable BlankCopy blankCopy;
+  private final @Nullable BlankReplicaRecorder blankCopy;
 
   private final RequestIds ids = new RequestIds();
   private volatile PartitionEntry entry;
@@ -103,15 +103,15 @@ public final class Replica {
   /**
    * @param entry as read after this process has started
    */
-  Replica(PartitionId partition, ReplicaHost host, LocalCopy store, PartitionEntry entry) {
+  Replica(PartitionId partition, SharedReplicaState host, ReplicaStorage store, PartitionEntry entry) {
     this.partition = partition;
     this.host = host;
     this.store = store;
     this.entry = entry;
-    this.copy = new TrackedCopy(store, host.rules());
+    this.copy = new TrackedStorage(store, host.rules());
     this.secondary = new SecondaryRole(this, copy);
-    this.candidacy = new Candidacy(this, host);
-    this.blankCopy = entry.isBlank() ? new BlankCopy(this) : null;
+    this.candidacy = new PrimaryEligibility(this, host);
+    this.blankCopy = entry.isBlank() ? new BlankReplicaRecorder(this) : null;
     this.linkWait = new LinkWait(host.environment());
     this.openedAt = now();
     promiseUntil(now());
@@ -122,7 +122,7 @@ public final class Replica {
       promise();
     }
     if (!rules().has(SafetyRule.A_RESTART_IS_A_TAKEOVER)) {
-      goOn();
+      continueAtOldEpoch();
     }
   }
 
@@ -130,7 +130,7 @@ public final class Replica {
    * Lets a restarted primary continue at its old epoch. Only a simulation without the safety rule
    * does this.
    */
-  private void goOn() {
+  private void continueAtOldEpoch() {
     if (entry.primary().equals(self()) && candidacy.mayLead(now())) {
       Map<ServerId, List<Range>> others = new HashMap<>();
       entry.inSync().forEach(server -> others.put(server, List.of()));
@@ -143,9 +143,9 @@ public final class Replica {
   /** Called several times a second, unless the replica sleeps; see {@link TickSchedule}. */
   public void tick() {
     long now = now();
-    String flaw = isOutOfService || rules() != SafetyRule.Book.ALL ? null : flaw();
-    if (flaw != null) {
-      goOutOfService(flaw);
+    String brokenInvariant = isOutOfService || rules() != SafetyRule.Book.ALL ? null : brokenInvariant();
+    if (brokenInvariant != null) {
+      goOutOfService(brokenInvariant);
     } else if (isOutOfService) {
       offerLead(now);
     } else if (primaryRole != null) {
@@ -154,7 +154,7 @@ public final class Replica {
       takeover.tick(now);
     } else if (blankCopy != null && entry.isBlank()) {
       leadFirst(blankCopy, now);
-    } else if (isAwaitingLink() && renewals().delays().isHeard(entry.primary())) {
+    } else if (isAwaitingLink() && renewals().delays().isResponsive(entry.primary())) {
       promise(); // Taking over would drop a primary that is only slow to begin.
     } else if (!hasPromised(now - headStartOfOthers())
         && !hasJustHeardPrimary()
@@ -164,13 +164,13 @@ public final class Replica {
       if (leftEqual.isEmpty()
           && StretchLevels.isLagging(stretch())
           && mayResume()
-          && !renewals().delays().isMostLate()) {
+          && !renewals().delays().areMostPeersLate()) {
         resume(); // A plain takeover would drop members that are only late.
       } else if (leftEqual.isEmpty() || !isSureMember()) {
         takeOver(
             "the primary is silent", unfinished -> new Takeover(this, unfinished, null, false));
       } else {
-        takeOver("nobody has taken the lead", unfinished -> Takeover.back(this, leftEqual));
+        takeOver("nobody has taken the lead", unfinished -> Takeover.afterFailedHandOver(this, leftEqual));
       }
     }
   }
@@ -239,7 +239,7 @@ public final class Replica {
   }
 
   /** Checks the invariants that cost little. Returns the first that is broken, or null. */
-  private @Nullable String flaw() {
+  private @Nullable String brokenInvariant() {
     if ((role == Role.LEADING) != (primaryRole != null)
         || (role == Role.TAKING_OVER) != (takeover != null)
         || (role == Role.FOLLOWING) != (secondary.following() != null)) {
@@ -249,15 +249,15 @@ public final class Replica {
       return null;
     }
     return entry.primary().equals(self())
-        ? primaryRole.membership().flaw()
+        ? primaryRole.membership().brokenInvariant()
         : "it leads, but the entry names " + entry.primary();
   }
 
-  private void goOutOfService(String flaw) {
+  private void goOutOfService(String brokenInvariant) {
     isOutOfService = true;
     wake();
     endRoles("is out of service");
-    environment().wentOutOfService(partition, flaw + "; the entry is " + entry);
+    environment().wentOutOfService(partition, brokenInvariant + "; the entry is " + entry);
   }
 
   /**
@@ -276,7 +276,7 @@ public final class Replica {
    */
   void offerLeadTo(ServerId member, long now, Consumer<Answer> then) {
     if (now - offerAt >= 0) {
-      offerAt = now + OFFER_AGAIN;
+      offerAt = now + OFFER_INTERVAL;
       host.release(partition, entry, member, then);
     }
   }
@@ -286,7 +286,7 @@ public final class Replica {
    * compare-and-set succeeds, there was no primary before, so no lease exists. The other members
    * give it a head start.
    */
-  private void leadFirst(BlankCopy blank, long now) {
+  private void leadFirst(BlankReplicaRecorder blank, long now) {
     if (!blank.isRecorded()) {
       blank.record();
       blank.tick(now);
@@ -303,7 +303,7 @@ public final class Replica {
    * that tried at once would refuse each other, and one would drop out of the set.
    */
   private long headStartOfOthers() {
-    return Math.max(0, entry.inSync().indexOf(self()) - 1) * Takeover.SETTLING;
+    return Math.max(0, entry.inSync().indexOf(self()) - 1) * Takeover.SETTLE_TIMEOUT;
   }
 
   /** After a pause of this server the promise has expired, but the primary may be well. */
@@ -364,7 +364,7 @@ public final class Replica {
       if (newer.primary().equals(self())) {
         primaryRole.adopt(before, newer);
       } else {
-        leadNoMore(newer.primary() + " leads");
+        stopLeading(newer.primary() + " leads");
       }
     } else if (takeover != null) {
       if (takeover.hasWritten(newer)) {
@@ -421,7 +421,7 @@ public final class Replica {
 
   /** Stops leading without a change of the set, so that the secondaries can be closed. */
   public void pause() {
-    leadNoMore("pauses");
+    stopLeading("pauses");
   }
 
   public CloseReadiness readiness() {
@@ -458,7 +458,7 @@ public final class Replica {
             ? primaryRole.membership().members().stream()
                 .allMatch(member -> !member.isCounted || member.step == SecondaryLink.Step.COMPLETE)
             : following != null && following.isWhole;
-    return !isLinked && isSureMember() && now() - openedAt < STARTING * stretch();
+    return !isLinked && isSureMember() && now() - openedAt < STARTUP_GRACE * stretch();
   }
 
   /** Starts clearing the resync marks of all replicas now, if this server leads. */
@@ -523,7 +523,7 @@ public final class Replica {
   }
 
   /** Another replica leads, or is about to. */
-  void leadNoMore(String reason) {
+  void stopLeading(String reason) {
     PrimaryRole old = primaryRole;
     if (old != null) {
       primaryRole = null;
@@ -557,7 +557,7 @@ public final class Replica {
 
   private void endRoles(String reason) {
     takeover = null;
-    leadNoMore(reason);
+    stopLeading(reason);
     leave(reason);
     if (role != Role.OUT) {
       become(Role.OUT, reason);
@@ -603,7 +603,7 @@ public final class Replica {
 
   /** Promises not to take over, for as long as a lease may last. */
   void promise() {
-    promiseUntil(now() + Leases.PROMISE);
+    promiseUntil(now() + Leases.PROMISE_DURATION);
   }
 
   private void promiseUntil(long time) {
@@ -613,7 +613,7 @@ public final class Replica {
 
   /** Leaves time to a successor that may have to wait for read leases before it takes over. */
   void awaitSuccessor() {
-    promiseUntil(now() + 2 * Leases.PROMISE);
+    promiseUntil(now() + 2 * Leases.PROMISE_DURATION);
   }
 
   /** Returns false if the diagram lacks the transition. */
@@ -632,7 +632,7 @@ public final class Replica {
   void handle(ServerId from, Message.OfPartition message, Consumer<Answer> reply) {
     wake();
     if (primaryRole != null && message instanceof Message.AskReadLease ask) {
-      primaryRole.vouchFor(from, ask, reply);
+      primaryRole.answerReadLeaseRequest(from, ask, reply);
     } else if (primaryRole != null && message instanceof Message.AskComparison ask) {
       primaryRole.compare(ask.range(), false, ask.keepsPrimary(), reply);
     } else if (primaryRole != null && message instanceof Message.AskRepair ask) {
@@ -656,7 +656,7 @@ public final class Replica {
     return following != null
             && following.isWhole
             && epoch == entry.epoch()
-            && renewals().isWell()
+            && renewals().isHealthy()
             && store.isCacheTrusted()
         ? following.reads.begin(range)
         : null;
@@ -756,11 +756,11 @@ public final class Replica {
     return entry;
   }
 
-  TrackedCopy copy() {
+  TrackedStorage copy() {
     return copy;
   }
 
-  LocalCopy store() {
+  ReplicaStorage store() {
     return store;
   }
 
@@ -784,7 +784,7 @@ public final class Replica {
     return host.leases();
   }
 
-  ReplicaHost host() {
+  SharedReplicaState host() {
     return host;
   }
 

@@ -70,7 +70,7 @@ public interface ReplicaEnvironment {
   }
 
   /** The checksums by which these servers and this one can compare their copies. */
-  default SumKind sumsKnownTo(List<ServerId> servers) {
+  default SumKind checksumsKnownTo(List<ServerId> servers) {
     return SumKind.COMBINED;
   }
 
@@ -120,7 +120,7 @@ public interface ReplicaEnvironment {
 
   /**
    * Raises this server's counter, so that any earlier copy of its disk is recognised as old; see
-   * {@link Freshness}.
+   * {@link RestoreDetection}.
    *
    * @param then gets false if that failed
    */
@@ -135,7 +135,7 @@ public interface ReplicaEnvironment {
    * @param inSync how many in-sync replicas the partition has; partitions with the fewest go first
    * @param copy copies the grains, and then calls its argument once, with the content sent or null
    */
-  void inTurn(
+  void scheduleCopy(
       PartitionId partition,
       ServerId to,
       int inSync,
@@ -143,7 +143,7 @@ public interface ReplicaEnvironment {
       Consumer<Consumer<@Nullable Content>> copy);
 
   /** Reports that a resync has finished this many more grains, whether or not it sent them. */
-  default void advanced(int grains) {}
+  default void resyncAdvanced(int grains) {}
 
   /** Reports that a replica's role has changed. */
   void changed(PartitionId partition, Replica.Role role, long epoch, String reason);

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaResync {
 
   /** The maximum number of copies in flight to one member. */
-  static final int AT_ONCE = 8;
+  static final int MAX_IN_FLIGHT = 8;
 
   /** The timeout for a resyncing replica to complete its earlier writes, and for its final sync. */
-  static final long PATIENCE = Duration.ofSeconds(10).toNanos();
+  static final long TIMEOUT = Duration.ofSeconds(10).toNanos();
 
   /** The timeout for a member that must open the volume before it answers. */
-  private static final long PATIENCE_WITH_RESUMING = Duration.ofSeconds(3).toNanos();
+  private static final long RESUME_TIMEOUT = Duration.ofSeconds(3).toNanos();
 
   private final Replica replica;
   private final PrimaryRole primaryRole;
@@ -48,7 +48,7 @@ final class ReplicaResync {
 
     boolean isJoining = !member.isCounted;
     long askedAt = now();
-    long patienceWithMembers = isResumed ? PATIENCE_WITH_RESUMING : SecondaryLink.PATIENCE;
+    long memberTimeout = isResumed ? RESUME_TIMEOUT : SecondaryLink.TIMEOUT;
     member.ask(
         new Message.Open(
             replica.partition(),
@@ -57,7 +57,7 @@ final class ReplicaResync {
             replica.entry(),
             replica.copy().record().cleared(),
             replica.ids().known()),
-        member.isCounted ? patienceWithMembers : PATIENCE,
+        member.isCounted ? memberTimeout : TIMEOUT,
         answer -> {
           if (isJoining) {
             replica.host().joins().ended(member.server, replica, answer, now() - askedAt);
@@ -93,7 +93,7 @@ final class ReplicaResync {
     } else {
       fillBacklog(member, opened);
     }
-    goOn(member);
+    proceed(member);
   }
 
   private void fillBacklog(SecondaryLink member, Answer.Opened opened) {
@@ -115,7 +115,7 @@ final class ReplicaResync {
     }
     member.ask(
         new Message.Skip(replica.partition(), member.link, skipped),
-        PATIENCE,
+        TIMEOUT,
         answer -> {
           if (!member.isClosed()) {
             GrainSet surplus =
@@ -124,13 +124,13 @@ final class ReplicaResync {
                 replica.rules().has(SafetyRule.RESYNCS_FREE_WHAT_THE_PRIMARY_LACKS)
                     ? surplus
                     : new GrainSet());
-            goOn(member);
+            proceed(member);
           }
         });
   }
 
   private GrainSet differing(Answer.Opened opened) {
-    LocalCopy copy = replica.store();
+    ReplicaStorage copy = replica.store();
     GrainSet grains = copy.marks();
     if (replica.rules().has(SafetyRule.MARKS_OF_BOTH_SIDES_COUNT)) {
       grains.addAll(opened.marks());
@@ -148,14 +148,14 @@ final class ReplicaResync {
   /** Retries stalled resyncs. */
   void tick() {
     for (SecondaryLink member : List.copyOf(primaryRole.membership().members())) {
-      if (member.backlog.isStanding()) {
-        goOn(member);
+      if (member.backlog.isStalled()) {
+        proceed(member);
       }
     }
   }
 
-  private void goOn(SecondaryLink member) {
-    while (member.backlog.underWay() < AT_ONCE && !member.isClosed() && !member.isLost) {
+  private void proceed(SecondaryLink member) {
+    while (member.backlog.inFlight() < MAX_IN_FLIGHT && !member.isClosed() && !member.isLost) {
       ResyncBacklog.Next next = member.backlog.next(now(), longestRun(member));
       if (next == null) {
         break;
@@ -166,7 +166,7 @@ final class ReplicaResync {
       } else {
         replica
             .environment()
-            .inTurn(
+            .scheduleCopy(
                 replica.partition(),
                 member.server,
                 replica.entry().inSync().size(),
@@ -203,12 +203,12 @@ final class ReplicaResync {
    *
    * @return false if the resync is past its copying step
    */
-  boolean takeBack(SecondaryLink member, Range written) {
+  boolean rollBack(SecondaryLink member, Range written) {
     if (member.step != SecondaryLink.Step.COPYING) {
       return false;
     }
     for (Range grain : copier.grainsOf(written)) {
-      copy(member, member.backlog.outOfTurn(grain), sent -> {});
+      copy(member, member.backlog.aheadOfQueue(grain), sent -> {});
     }
     return true;
   }
@@ -222,10 +222,10 @@ final class ReplicaResync {
         (result, sent) -> {
           ended.accept(sent);
           if (result == GrainCopier.Result.EQUAL && !member.isCounted) {
-            replica.environment().advanced(next.count());
+            replica.environment().resyncAdvanced(next.count());
           }
           member.backlog.ended(next, result, now());
-          goOn(member);
+          proceed(member);
         });
   }
 
@@ -240,11 +240,11 @@ final class ReplicaResync {
     member.ask(
         new Message.Clear(
             replica.partition(), member.link, Message.Clear.Step.SYNC, replica.entry().epoch()),
-        SecondaryLink.PATIENCE_WITH_SYNCS,
+        SecondaryLink.SYNC_TIMEOUT,
         answer -> {
           if (answer == Answer.Plain.DONE) {
             member.isSynced = true;
-            goOn(member);
+            proceed(member);
           } else {
             primaryRole.lost(member);
           }
@@ -257,7 +257,7 @@ final class ReplicaResync {
     member.ask(
         new Message.Complete(
             replica.partition(), member.link, replica.entry(), replica.ids().known()),
-        member.isCounted ? SecondaryLink.PATIENCE_WITH_SYNCS : PATIENCE,
+        member.isCounted ? SecondaryLink.SYNC_TIMEOUT : TIMEOUT,
         answer -> {
           if (answer == Answer.Plain.DONE) {
             member.step = SecondaryLink.Step.COMPLETE;

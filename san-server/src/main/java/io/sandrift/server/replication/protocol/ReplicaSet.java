@@ -26,24 +26,24 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaSet {
 
   /** The pause between two attempts to change the entry. */
-  private static final long PAUSE = Duration.ofMillis(100).toNanos();
+  private static final long RETRY_INTERVAL = Duration.ofMillis(100).toNanos();
 
   /** The pause between closing a link and opening the next to the same server. */
-  private static final long REST = Duration.ofMillis(500).toNanos();
+  private static final long REOPEN_DELAY = Duration.ofMillis(500).toNanos();
 
   /** The pause before the next link if the member's store was full, or has failed. */
-  private static final long REST_AFTER_FAILURE = Duration.ofSeconds(5).toNanos();
+  private static final long REOPEN_DELAY_AFTER_FAILURE = Duration.ofSeconds(5).toNanos();
 
   /** A member counts as lost once its lease has been expired for this long. */
   private static final long GRACE = Duration.ofMillis(250).toNanos();
 
   /** A primary that gets no prompt answer from anybody for so long hands over. */
-  private static final long DOUBT = Duration.ofSeconds(1).toNanos();
+  private static final long ISOLATION_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
   private final Replica replica;
   private final PrimaryRole primaryRole;
   private final Map<ServerId, SecondaryLink> members = new TreeMap<>();
-  private final Map<ServerId, Long> restUntil = new HashMap<>();
+  private final Map<ServerId, Long> reopenAt = new HashMap<>();
   private long links;
   private boolean isChanging;
   private long changeFrom;
@@ -52,7 +52,7 @@ final class ReplicaSet {
   private long changeWantedAt = -1;
 
   /** Since when a silent member is to be removed; 0 if none is. */
-  private long doubtSince;
+  private long suspectSince;
 
   /** The requested entry with a new placement. It is ignored once another change has come first. */
   private @Nullable PartitionEntry placed;
@@ -102,9 +102,9 @@ final class ReplicaSet {
   }
 
   /** Whether all replicas are in sync, no change is pending, and no request to a secondary is unanswered. */
-  boolean isAtRest() {
+  boolean isSteady() {
     for (SecondaryLink member : members.values()) {
-      if (member.isAsked() || member.lease == null || member.withoutLeaseSince != 0) {
+      if (member.awaitsAnswer() || member.lease == null || member.withoutLeaseSince != 0) {
         return false;
       }
     }
@@ -162,7 +162,7 @@ final class ReplicaSet {
         && !member.isLost
         && member.process != process) {
       lost(member);
-    } else if (doubtSince != 0) {
+    } else if (suspectSince != 0) {
       change();
     }
   }
@@ -188,7 +188,7 @@ final class ReplicaSet {
     change();
   }
 
-  /** Opens links to the replicas that are out of sync, as far as {@link JoinAdmission} allows. */
+  /** Opens links to the replicas that are out of sync, as far as {@link ResyncStartLimiter} allows. */
   void beginResyncs() {
     long now = replica.now();
     for (ServerId server : replica.entry().replicas()) {
@@ -196,7 +196,7 @@ final class ReplicaSet {
           && !primaryRole.isOver()
           && !members.containsKey(server)
           && !replica.entry().inSync().contains(server)
-          && now - restUntil.getOrDefault(server, now) >= 0
+          && now - reopenAt.getOrDefault(server, now) >= 0
           && !isExcludedAsSlow(server)
           && replica.host().joins().mayBegin(server, replica)) {
         primaryRole.resync(open(server, false));
@@ -251,7 +251,7 @@ final class ReplicaSet {
       return;
     }
     changeWantedAt = replica.entry().epoch();
-    if (isOwnLinkInDoubt() || removesAReader(to)) {
+    if (isOwnLinkSuspect() || removesAReader(to)) {
       return;
     }
     isChanging = true;
@@ -264,7 +264,7 @@ final class ReplicaSet {
             to,
             now -> {
               isChanging = false;
-              changeFrom = replica.now() + PAUSE;
+              changeFrom = replica.now() + RETRY_INTERVAL;
               now.ifPresent(replica::learn);
             });
   }
@@ -273,7 +273,7 @@ final class ReplicaSet {
    * A silent member is removed only once another server has answered promptly. If most answer late,
    * or none does, this server hands the primary role over instead, and so falls out of sync itself.
    */
-  private boolean isOwnLinkInDoubt() {
+  private boolean isOwnLinkSuspect() {
     PeerDelays delays = replica.renewals().delays();
     ServerId silent =
         members.values().stream()
@@ -285,13 +285,13 @@ final class ReplicaSet {
     if (silent == null) {
       return false;
     }
-    if (doubtSince == 0 && delays.hearsNobodySince(replica.now())) {
-      doubtSince = replica.now();
+    if (suspectSince == 0 && delays.hasNoPromptAnswerSince(replica.now())) {
+      suspectSince = replica.now();
       delays.watched().forEach(server -> replica.renewals().renewSoon(server, replica));
     }
-    boolean hearsNobody = delays.hearsNobodySince(doubtSince);
-    if (delays.isMostLate()
-        || (hearsNobody && replica.now() - doubtSince > DOUBT * delays.stretch())) {
+    boolean hearsNobody = delays.hasNoPromptAnswerSince(suspectSince);
+    if (delays.areMostPeersLate()
+        || (hearsNobody && replica.now() - suspectSince > ISOLATION_TIMEOUT * delays.stretch())) {
       primaryRole.stepDownFor(silent);
       return true;
     }
@@ -341,7 +341,7 @@ final class ReplicaSet {
 
   /** ZooKeeper has a newer entry, which this server has made. */
   void adopt(PartitionEntry entry) {
-    doubtSince = 0;
+    suspectSince = 0;
     List<SecondaryLink> out = new ArrayList<>();
     for (SecondaryLink member : members.values()) {
       if (entry.inSync().contains(member.server)) {
@@ -362,7 +362,7 @@ final class ReplicaSet {
   }
 
   /** Returns what is wrong with the links, or null. */
-  @Nullable String flaw() {
+  @Nullable String brokenInvariant() {
     PartitionEntry entry = replica.entry();
     int linked = 1;
     for (SecondaryLink member : members.values()) {
@@ -383,9 +383,9 @@ final class ReplicaSet {
    * Restarts the resyncs of out-of-sync replicas, because this server's replica lacks data that
    * they have.
    */
-  void closeResyncing(Predicate<SecondaryLink> mayGoOn) {
+  void closeResyncing(Predicate<SecondaryLink> mayProceed) {
     for (SecondaryLink member : new ArrayList<>(members.values())) {
-      if (!member.isCounted && !mayGoOn.test(member)) {
+      if (!member.isCounted && !mayProceed.test(member)) {
         close(member);
       }
     }
@@ -394,7 +394,7 @@ final class ReplicaSet {
   private void close(SecondaryLink member) {
     members.remove(member.server, member);
     member.isCounted = false;
-    restUntil.put(member.server, replica.now() + (member.hasFailed ? REST_AFTER_FAILURE : REST));
+    reopenAt.put(member.server, replica.now() + (member.hasFailed ? REOPEN_DELAY_AFTER_FAILURE : REOPEN_DELAY));
     member.close();
     primaryRole.closed(member);
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replicas {
 
-  private final ReplicaHost host;
+  private final SharedReplicaState host;
   private final Map<PartitionId, Replica> replicas = new HashMap<>();
   private final Map<Replica, IdleSync> syncOf = new HashMap<>();
 
@@ -69,15 +69,15 @@ public final class Replicas {
     PeerDelays delays = new PeerDelays(environment, rules);
     LeaseRenewals renewals = new LeaseRenewals(self, environment, leases, delays, replicas, ticks);
     this.host =
-        new ReplicaHost(
+        new SharedReplicaState(
             self,
             process,
             environment,
             leases,
             renewals,
-            new ReadPromises(),
+            new GrantedReadLeases(),
             ticks,
-            new JoinAdmission(environment),
+            new ResyncStartLimiter(environment),
             hasLeases,
             clearEvery.toNanos(),
             environment.now(),
@@ -91,7 +91,7 @@ public final class Replicas {
    * @param entry as read after this process has started
    * @param sync shared by the partitions that one sync makes durable
    */
-  public Replica add(PartitionId partition, LocalCopy copy, PartitionEntry entry, IdleSync sync) {
+  public Replica add(PartitionId partition, ReplicaStorage copy, PartitionEntry entry, IdleSync sync) {
     Replica replica = new Replica(partition, host, copy, entry);
     replicas.put(partition, replica);
     sync.add(replica);
@@ -150,12 +150,12 @@ public final class Replicas {
   /**
    * Runs the periodic work, or its first slice; see {@link TickSchedule}.
    *
-   * @param isWell whether this server's store answers reads and writes within a second. If not, the
+   * @param isHealthy whether this server's store answers reads and writes within a second. If not, the
    *     server neither requests nor grants leases, and the others continue without it.
    */
-  public void tick(boolean isWell) {
-    host.renewals().tick(isWell);
-    if (isWell) {
+  public void tick(boolean isHealthy) {
+    host.renewals().tick(isHealthy);
+    if (isHealthy) {
       host.ticks().round(this::visit, this::tickSyncs);
       host.readPromises().dropExpired(host.environment().now());
     }
@@ -166,7 +166,7 @@ public final class Replicas {
     if (sync == null || !replica.equals(replicas.get(replica.partition()))) {
       return false;
     }
-    if (host.renewals().isWell()) {
+    if (host.renewals().isHealthy()) {
       replica.tick();
     }
     if (sync.isDirty()) {
@@ -182,7 +182,7 @@ public final class Replicas {
             sync -> {
               if (!sync.isDirty()) {
                 dirty.remove(sync);
-              } else if (host.renewals().isWell()) {
+              } else if (host.renewals().isHealthy()) {
                 sync.tick(host.environment().now(), host.rules());
               }
             });
@@ -197,9 +197,9 @@ public final class Replicas {
     host.release(partition, entry, member, answer -> {});
   }
 
-  /** See {@link LeaseRenewals#meet}. */
-  public void meet(PartitionEntry entry) {
-    host.renewals().meet(entry);
+  /** See {@link LeaseRenewals#requestFromNewPeers}. */
+  public void requestFromNewPeers(PartitionEntry entry) {
+    host.renewals().requestFromNewPeers(entry);
   }
 
   private Answer grant(ServerId primary, Message.AskLease ask) {
@@ -210,7 +210,7 @@ public final class Replicas {
   /** Handles a message from another server. */
   public void handle(ServerId from, Message message, Consumer<Answer> reply) {
     if (message instanceof Message.AskLease ask) {
-      reply.accept(host.renewals().isWell() ? grant(from, ask) : Answer.Plain.FAILED);
+      reply.accept(host.renewals().isHealthy() ? grant(from, ask) : Answer.Plain.FAILED);
     } else if (message instanceof Message.ReturnReadLease returned) {
       host.readPromises().returned(returned.partition(), from, returned.link());
       reply.accept(Answer.Plain.DONE);

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.server.replication.protocol.LocalCopy.Durability;
+import io.sandrift.server.replication.protocol.ReplicaStorage.Durability;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +27,7 @@ final class ReplicatedWrites {
           }
 
           @Override
-          public void takeBack(List<SecondaryLink> members, Runnable then) {
+          public void rollBack(List<SecondaryLink> members, Runnable then) {
             then.run();
           }
         };
@@ -40,12 +40,12 @@ final class ReplicatedWrites {
     boolean refuses(boolean isFullHere);
 
     /** Rolls back a refused write at these members, by copying its range from the primary. */
-    void takeBack(List<SecondaryLink> members, Runnable then);
+    void rollBack(List<SecondaryLink> members, Runnable then);
   }
 
-  private final class UnderWay {
+  private final class InFlightWrite {
     private final Message.Write write;
-    private final Consumer<LocalCopy.Written> then;
+    private final Consumer<ReplicaStorage.Written> then;
     private final WhenFull whenFull;
     private final List<SecondaryLink> awaited = new ArrayList<>(2);
 
@@ -54,22 +54,22 @@ final class ReplicatedWrites {
 
     private final Durability durability;
 
-    /** What {@link LocalCopy#prepare} has returned, until it is written or abandoned. */
+    /** What {@link ReplicaStorage#prepare} has returned, until it is written or abandoned. */
     private @Nullable Content prepared;
 
     private boolean isHere;
     private boolean isRefused;
-    private boolean isTakingBack;
-    private boolean isTakenBack;
-    private LocalCopy.@Nullable Written written;
+    private boolean isRollingBack;
+    private boolean isRolledBack;
+    private ReplicaStorage.@Nullable Written written;
 
-    private UnderWay(
+    private InFlightWrite(
         Message.Write write,
         WhenFull whenFull,
         @Nullable DurableWrite durable,
-        Consumer<LocalCopy.Written> then) {
+        Consumer<ReplicaStorage.Written> then) {
       this.durable = durable;
-      this.durability = durable == null ? Durability.BY_LATER_FLUSH : durable.way();
+      this.durability = durable == null ? Durability.BY_LATER_FLUSH : durable.durability();
       this.write = write;
       this.whenFull = whenFull;
       this.then = then;
@@ -78,14 +78,14 @@ final class ReplicatedWrites {
     private void sendTo(SecondaryLink member) {
       member.ask(
           over(member),
-          SecondaryLink.PATIENCE_WITH_WRITES,
+          SecondaryLink.WRITE_TIMEOUT,
           answer -> {
             noteLogged(answer == Answer.Plain.DURABLE);
             if (answer == Answer.Plain.DONE
                 || answer == Answer.Plain.DURABLE
-                || (answer == Answer.Plain.FULL && bearsFull(member))) {
+                || (answer == Answer.Plain.FULL && keepsLinkWhenFull(member))) {
               awaited.remove(member);
-              goOn();
+              proceed();
             } else if (!member.isClosed()) {
               lost.accept(member);
             }
@@ -93,7 +93,7 @@ final class ReplicatedWrites {
     }
 
     /** Returns whether a member that had no space for the write keeps its link. */
-    private boolean bearsFull(SecondaryLink member) {
+    private boolean keepsLinkWhenFull(SecondaryLink member) {
       if (member.isCatchingUp()) {
         member.backlog.foundNoSpace(write.range(), replica.now());
         return true;
@@ -131,24 +131,24 @@ final class ReplicatedWrites {
     private void abandon(SafetyRule rule, Runnable onRevoked) {
       Content unwritten = prepared;
       prepared = null;
-      if (unwritten instanceof LocalCopy.Logged logged && replica.rules().has(rule)) {
+      if (unwritten instanceof ReplicaStorage.Logged logged && replica.rules().has(rule)) {
         replica.copy().abandon(logged, onRevoked);
       } else {
         onRevoked.run();
       }
     }
 
-    private void goOn() {
+    private void proceed() {
       if (awaited.isEmpty() && !isHere && !isRefused) {
         writeHere();
       }
       if (!awaited.isEmpty() || (isHere && written == null)) {
         return;
       }
-      if (isRefused && !isTakenBack) {
-        takeBack();
-      } else if (underWay.remove(this)) {
-        then.accept(isRefused ? LocalCopy.Written.FULL : Objects.requireNonNull(written));
+      if (isRefused && !isRolledBack) {
+        rollBack();
+      } else if (inFlight.remove(this)) {
+        then.accept(isRefused ? ReplicaStorage.Written.FULL : Objects.requireNonNull(written));
       }
     }
 
@@ -156,27 +156,27 @@ final class ReplicatedWrites {
      * Rolls back a refused write. It counts as unfinished meanwhile, so that a takeover would
      * resync its range.
      */
-    private void takeBack() {
-      if (isTakingBack) {
+    private void rollBack() {
+      if (isRollingBack) {
         return;
       }
-      isTakingBack = true;
-      abandon(SafetyRule.REFUSED_RECORDS_ARE_REVOKED, this::takeBackAtMembers);
+      isRollingBack = true;
+      abandon(SafetyRule.REFUSED_RECORDS_ARE_REVOKED, this::rollBackAtMembers);
     }
 
-    private void takeBackAtMembers() {
+    private void rollBackAtMembers() {
       if (isOver) {
         return;
       }
       List<SecondaryLink> counted = members.stream().filter(member -> member.isCounted).toList();
-      whenFull.takeBack(
+      whenFull.rollBack(
           counted,
           () -> {
-            isTakenBack = true;
+            isRolledBack = true;
             counted.stream()
                 .filter(member -> member.isLost && !member.isClosed())
                 .forEach(awaited::add);
-            goOn();
+            proceed();
           });
     }
 
@@ -192,8 +192,8 @@ final class ReplicatedWrites {
               result -> {
                 noteLogged(content.isDurable());
                 written = result;
-                isRefused |= result == LocalCopy.Written.FULL && whenFull.refuses(true);
-                goOn();
+                isRefused |= result == ReplicaStorage.Written.FULL && whenFull.refuses(true);
+                proceed();
               });
     }
   }
@@ -203,7 +203,7 @@ final class ReplicatedWrites {
   private final Consumer<SecondaryLink> lost;
 
   /** Ordered by write number. */
-  private final Queue<UnderWay> underWay = new ArrayDeque<>(2);
+  private final Queue<InFlightWrite> inFlight = new ArrayDeque<>(2);
 
   private long next = 1;
   private boolean isOver;
@@ -225,7 +225,7 @@ final class ReplicatedWrites {
    * @param then gets the result of the local write, once all replicas have answered
    */
   void write(
-      Range range, Content content, @Nullable RequestId id, Consumer<LocalCopy.Written> then) {
+      Range range, Content content, @Nullable RequestId id, Consumer<ReplicaStorage.Written> then) {
     write(range, content, id, WhenFull.DROP_THE_COPY, null, then);
   }
 
@@ -235,18 +235,18 @@ final class ReplicatedWrites {
       @Nullable RequestId id,
       WhenFull whenFull,
       @Nullable DurableWrite durable,
-      Consumer<LocalCopy.Written> then) {
+      Consumer<ReplicaStorage.Written> then) {
     long number = next++;
-    UnderWay write =
-        new UnderWay(
+    InFlightWrite write =
+        new InFlightWrite(
             new Message.Write(replica.partition(), LinkId.NONE, number, number, range, content, id),
             whenFull,
             durable,
             then);
-    underWay.add(write);
+    inFlight.add(write);
     for (SecondaryLink member : members) {
       boolean isOpen = member.step != SecondaryLink.Step.OPENING && !member.isLost;
-      if (member.isCatchingUp() && member.backlog.isStanding() && !content.isEmpty()) {
+      if (member.isCatchingUp() && member.backlog.isStalled() && !content.isEmpty()) {
         if (replica.rules().has(SafetyRule.WRITES_THAT_A_RESYNC_MISSES_ARE_COPIED)) {
           member.backlog.add(range);
         }
@@ -266,11 +266,11 @@ final class ReplicatedWrites {
         write.sendTo(member);
       }
     }
-    write.goOn();
+    write.proceed();
   }
 
   /** Not while a link opens: a resumed primary would take its own mark for a difference. */
-  private static boolean mayPrepare(UnderWay write) {
+  private static boolean mayPrepare(InFlightWrite write) {
     for (SecondaryLink member : write.awaited) {
       if (member.step == SecondaryLink.Step.OPENING) {
         return false;
@@ -287,7 +287,7 @@ final class ReplicatedWrites {
 
   /** Sends the waiting writes to an in-sync member that has just accepted its link. */
   void opened(SecondaryLink member) {
-    for (UnderWay write : new ArrayList<>(underWay)) {
+    for (InFlightWrite write : new ArrayList<>(inFlight)) {
       if (write.awaited.contains(member)) {
         write.sendTo(member);
       }
@@ -297,16 +297,16 @@ final class ReplicatedWrites {
   /** Abandons the writes that still wait for secondaries, since this replica is no longer primary. */
   void end() {
     isOver = true;
-    for (UnderWay write : new ArrayList<>(underWay)) {
+    for (InFlightWrite write : new ArrayList<>(inFlight)) {
       write.abandon(SafetyRule.ABANDONED_RECORDS_ARE_REVOKED, () -> {});
     }
   }
 
   /** Stops waiting for a member whose link is closed. */
   void closed(SecondaryLink member) {
-    for (UnderWay write : new ArrayList<>(underWay)) {
+    for (InFlightWrite write : new ArrayList<>(inFlight)) {
       if (write.awaited.remove(member)) {
-        write.goOn();
+        write.proceed();
       }
     }
   }
@@ -315,13 +315,13 @@ final class ReplicatedWrites {
    * Whether a refused write in the range is being rolled back. Replicas may differ there, although
    * it isn't locked.
    */
-  boolean isTakingBack(Range range) {
-    return underWay.stream().anyMatch(each -> each.isRefused && each.write.range().overlaps(range));
+  boolean isRollingBack(Range range) {
+    return inFlight.stream().anyMatch(each -> each.isRefused && each.write.range().overlaps(range));
   }
 
   /** All writes with smaller numbers have ended. */
   long finished() {
-    return underWay.isEmpty() ? next : underWay.element().write.number();
+    return inFlight.isEmpty() ? next : inFlight.element().write.number();
   }
 
   /** The number that the next write gets. */
@@ -330,6 +330,6 @@ final class ReplicatedWrites {
   }
 
   int size() {
-    return underWay.size();
+    return inFlight.size();
   }
 }

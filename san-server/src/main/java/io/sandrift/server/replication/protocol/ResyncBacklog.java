@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The grains that a resyncing replica still lacks, and the order in which they are copied. Grains
  * that free space go first. If the replica runs out of space, the resync stalls ({@link
- * #isStanding}): it keeps its backlog, and retries one grain periodically.
+ * #isStalled}): it keeps its backlog, and retries one grain periodically.
  */
 final class ResyncBacklog {
   /** The interval between two retries of a stalled resync. */
-  static final long RETRY = Duration.ofSeconds(2).toNanos();
+  static final long RETRY_INTERVAL = Duration.ofSeconds(2).toNanos();
 
   /**
    * The next grain, or run of grains, to copy.
@@ -19,7 +19,7 @@ final class ResyncBacklog {
    */
   record Next(Range grain, GrainCopier.Mode mode, int count) {}
 
-  private final LocalCopy source;
+  private final ReplicaStorage source;
   private final GrainSet grains = new GrainSet();
 
   /** Grains that may be empty at the source, and haven't been tried yet. */
@@ -30,13 +30,13 @@ final class ResyncBacklog {
 
   private boolean awaitsSurplus;
   private int nextToCopy;
-  private int underWay;
-  private int grainsUnderWay;
+  private int inFlight;
+  private int grainsInFlight;
   private boolean mayHoldTrimmedData;
-  private boolean isStanding;
+  private boolean isStalled;
   private long retryAt;
 
-  ResyncBacklog(LocalCopy source) {
+  ResyncBacklog(ReplicaStorage source) {
     this.source = source;
   }
 
@@ -79,12 +79,12 @@ final class ResyncBacklog {
         return next;
       }
     }
-    if (grains.isEmpty() || (isStanding && (underWay > 0 || now - retryAt < 0))) {
+    if (grains.isEmpty() || (isStalled && (inFlight > 0 || now - retryAt < 0))) {
       return null;
     }
     int grain = grains.next(nextToCopy);
     grain = grain >= 0 ? grain : grains.next(0);
-    int count = isStanding ? 1 : Math.min(most, grains.endOfRun(grain) - grain);
+    int count = isStalled ? 1 : Math.min(most, grains.endOfRun(grain) - grain);
     int firstEqual = mayBeEqual.next(grain);
     if (firstEqual >= 0) {
       count =
@@ -101,8 +101,8 @@ final class ResyncBacklog {
   }
 
   /** Starts a grain ahead of the queue. It counts as in flight until {@link #ended}. */
-  Next outOfTurn(Range grain) {
-    underWay++;
+  Next aheadOfQueue(Range grain) {
+    inFlight++;
     return new Next(grain, GrainCopier.Mode.ALWAYS, 0);
   }
 
@@ -110,8 +110,8 @@ final class ResyncBacklog {
     Range range = source.run(first, most);
     int before = grains.size();
     grains.remove(source.grainAt(range.offset()), endOf(range));
-    underWay++;
-    grainsUnderWay += before - grains.size();
+    inFlight++;
+    grainsInFlight += before - grains.size();
     return new Next(range, mode, before - grains.size());
   }
 
@@ -120,22 +120,22 @@ final class ResyncBacklog {
   }
 
   void ended(Next next, GrainCopier.Result result, long now) {
-    underWay--;
-    grainsUnderWay -= next.count();
+    inFlight--;
+    grainsInFlight -= next.count();
     if (result == GrainCopier.Result.NO_SPACE) {
       foundNoSpace(next.grain(), now);
     } else if (result != GrainCopier.Result.EQUAL) {
       add(next.grain());
     } else if (isEmpty() || (next.mode() != GrainCopier.Mode.IF_EMPTY && now - retryAt >= 0)) {
-      isStanding = false;
+      isStalled = false;
     }
   }
 
   /** The other copy had no space for a range. */
   void foundNoSpace(Range range, long now) {
     add(range);
-    isStanding = true;
-    retryAt = now + RETRY;
+    isStalled = true;
+    retryAt = now + RETRY_INTERVAL;
     if (mayHoldTrimmedData) {
       // Only a read can find trimmed grains inside allocated units. That is expensive, so it is
       // done once, when space has run out.
@@ -144,19 +144,19 @@ final class ResyncBacklog {
     }
   }
 
-  boolean isStanding() {
-    return isStanding;
+  boolean isStalled() {
+    return isStalled;
   }
 
-  int underWay() {
-    return underWay;
+  int inFlight() {
+    return inFlight;
   }
 
   boolean isEmpty() {
-    return !awaitsSurplus && underWay == 0 && grains.isEmpty();
+    return !awaitsSurplus && inFlight == 0 && grains.isEmpty();
   }
 
   int size() {
-    return grains.size() + Math.max(underWay, grainsUnderWay);
+    return grains.size() + Math.max(inFlight, grainsInFlight);
   }
 }

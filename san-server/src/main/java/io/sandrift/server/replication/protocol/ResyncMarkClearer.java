@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * drives the steps: new writes switch to a second bitmap, earlier writes complete, all replicas
  * sync, and the first bitmap is dropped.
  *
- * <p>With the sync, each server raises its counter (see {@link Freshness}). So a disk that is
+ * <p>With the sync, each server raises its counter (see {@link RestoreDetection}). So a disk that is
  * restored from an older copy is either recognised by its counter, or lacks only writes that the
  * other replicas still have marked.
  */
@@ -18,7 +18,7 @@ final class ResyncMarkClearer {
   static final Answer KEEP_MARKS = Answer.Standing.UNSURE;
 
   /** A clearing is due at once when the disk has got so many marks (2 GiB) since the last one. */
-  static final int MOST_GRAINS = 32_768;
+  static final int MAX_GRAINS = 32_768;
 
   private final Replica replica;
   private final PrimaryRole primaryRole;
@@ -42,7 +42,7 @@ final class ResyncMarkClearer {
 
   private long clearedAt;
 
-  /** {@link LocalCopy#grainsMarkedOnDisk} when the last clearing began. */
+  /** {@link ReplicaStorage#grainsMarkedOnDisk} when the last clearing began. */
   private long markedBefore;
 
   /**
@@ -63,24 +63,24 @@ final class ResyncMarkClearer {
 
   private boolean isDue(long time) {
     return writes.next() != clearedAt
-        && (time - next >= 0 || replica.store().grainsMarkedOnDisk() - markedBefore >= MOST_GRAINS);
+        && (time - next >= 0 || replica.store().grainsMarkedOnDisk() - markedBefore >= MAX_GRAINS);
   }
 
   private boolean hasFirstWrite() {
     return awaitsWrite && writes.next() != clearedAt;
   }
 
-  boolean isUnderWay() {
+  boolean isInProgress() {
     return step != null;
   }
 
   /** Whether no clearing runs, or is due before that time. */
-  boolean restsUntil(long time) {
+  boolean isIdleUntil(long time) {
     return step == null && !isDue(time) && !hasFirstWrite();
   }
 
   /** Makes the next tick begin a clearing. */
-  void hasten() {
+  void expedite() {
     next = replica.now();
     clearedAt = 0;
     awaitsWrite = false;
@@ -109,7 +109,7 @@ final class ResyncMarkClearer {
       awaited++;
       member.ask(
           new Message.Clear(replica.partition(), member.link, newStep, epoch),
-          SecondaryLink.PATIENCE_WITH_SYNCS,
+          SecondaryLink.SYNC_TIMEOUT,
           answer -> answered(member, answer));
     }
     if (newStep == Step.SYNC && replica.rules().has(SafetyRule.CLEARINGS_RAISE_THE_COUNTER)) {

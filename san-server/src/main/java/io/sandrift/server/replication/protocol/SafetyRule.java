@@ -84,7 +84,7 @@ enum SafetyRule {
   A_RESTART_IS_A_TAKEOVER,
 
   /** A data directory restored from an older copy lacks later writes, whatever its records say. */
-  OLD_DISKS_LEAVE_THEIR_SETS,
+  OLD_DISKS_FALL_OUT_OF_SYNC,
 
   /** An added disk may be restored while the data directory is lost. */
   ZOOKEEPER_KNOWS_OLD_DISKS,

@@ -13,10 +13,10 @@ public interface SalvagedRange extends Content {
   /**
    * The number of unverified sectors: they are readable, but may be corrupt, or may have been written just before a power cut.
    */
-  int doubtedSectors();
+  int unverifiedSectors();
 
   default int flawedSectors() {
-    return lostSectors() + doubtedSectors();
+    return lostSectors() + unverifiedSectors();
   }
 
   default boolean isWhole() {
@@ -39,5 +39,5 @@ public interface SalvagedRange extends Content {
   SalvagedRange withOutdated(SalvagedRange old, IntFunction<Recency> recency);
 
   /** Accepts the unverified sectors as they are. */
-  SalvagedRange believed();
+  SalvagedRange acceptUnverified();
 }

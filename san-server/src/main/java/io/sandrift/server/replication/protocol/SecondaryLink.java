@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 final class SecondaryLink {
 
   /** After this time without an answer the other server counts as lost. */
-  static final long PATIENCE = Duration.ofSeconds(1).toNanos();
+  static final long TIMEOUT = Duration.ofSeconds(1).toNanos();
 
   /**
    * The timeout for writes, which may queue at a busy disk. A server that hangs, or whose disk
    * hangs, loses its lease long before.
    */
-  static final long PATIENCE_WITH_WRITES = Duration.ofSeconds(10).toNanos();
+  static final long WRITE_TIMEOUT = Duration.ofSeconds(10).toNanos();
 
   /** The timeout for messages that wait for a sync. */
-  static final long PATIENCE_WITH_SYNCS = Duration.ofMinutes(5).toNanos();
+  static final long SYNC_TIMEOUT = Duration.ofMinutes(5).toNanos();
 
   /** The progress of the secondary's resync. */
   enum Step {
@@ -36,19 +36,19 @@ final class SecondaryLink {
   }
 
   /** A message that awaits its answer. Instances are compared by identity. */
-  private final class Question implements Consumer<Answer> {
+  private final class OutstandingMessage implements Consumer<Answer> {
     private final long askedAt = primary.environment().runningTime();
     private final long timeout;
     private final Consumer<Answer> then;
 
-    private Question(long timeout, Consumer<Answer> then) {
+    private OutstandingMessage(long timeout, Consumer<Answer> then) {
       this.timeout = timeout;
       this.then = then;
     }
 
     @Override
     public void accept(Answer answer) {
-      if (questions.remove(this)) {
+      if (outstanding.remove(this)) {
         hasFailed |= answer == Answer.Plain.FAILED || answer == Answer.Plain.FULL;
         isSilent |= answer == Answer.Plain.LOST;
         then.accept(answer);
@@ -61,7 +61,7 @@ final class SecondaryLink {
   private final Replica primary;
 
   /** Unanswered messages, the oldest first, since it is usually answered next. */
-  private final Queue<Question> questions = new ArrayDeque<>(2);
+  private final Queue<OutstandingMessage> outstanding = new ArrayDeque<>(2);
 
   Step step = Step.OPENING;
 
@@ -97,7 +97,7 @@ final class SecondaryLink {
   boolean isNew;
 
   /** The grains that its resync has read undamaged, and sent. */
-  final GrainSet soundGrains = new GrainSet();
+  final GrainSet undamagedGrains = new GrainSet();
 
   /** When its resync ended. */
   long resyncedAt;
@@ -123,18 +123,18 @@ final class SecondaryLink {
   /**
    * Sends a message to the member.
    *
-   * @param patience the time after which the member counts as lost
+   * @param timeout the time after which the member counts as lost
    * @param then gets the answer, or REFUSED if the link is closed first
    */
-  void ask(Message message, long patience, Consumer<Answer> then) {
-    Question question = new Question(patience, then);
-    questions.add(question);
+  void ask(Message message, long timeout, Consumer<Answer> then) {
+    OutstandingMessage sent = new OutstandingMessage(timeout, then);
+    outstanding.add(sent);
     primary.wake();
-    primary.environment().send(server, message, question);
+    primary.environment().send(server, message, sent);
   }
 
-  boolean isAsked() {
-    return !questions.isEmpty();
+  boolean awaitsAnswer() {
+    return !outstanding.isEmpty();
   }
 
   /**
@@ -146,8 +146,8 @@ final class SecondaryLink {
   }
 
   boolean isOverdue() {
-    for (Question question : questions) {
-      if (primary.environment().hasTimedOut(server, question.askedAt, question.timeout)) {
+    for (OutstandingMessage sent : outstanding) {
+      if (primary.environment().hasTimedOut(server, sent.askedAt, sent.timeout)) {
         return true;
       }
     }
@@ -161,7 +161,7 @@ final class SecondaryLink {
 
   /** Whether the member has granted a lease that was requested after the given time. */
   boolean hasGrantedAfter(long askedAt) {
-    return lease != null && lease.holds(askedAt + Leases.SERVE);
+    return lease != null && lease.holds(askedAt + Leases.LEASE_DURATION);
   }
 
   boolean isClosed() {
@@ -171,8 +171,8 @@ final class SecondaryLink {
   /** Ends all requests to this member. */
   void close() {
     isClosed = true;
-    List<Question> open = new ArrayList<>(questions);
-    questions.clear();
-    open.forEach(question -> question.then.accept(Answer.Plain.REFUSED));
+    List<OutstandingMessage> open = new ArrayList<>(outstanding);
+    outstanding.clear();
+    open.forEach(sent -> sent.then.accept(Answer.Plain.REFUSED));
   }
 }

@@ -7,14 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an in-sync secondary answer reads from its own replica, for as long as it follows one link. A read is answered if no write touched its range, and the primary confirms that the replica is still in sync: by a read lease, or else by its response to a request that was sent after the read. {@link ReadPromises} is the primary's side.
+ * Lets an in-sync secondary answer reads from its own replica, for as long as it follows one link. A read is answered if no write touched its range, and the primary confirms that the replica is still in sync: by a read lease, or else by its response to a request that was sent after the read. {@link GrantedReadLeases} is the primary's side.
  *
  * <p>See docs/decisions/0017-secondaries-answer-reads.md.
  */
 public final class SecondaryReads {
 
   /** After a refusal, reads go to the primary for this long. */
-  private static final long REST = Duration.ofMillis(250).toNanos();
+  private static final long BACKOFF = Duration.ofMillis(250).toNanos();
 
   /** One read. It ends with {@link #close}, whatever its result. */
   public final class Read {
@@ -77,7 +77,7 @@ public final class SecondaryReads {
   private long promisedUntil;
 
   private volatile long leasedUntil;
-  private volatile long restUntil;
+  private volatile long backoffUntil;
   private volatile boolean isOver;
 
   SecondaryReads(Replica replica, ServerId primary, LinkId link, UnfinishedWrites unfinished) {
@@ -88,14 +88,14 @@ public final class SecondaryReads {
     this.wantsLeases = replica.hasLeases();
     this.promisedUntil = replica.now();
     this.leasedUntil = promisedUntil;
-    this.restUntil = promisedUntil;
+    this.backoffUntil = promisedUntil;
   }
 
   /**
    * Called before the store is read, on any thread. Returns null if only the primary can answer.
    */
   @Nullable Read begin(Range range) {
-    if (restUntil - replica.now() > 0) {
+    if (backoffUntil - replica.now() > 0) {
       return null;
     }
     Read read = new Read(unfinished.watch(range));
@@ -117,7 +117,7 @@ public final class SecondaryReads {
     }
     long askedAt = replica.now();
     if (wantsLeases) {
-      promisedUntil = askedAt + Leases.PROMISE;
+      promisedUntil = askedAt + Leases.PROMISE_DURATION;
     }
     replica
         .environment()
@@ -133,12 +133,12 @@ public final class SecondaryReads {
     }
     if (answer instanceof Answer.ReadLease lease) {
       unfinished.finishBefore(lease.finished());
-      long until = askedAt + Math.min(lease.nanos(), Leases.SERVE);
+      long until = askedAt + Math.min(lease.nanos(), Leases.LEASE_DURATION);
       if (wantsLeases && until - leasedUntil > 0) {
         leasedUntil = until;
       }
     } else {
-      restUntil = replica.now() + REST;
+      backoffUntil = replica.now() + BACKOFF;
     }
     for (Waiting waiting : batch) {
       boolean isDone = answer instanceof Answer.ReadLease && waiting.read.isUnwritten();

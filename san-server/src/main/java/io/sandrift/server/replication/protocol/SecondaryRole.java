@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.protocol.LocalCopy.Durability;
+import io.sandrift.server.replication.protocol.ReplicaStorage.Durability;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SecondaryRole {
 
   private final Replica replica;
-  private final TrackedCopy copy;
+  private final TrackedStorage copy;
   private volatile @Nullable FollowedPrimary following;
 
   /**
@@ -22,7 +22,7 @@ final class SecondaryRole {
    */
   private LinkId newest = LinkId.NONE;
 
-  SecondaryRole(Replica replica, TrackedCopy copy) {
+  SecondaryRole(Replica replica, TrackedStorage copy) {
     this.replica = replica;
     this.copy = copy;
   }
@@ -109,7 +109,7 @@ final class SecondaryRole {
   }
 
   private void skip(Message.Skip skip, Consumer<Answer> reply) {
-    LocalCopy store = replica.store();
+    ReplicaStorage store = replica.store();
     if (!follows(skip.link())) {
       reply.accept(Answer.Plain.REFUSED);
       return;
@@ -141,7 +141,7 @@ final class SecondaryRole {
           if (from != null && received != null) {
             from.stored(received, written);
           }
-          if (written == LocalCopy.Written.DONE) {
+          if (written == ReplicaStorage.Written.DONE) {
             if (write.id() != null) {
               replica.ids().add(write.id());
             }
@@ -150,7 +150,7 @@ final class SecondaryRole {
             reply.accept(isDurable ? Answer.Plain.DURABLE : Answer.Plain.DONE);
           } else {
             reply.accept(
-                written == LocalCopy.Written.FULL ? Answer.Plain.FULL : Answer.Plain.FAILED);
+                written == ReplicaStorage.Written.FULL ? Answer.Plain.FULL : Answer.Plain.FAILED);
           }
         });
   }

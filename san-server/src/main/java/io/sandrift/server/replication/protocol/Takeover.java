@@ -24,22 +24,22 @@ final class Takeover {
    * Timeout for the other members to answer. A member that doesn't is removed from the set, and
    * rejoins.
    */
-  static final long SETTLING = Duration.ofMillis(300).toNanos();
+  static final long SETTLE_TIMEOUT = Duration.ofMillis(300).toNanos();
 
   /**
    * The timeout after a clean hand-over. Nothing has failed then, so a member gets as long as its
    * primary would have given it.
    */
-  private static final long SETTLING_AFTER_RELEASE = Duration.ofMillis(1250).toNanos();
+  private static final long SETTLE_TIMEOUT_AFTER_RELEASE = Duration.ofMillis(1250).toNanos();
 
   /** The timeout for a new partition, whose members must first open the volume and sync it. */
-  static final long FIRST_SETTLING = Duration.ofSeconds(5).toNanos();
+  static final long FIRST_SETTLE_TIMEOUT = Duration.ofSeconds(5).toNanos();
 
   /** How long a new partition waits for a member that can't be reached at all. */
-  private static final long UNREACHABLE = Duration.ofSeconds(1).toNanos();
+  private static final long UNREACHABLE_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
   /** The pause between two attempts to write the entry. */
-  private static final long PAUSE = Duration.ofMillis(100).toNanos();
+  private static final long RETRY_INTERVAL = Duration.ofMillis(100).toNanos();
 
   /** How long a server whose link is in doubt lets the others go first; see {@link PeerDelays}. */
   private static final long HEAD_START = Duration.ofMillis(2500).toNanos();
@@ -94,7 +94,7 @@ final class Takeover {
     this.replaced = replica.entry().inSync();
     this.isUnsure = replica.copy().record().isUnsure();
     this.beganRunning = replica.environment().runningTime();
-    this.settlingTimeout = released == null ? SETTLING : SETTLING_AFTER_RELEASE;
+    this.settlingTimeout = released == null ? SETTLE_TIMEOUT : SETTLE_TIMEOUT_AFTER_RELEASE;
     this.changeFrom = replica.now();
     if (released != null) {
       settled.put(released, List.of());
@@ -130,7 +130,7 @@ final class Takeover {
    * The takeover of a primary whose handover has failed. If its compare-and-set succeeds,
    * nobody has led since, so the copies are still equal.
    */
-  static Takeover back(Replica replica, List<ServerId> equal) {
+  static Takeover afterFailedHandOver(Replica replica, List<ServerId> equal) {
     Takeover takeover = new Takeover(replica, null, null, false);
     equal.forEach(server -> takeover.settled.put(server, List.of()));
     return takeover;
@@ -140,7 +140,7 @@ final class Takeover {
   static Takeover first(Replica replica) {
     Takeover takeover = new Takeover(replica, null, null, false);
     takeover.isResumed = true;
-    takeover.settlingTimeout = FIRST_SETTLING;
+    takeover.settlingTimeout = FIRST_SETTLE_TIMEOUT;
     if (replica.rules().has(SafetyRule.THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS)) {
       takeover.asked.addAll(replica.entry().inSync());
       takeover.asked.remove(replica.self());
@@ -165,7 +165,7 @@ final class Takeover {
     // A member refuses until it has heard of the volume.
     if (answer == Answer.Plain.REFUSED
         || answer == Answer.Plain.OPENING
-        || (answer == Answer.Plain.LOST && replica.now() - began < UNREACHABLE)) {
+        || (answer == Answer.Plain.LOST && replica.now() - began < UNREACHABLE_TIMEOUT)) {
       unready.add(server);
     } else if (asked.remove(server) && answer == Answer.Standing.SURE) {
       settled.put(server, List.of());
@@ -238,7 +238,7 @@ final class Takeover {
     }
     PeerDelays delays = replica.renewals().delays();
     boolean isLinkSlow =
-        delays.isMostLate()
+        delays.areMostPeersLate()
             && removed.stream().anyMatch(server -> delays.isLate(server) && delays.mayLead(server));
     if (entry.primary().equals(replica.self()) && !entry.isBlank()) {
       // The others have had the time of this server's promise already.
@@ -254,7 +254,7 @@ final class Takeover {
       return successor.isPresent();
     }
     return now - began < HEAD_START
-        && (isLinkSlow || delays.hearsNobodySince(now - Leases.SERVE * replica.stretch()));
+        && (isLinkSlow || delays.hasNoPromptAnswerSince(now - Leases.LEASE_DURATION * replica.stretch()));
   }
 
   /**
@@ -304,7 +304,7 @@ final class Takeover {
             wanted,
             found -> {
               isChanging = false;
-              changeFrom = replica.now() + PAUSE;
+              changeFrom = replica.now() + RETRY_INTERVAL;
               found.ifPresent(replica::learn);
             });
   }

@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 /**
  * Decides which replicas the periodic tick visits, so that idle replicas cost little CPU time. A tick visits only those that are <em>awake</em>. A replica that waits for nothing <em>sleeps</em> until it is woken: by a request, a message, a change of its role or entry, or the expiry of a lease that it relies on.
  *
- * <p>No replica sleeps longer than {@link #REST}, times the stretch of a lagging server. That catches changes which wake nobody, such as the planner's decision to take a slow replica out of the in-sync set. A late visit is safe, since each response checks its lease.
+ * <p>No replica sleeps longer than {@link #MAX_SLEEP}, times the stretch of a lagging server. That catches changes which wake nobody, such as the planner's decision to take a slow replica out of the in-sync set. A late visit is safe, since each response checks its lease.
  */
 final class TickSchedule {
 
-  static final long REST = Duration.ofSeconds(2).toNanos();
+  static final long MAX_SLEEP = Duration.ofSeconds(2).toNanos();
 
-  static final int VISITS_IN_A_TURN = 64;
+  static final int VISITS_PER_SLICE = 64;
 
   /**
    * A grant on which sleeping replicas rely.
@@ -34,13 +34,13 @@ final class TickSchedule {
 
   private final ReplicaEnvironment environment;
   private final ServerId self;
-  private final Slices slices;
+  private final TimeSlicer slices;
 
   /** Closed replicas stay here until their next visit. */
   private final Queue<Replica> awake = new ArrayDeque<>();
 
   /** The sleeping replicas with their wake-up times, the earliest first. */
-  private final Map<Replica, Long> resting = new LinkedHashMap<>();
+  private final Map<Replica, Long> sleeping = new LinkedHashMap<>();
 
   /** A replica that is woken otherwise stays listed, and is at worst woken without need. */
   private final Map<Grant, Set<Replica>> relying = new LinkedHashMap<>();
@@ -53,7 +53,7 @@ final class TickSchedule {
   TickSchedule(ServerId self, ReplicaEnvironment environment, Executor nextTurn) {
     this.self = self;
     this.environment = environment;
-    this.slices = new Slices(VISITS_IN_A_TURN, nextTurn, environment::now);
+    this.slices = new TimeSlicer(VISITS_PER_SLICE, nextTurn, environment::now);
   }
 
   void add(Replica replica) {
@@ -61,12 +61,12 @@ final class TickSchedule {
   }
 
   void remove(Replica replica) {
-    resting.remove(replica);
+    sleeping.remove(replica);
     relying.values().forEach(replicas -> replicas.remove(replica));
   }
 
   void wake(Replica replica) {
-    if (resting.remove(replica) != null) {
+    if (sleeping.remove(replica) != null) {
       awake.add(replica);
     }
   }
@@ -77,7 +77,7 @@ final class TickSchedule {
 
   /** Whether a replica sleeps although it waits for something. Simulations check that. */
   boolean hasMissedAWakeUp(Replica replica) {
-    Long end = resting.get(replica);
+    Long end = sleeping.get(replica);
     return end != null && !replica.waitsForNothingUntil(end);
   }
 
@@ -143,13 +143,13 @@ final class TickSchedule {
     long now = environment.now();
     end(grant -> !grant.term.holds(now), replica -> {});
     // A server that is short of processor time visits its sleeping replicas less often.
-    long restedBy = now - (environment.stretch(self) - 1) * REST;
-    slices.repeat(() -> wakeIfRested(restedBy));
+    long restedBy = now - (environment.stretch(self) - 1) * MAX_SLEEP;
+    slices.repeat(() -> wakeIfDue(restedBy));
     slices.repeat(() -> visitNext(visit, then));
   }
 
-  private boolean wakeIfRested(long now) {
-    Iterator<Map.Entry<Replica, Long>> earliest = resting.entrySet().iterator();
+  private boolean wakeIfDue(long now) {
+    Iterator<Map.Entry<Replica, Long>> earliest = sleeping.entrySet().iterator();
     Map.Entry<Replica, Long> first = earliest.hasNext() ? earliest.next() : null;
     if (first == null || first.getValue() - now > 0) {
       unvisited = awake.size();
@@ -169,7 +169,7 @@ final class TickSchedule {
     Replica replica = awake.remove();
     boolean staysAwake = true; // also if its tick throws
     try {
-      staysAwake = visit.test(replica) && !rests(replica);
+      staysAwake = visit.test(replica) && !trySleep(replica);
     } finally {
       if (staysAwake) {
         awake.add(replica);
@@ -178,8 +178,8 @@ final class TickSchedule {
     return true;
   }
 
-  private boolean rests(Replica replica) {
-    long end = environment.now() + REST;
+  private boolean trySleep(Replica replica) {
+    long end = environment.now() + MAX_SLEEP;
     if (!replica.waitsForNothingUntil(end)) {
       return false;
     }
@@ -191,7 +191,7 @@ final class TickSchedule {
     for (Grant grant : grants) {
       relying.computeIfAbsent(grant, first -> new LinkedHashSet<>()).add(replica);
     }
-    resting.put(replica, end);
+    sleeping.put(replica, end);
     return true;
   }
 }

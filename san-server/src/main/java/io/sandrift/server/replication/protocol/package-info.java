@@ -1,7 +1,7 @@
 /**
  * The primary-backup replication protocol of one partition: which replica is primary and for how long, where a write goes before it is acknowledged, which replica takes over after a failure, and how a replica resyncs.
  *
- * <p>This package holds only state and rules, and knows no sockets, files or ZooKeeper, so simulations run the same code as servers. {@link io.sandrift.server.replication.protocol.Replicas} is driven from outside by requests, messages and ticks, by one thread at a time. It sends messages, accesses the local disk and changes ZooKeeper through {@link io.sandrift.server.replication.protocol.ReplicaEnvironment} and {@link io.sandrift.server.replication.protocol.LocalCopy}.
+ * <p>This package holds only state and rules, and knows no sockets, files or ZooKeeper, so simulations run the same code as servers. {@link io.sandrift.server.replication.protocol.Replicas} is driven from outside by requests, messages and ticks, by one thread at a time. It sends messages, accesses the local disk and changes ZooKeeper through {@link io.sandrift.server.replication.protocol.ReplicaEnvironment} and {@link io.sandrift.server.replication.protocol.ReplicaStorage}.
  *
  * <p>The central invariant: all data that were acknowledged, or could be read, are on every member of the in-sync set.
  *

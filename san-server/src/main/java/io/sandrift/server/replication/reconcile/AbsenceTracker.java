@@ -17,19 +17,19 @@ final class AbsenceTracker {
 
   private record Stall(long since, long last) {}
 
-  private final long limitNanos;
+  private final long timeoutNanos;
   private final Map<ServerId, Long> awaySince = new HashMap<>();
   private final Map<ServerId, Stall> stalls = new HashMap<>();
 
   AbsenceTracker(Duration rebuildAfter) {
-    this.limitNanos = rebuildAfter.toNanos();
+    this.timeoutNanos = rebuildAfter.toNanos();
   }
 
   /** Records which servers are absent, and returns those absent for too long. */
   Set<ServerId> overdueAmong(Set<ServerId> away, long now) {
     awaySince.keySet().retainAll(away);
     return away.stream()
-        .filter(server -> now - awaySince.computeIfAbsent(server, first -> now) >= limitNanos)
+        .filter(server -> now - awaySince.computeIfAbsent(server, first -> now) >= timeoutNanos)
         .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -41,6 +41,6 @@ final class AbsenceTracker {
     Stall before = stalls.get(server);
     long since = before == null || now - before.last() > RECOVERY_NANOS ? now : before.since();
     stalls.put(server, new Stall(since, now));
-    return now - since >= limitNanos;
+    return now - since >= timeoutNanos;
   }
 }

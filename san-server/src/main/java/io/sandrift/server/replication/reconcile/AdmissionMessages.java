@@ -25,17 +25,17 @@ final class AdmissionMessages {
    * All current and desired transfers from one primary to one server. Replaces the primary's
    * previous request.
    */
-  record Request(List<Transfer> underWay, List<Transfer> wished, boolean hasTerms) {
+  record Request(List<Transfer> inFlight, List<Transfer> wished, boolean hasTerms) {
 
-    Request(List<Transfer> underWay, List<Transfer> wished) {
-      this(underWay, wished, true);
+    Request(List<Transfer> inFlight, List<Transfer> wished) {
+      this(inFlight, wished, true);
     }
 
     byte[] encode() {
       ByteBuffer out =
           ByteBuffer.allocate(
-              2 * Integer.BYTES + 1 + (underWay.size() + wished.size()) * TRANSFER_BYTES);
-      for (List<Transfer> transfers : List.of(underWay, wished)) {
+              2 * Integer.BYTES + 1 + (inFlight.size() + wished.size()) * TRANSFER_BYTES);
+      for (List<Transfer> transfers : List.of(inFlight, wished)) {
         out.putInt(transfers.size());
         transfers.forEach(
             each ->
@@ -44,7 +44,7 @@ final class AdmissionMessages {
                     .put((byte) (each.isSmall() ? 1 : 0)));
       }
       out.put((byte) 1); // so that even an empty request shows that it has terms
-      for (List<Transfer> transfers : List.of(underWay, wished)) {
+      for (List<Transfer> transfers : List.of(inFlight, wished)) {
         transfers.forEach(
             each -> out.put((byte) TERMS.indexOf(each.terms())).putLong(each.fullBytes()));
       }
@@ -55,7 +55,7 @@ final class AdmissionMessages {
       ByteBuffer in = ByteBuffer.wrap(bytes);
       Request request =
           new Request(transfers(in), transfers(in), in.hasRemaining() && in.get() == 1);
-      for (List<Transfer> transfers : List.of(request.underWay, request.wished)) {
+      for (List<Transfer> transfers : List.of(request.inFlight, request.wished)) {
         if (request.hasTerms) {
           transfers.replaceAll(
               each ->
@@ -88,7 +88,7 @@ final class AdmissionMessages {
    */
   record Answer(long roomBytes, long rebuildBytes, BitSet admitted) {
 
-    long room(Admission terms) {
+    long freeBytes(Admission terms) {
       return terms == Admission.NEED ? roomBytes : rebuildBytes;
     }
 
@@ -101,10 +101,10 @@ final class AdmissionMessages {
 
     static Answer decode(byte[] bytes, Request request) {
       ByteBuffer in = ByteBuffer.wrap(bytes);
-      long room = in.getLong();
+      long freeBytes = in.getLong();
       byte[] bits = new byte[Math.min(in.remaining(), bitBytes(request))];
       in.get(bits);
-      return new Answer(room, in.hasRemaining() ? in.getLong() : room, BitSet.valueOf(bits));
+      return new Answer(freeBytes, in.hasRemaining() ? in.getLong() : freeBytes, BitSet.valueOf(bits));
     }
 
     private static int bitBytes(Request request) {

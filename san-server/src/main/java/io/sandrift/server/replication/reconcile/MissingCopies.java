@@ -17,7 +17,7 @@ import java.util.Set;
  * @param bytes their size, plus an estimate for the replicas of other primaries that have nowhere else to go
  */
 record MissingCopies(
-    VolumeId volume, List<ReplicaBuilder.Wish> wishes, Set<ServerId> candidates, long bytes) {
+    VolumeId volume, List<ReplicaBuilder.WantedReplica> wishes, Set<ServerId> candidates, long bytes) {
 
   /**
    * Orders volumes by need: the fewest replicas first, then the one that is complete soonest.
@@ -26,7 +26,7 @@ record MissingCopies(
   static final Comparator<MissingCopies> BY_NEED =
       Comparator.comparing((MissingCopies each) -> each.wishes.get(0).volume().isInTrash())
           .thenComparingInt(
-              each -> each.wishes.stream().mapToInt(ReplicaBuilder.Wish::copies).min().orElse(0))
+              each -> each.wishes.stream().mapToInt(ReplicaBuilder.WantedReplica::copies).min().orElse(0))
           .thenComparingLong(MissingCopies::bytes);
 
   /**
@@ -35,7 +35,7 @@ record MissingCopies(
   static MissingCopies of(
       ServerId self,
       WatchedLineage volume,
-      List<ReplicaBuilder.Wish> wishes,
+      List<ReplicaBuilder.WantedReplica> wishes,
       ReconcileInputs cluster) {
     Set<ServerId> candidates = new LinkedHashSet<>();
     wishes.forEach(wish -> candidates.addAll(wish.step().candidates()));

@@ -20,7 +20,7 @@ public final class MoveOrders {
   private volatile Runnable onPosted = () -> {};
   private volatile Map<VolumeId, List<Move>> posted = Map.of();
   private volatile Map<VolumeId, Double> rates = Map.of();
-  private volatile Map<PartitionId, Integer> turns = Map.of();
+  private volatile Map<PartitionId, Integer> ranks = Map.of();
   private volatile Map<Move, MoveStatus> statuses = Map.of();
 
   /**
@@ -45,7 +45,7 @@ public final class MoveOrders {
     for (Move move : limits.keySet()) {
       order.putIfAbsent(new PartitionId(move.volumeId(), move.partition()), order.size());
     }
-    turns = order;
+    ranks = order;
     posted = limits.keySet().stream().collect(Collectors.groupingBy(Move::volumeId));
     onPosted.run();
   }
@@ -69,8 +69,8 @@ public final class MoveOrders {
   }
 
   /** A partition's place in the order of the plans; those without a move come first. */
-  int turn(VolumeId volume, int partition) {
-    return turns.getOrDefault(new PartitionId(volume, partition), -1);
+  int rank(VolumeId volume, int partition) {
+    return ranks.getOrDefault(new PartitionId(volume, partition), -1);
   }
 
   Map<VolumeId, List<Move>> all() {
@@ -81,7 +81,7 @@ public final class MoveOrders {
     return posted.getOrDefault(volume, List.of());
   }
 
-  void tell(Map<Move, MoveStatus> current) {
+  void publishStatuses(Map<Move, MoveStatus> current) {
     boolean hasEnded = !current.keySet().containsAll(statuses.keySet());
     statuses = current;
     if (hasEnded) {

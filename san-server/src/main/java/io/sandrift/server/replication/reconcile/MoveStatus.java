@@ -26,16 +26,16 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
   }
 
   /**
-   * @param hasNoRoom whether the partition needs a new replica that no candidate takes
+   * @param hasNoSpace whether the partition needs a new replica that no candidate takes
    */
   static MoveStatus of(
-      Move move, LedPartition led, int wanted, PlacementTopology servers, boolean hasNoRoom) {
-    if (led.setback().isPresent()) {
-      return new MoveStatus(false, 0, led.setback().get());
+      Move move, UnsettledPartition led, int wanted, PlacementTopology servers, boolean hasNoSpace) {
+    if (led.abortReason().isPresent()) {
+      return new MoveStatus(false, 0, led.abortReason().get());
     }
     PartitionEntry entry = led.entry();
     if (entry.replicas().indexOf(move.from()) < wanted) {
-      return new MoveStatus(false, 0, obstacle(move, entry, servers, hasNoRoom));
+      return new MoveStatus(false, 0, obstacle(move, entry, servers, hasNoSpace));
     }
     long left = 0;
     for (ServerId server : entry.replicas().subList(0, wanted)) {
@@ -70,16 +70,16 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
   }
 
   private static String obstacle(
-      Move move, PartitionEntry entry, PlacementTopology servers, boolean hasNoRoom) {
+      Move move, PartitionEntry entry, PlacementTopology servers, boolean hasNoSpace) {
     if (entry.replicas().contains(move.to())) {
       boolean hasOther =
           servers.present().keySet().stream()
               .anyMatch(id -> servers.isAvailable(id) && !entry.replicas().contains(id));
-      return hasOther && !hasNoRoom ? "" : "server " + move.to() + SUPERSEDED;
+      return hasOther && !hasNoSpace ? "" : "server " + move.to() + SUPERSEDED;
     }
     if (!servers.isPresent(move.to())) {
       return "server " + move.to() + " is not alive";
     }
-    return hasNoRoom ? "server " + move.to() + " has no free space, or doesn't answer" : "";
+    return hasNoSpace ? "server " + move.to() + " has no free space, or doesn't answer" : "";
   }
 }

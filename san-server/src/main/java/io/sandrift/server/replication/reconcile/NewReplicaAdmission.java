@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewReplicaAdmission {
 
-  static final long LAPSE_NANOS = Duration.ofSeconds(5).toNanos();
+  static final long EXPIRY_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** A server that has just joined is about to get its disks, and to drain its data directory. */
   static final long SETTLING_NANOS = Duration.ofSeconds(5).toNanos();
@@ -39,14 +39,14 @@ final class NewReplicaAdmission {
    * Answers a primary. If a partition fits on no disk, the answer gives only one disk's free space, so
    * that the primary turns to another server.
    */
-  Answer admit(ServerId primary, Request request, Room room, long now) {
+  Answer admit(ServerId primary, Request request, FreeSpace room, long now) {
     if (room.disks().size() != disks) {
       disks = room.disks().size();
       disksSince = now;
     }
     boolean isSettled = now - disksSince >= SETTLING_NANOS;
-    held.values().removeIf(old -> now - old.since() >= LAPSE_NANOS);
-    List<Transfer> own = new ArrayList<>(request.underWay());
+    held.values().removeIf(old -> now - old.since() >= EXPIRY_NANOS);
+    List<Transfer> own = new ArrayList<>(request.inFlight());
     long unmeasured = unmeasuredBytes(held.put(primary, new Held(own, now)), own, now);
     BitSet admitted = new BitSet();
     for (int i = 0; i < request.wished().size(); i++) {
@@ -70,9 +70,9 @@ final class NewReplicaAdmission {
    * Notes which of a primary's transfers have ended, and returns the bytes of all that ended
    * lately. They only delay an admission: the free space in the answer doesn't subtract them, since the measurement may include them already.
    */
-  private long unmeasuredBytes(@Nullable Held before, List<Transfer> underWay, long now) {
+  private long unmeasuredBytes(@Nullable Held before, List<Transfer> inFlight, long now) {
     ended.removeIf(old -> now - old.at() >= MEASURING_NANOS);
-    long bytes = before == null ? 0 : bytesOf(before.transfers()) - bytesOf(underWay);
+    long bytes = before == null ? 0 : bytesOf(before.transfers()) - bytesOf(inFlight);
     if (bytes > 0) {
       ended.add(new Ended(bytes, now));
     }
@@ -83,7 +83,7 @@ final class NewReplicaAdmission {
     return transfers.stream().mapToLong(Transfer::bytes).sum();
   }
 
-  private static long room(Request request, Room room, Admission terms) {
+  private static long room(Request request, FreeSpace room, Admission terms) {
     long oneDisk = room.oneDiskBytes(terms);
     return request.wished().stream().anyMatch(wish -> wish.bytes() > oneDisk)
         ? oneDisk

@@ -33,19 +33,19 @@ public final class Reconciler implements AutoCloseable {
 
   private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private static final long RESTING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long IDLE_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long LONGEST_SWEEPING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final ReplicaControl control;
-  private final LeftoverSweeper sweeper;
+  private final OrphanSweeper sweeper;
   private final PeerRpc calls;
-  private final Supplier<Room> room;
+  private final Supplier<FreeSpace> room;
   private final ResyncAdmission resyncs;
   private final Reconciliation reconciliation;
   private final NewReplicaAdmission admission = new NewReplicaAdmission();
   private final Thread polling = daemon(this::run, "reconcile");
   private final Thread sweeping = daemon(this::sweep, "reconcile-sweep");
-  private final AtomicBoolean isCalled = new AtomicBoolean();
+  private final AtomicBoolean isWoken = new AtomicBoolean();
 
   /** Separate from the polling thread, since two servers may ask each other at the same time. */
   private final Worker answering = new Worker("reconcile-admit");
@@ -60,7 +60,7 @@ public final class Reconciler implements AutoCloseable {
    * @param room may block
    * @param onInputs gets the inputs of each poll, afterwards
    */
-  public record Local(ServerId self, Supplier<Room> room, Consumer<ReconcileInputs> onInputs) {}
+  public record Local(ServerId self, Supplier<FreeSpace> room, Consumer<ReconcileInputs> onInputs) {}
 
   /**
    * @param rebuildAfter for how long a replica is waited for
@@ -83,19 +83,19 @@ public final class Reconciler implements AutoCloseable {
     this.reconciliation =
         new Reconciliation(self, volumes, cluster, control, orders, builds, rebuildAfter);
     this.control = control;
-    this.sweeper = new LeftoverSweeper(volumes);
+    this.sweeper = new OrphanSweeper(volumes);
     control.onChange(
         () -> {
-          call();
+          wake();
           resyncs.wake();
         });
-    orders.onPosted(this::call);
-    volumes.known().watch(id -> call());
+    orders.onPosted(this::wake);
+    volumes.known().watch(id -> wake());
   }
 
   /** The servers as the last poll saw them. */
   public PlacementTopology servers() {
-    return reconciliation.outlook().servers();
+    return reconciliation.inputs().servers();
   }
 
   /** Takes new replicas from now on. Others ask as soon as this server is a member. */
@@ -139,17 +139,17 @@ public final class Reconciler implements AutoCloseable {
     while (!isClosed) {
       long began = System.nanoTime();
       try {
-        boolean wasCalled = isCalled.getAndSet(false);
+        boolean wasWoken = isWoken.getAndSet(false);
         pause =
-            reconciliation.poll(began) || wasCalled
+            reconciliation.poll(began) || wasWoken
                 ? SHORTEST_PAUSE_NANOS
                 : Math.min(
-                    reconciliation.isAtRest()
-                        ? RESTING_PAUSE_NANOS
+                    reconciliation.isIdle()
+                        ? IDLE_PAUSE_NANOS
                         : PAUSE_NANOS * control.stretch(),
                     pause * 2);
-        onInputs.accept(reconciliation.outlook());
-        PlacementTopology servers = reconciliation.outlook().servers();
+        onInputs.accept(reconciliation.inputs());
+        PlacementTopology servers = reconciliation.inputs().servers();
         control.noteLeft(
             servers.removed().stream()
                 .filter(server -> !servers.isPresent(server))
@@ -163,15 +163,15 @@ public final class Reconciler implements AutoCloseable {
       // take a whole processor.
       long rest = Math.min(LONGEST_PAUSE_NANOS, 3 * (System.nanoTime() - began));
       park(rest, () -> false);
-      park(pause - rest, isCalled::get);
+      park(pause - rest, isWoken::get);
     }
   }
 
   /**
    * Triggers a poll now, because a step has ended, or plans or servers have changed.
    */
-  public void call() {
-    if (!isCalled.getAndSet(true)) {
+  public void wake() {
+    if (!isWoken.getAndSet(true)) {
       LockSupport.unpark(polling);
     }
   }
@@ -187,7 +187,7 @@ public final class Reconciler implements AutoCloseable {
       }
       park(pause, () -> false);
       if (!isClosed) {
-        LockSupport.parkNanos(RESTING_PAUSE_NANOS); // until the next poll
+        LockSupport.parkNanos(IDLE_PAUSE_NANOS); // until the next poll
       }
     }
   }

@@ -56,12 +56,12 @@ final class Reconciliation {
     final long now;
     final ClusterSpace space = cluster.space();
     final int stretch = control.stretch();
-    final Set<LedPartition> watched = new HashSet<>();
-    final List<ReplicaBuilder.Wish> wishes = new ArrayList<>();
+    final Set<UnsettledPartition> watched = new HashSet<>();
+    final List<ReplicaBuilder.WantedReplica> wishes = new ArrayList<>();
     final Map<Move, MoveStatus> statuses = new HashMap<>();
 
     /** By volume, the servers that would get its missing copies if they had free space. */
-    final Map<VolumeId, Set<ServerId>> withoutRoom = new HashMap<>();
+    final Map<VolumeId, Set<ServerId>> withoutSpace = new HashMap<>();
 
     boolean hasActed;
     private @Nullable Ranking ranking;
@@ -87,7 +87,7 @@ final class Reconciliation {
   private final ReplicaBuilder builds;
   private final Duration rebuildAfter;
   private final AbsenceTracker absences;
-  private final HandOverPace handOvers = new HandOverPace();
+  private final HandOverThrottle handOvers = new HandOverThrottle();
   private final Map<VolumeId, WatchedLineage> known = new HashMap<>();
   private final Set<ServerId> holders = new HashSet<>();
   private PlacementTopology servers = new PlacementTopology(Map.of(), Set.of(), Set.of(), Set.of());
@@ -105,9 +105,9 @@ final class Reconciliation {
 
   private long standingsVersion;
   private long spaceAt;
-  private boolean hasWarnedOfRoom;
-  private boolean isAtRest;
-  private volatile ReconcileInputs outlook = ReconcileInputs.NONE;
+  private boolean hasWarnedOfSpace;
+  private boolean isIdle;
+  private volatile ReconcileInputs inputs = ReconcileInputs.NONE;
 
   Reconciliation(
       ServerId self,
@@ -128,18 +128,18 @@ final class Reconciliation {
   }
 
   /** As of the last poll. On any thread. */
-  ReconcileInputs outlook() {
-    return outlook;
+  ReconcileInputs inputs() {
+    return inputs;
   }
 
   /** Whether the last poll found no open volume with replicas or moves, and no server away. */
-  boolean isAtRest() {
-    return isAtRest;
+  boolean isIdle() {
+    return isIdle;
   }
 
   /** Returns whether it has asked for a change. */
   boolean poll(long now) {
-    isAtRest = false;
+    isIdle = false;
     followVolumes();
     followServers();
     long version = cluster.standings().version();
@@ -154,39 +154,39 @@ final class Reconciliation {
     }
     Set<ServerId> overdue = new HashSet<>(absences.overdueAmong(absent, now));
     overdue.removeAll(inMaintenance);
-    outlook = new ReconcileInputs(servers, overdue, orders.all(), spaceForZones(now));
+    inputs = new ReconcileInputs(servers, overdue, orders.all(), spaceForZones(now));
     Round round = new Round(now);
-    known.values().forEach(volume -> lookAt(volume, round));
-    orders.tell(round.statuses);
+    known.values().forEach(volume -> check(volume, round));
+    orders.publishStatuses(round.statuses);
     dropWhatCannotFit(round);
-    control.noteWithoutRoom(round.withoutRoom);
-    round.withoutRoom.forEach(
+    control.noteWithoutSpace(round.withoutSpace);
+    round.withoutSpace.forEach(
         (id, full) -> {
           if (!Objects.requireNonNull(known.get(id)).spec().isInTrash()) {
             volumes.askForSpace(full);
           }
         });
-    warnOfRoom(round);
-    isAtRest =
+    warnOfSpace(round);
+    isIdle =
         round.watched.isEmpty()
             && absent.isEmpty()
             && known.values().stream().allMatch(volume -> volume.wanted() == 1);
     round.wishes.sort(
-        Comparator.comparingInt(wish -> orders.turn(wish.volume().id(), wish.partition())));
+        Comparator.comparingInt(wish -> orders.rank(wish.volume().id(), wish.partition())));
     return builds.begin(round.wishes, round.watched, servers) || round.hasActed;
   }
 
   private ClusterSpace spaceForZones(long now) {
-    if (now - spaceAt < SPACE_KEPT_NANOS && servers.equals(outlook.servers())) {
-      return outlook.space();
+    if (now - spaceAt < SPACE_KEPT_NANOS && servers.equals(inputs.servers())) {
+      return inputs.space();
     }
     spaceAt = now;
     long zones = servers.present().keySet().stream().map(servers::zone).distinct().count();
     ClusterSpace space =
         zones > 1 && zones < servers.present().size() ? cluster.space() : ClusterSpace.UNKNOWN;
-    return space.servers().isEmpty() || space.differsFrom(outlook.space())
+    return space.servers().isEmpty() || space.differsFrom(inputs.space())
         ? space
-        : outlook.space();
+        : inputs.space();
   }
 
   private void followVolumes() {
@@ -245,14 +245,14 @@ final class Reconciliation {
     known.values().forEach(WatchedLineage::unsettle);
   }
 
-  private void lookAt(WatchedLineage volume, Round round) {
-    Map<Integer, LedPartition> unsettled = volume.unsettled(self, round.now);
+  private void check(WatchedLineage volume, Round round) {
+    Map<Integer, UnsettledPartition> unsettled = volume.unsettled(self, round.now);
     if (unsettled.isEmpty()) {
       return;
     }
     PartitionMap map = volume.map();
     Map<Integer, ReplicaStatus> standings = new HashMap<>();
-    control.standings(map.volume()).forEach(each -> standings.put(each.partition(), each));
+    control.statuses(map.volume()).forEach(each -> standings.put(each.partition(), each));
     ReplicaShares shares = new ReplicaShares(map, volume.wanted(), servers, round.space);
     Set<ServerId> withoutClass = cluster.withoutClass(volume.spec());
     unsettled.forEach(
@@ -272,11 +272,11 @@ final class Reconciliation {
   }
 
   private void observe(
-      LedPartition led, PartitionEntry entry, Map<ServerId, Long> bytesToCopy, Round round) {
+      UnsettledPartition led, PartitionEntry entry, Map<ServerId, Long> bytesToCopy, Round round) {
     boolean isCopying =
         orders.isHeldBack()
             || (copiedAt.isPresent()
-                && round.now - copiedAt.getAsLong() < LedPartition.STALL_NANOS);
+                && round.now - copiedAt.getAsLong() < UnsettledPartition.STALL_NANOS);
     if (led.observe(entry, bytesToCopy, servers, isCopying, round.now)) {
       copiedAt = OptionalLong.of(round.now);
     }
@@ -286,13 +286,13 @@ final class Reconciliation {
   private void decide(
       WatchedLineage volume,
       int partition,
-      LedPartition led,
+      UnsettledPartition led,
       ReplicaShares shares,
       Set<ServerId> withoutClass,
       Round round) {
     PartitionEntry entry = led.entry();
     List<Move> moves = volume.moves(partition);
-    boolean isBrokenOff = moves.stream().anyMatch(move -> breaksOff(move, led, volume.wanted()));
+    boolean isAborted = moves.stream().anyMatch(move -> mustAbort(move, led, volume.wanted()));
     Set<ServerId> overdue = overdue(led, round.now);
     Set<ServerId> slow = new HashSet<>(cluster.standings().slowServers());
     for (ServerId server : entry.replicas()) {
@@ -316,7 +316,7 @@ final class Reconciliation {
             volume.wanted(),
             overdue,
             led.isSteady(),
-            isBrokenOff ? List.of() : moves,
+            isAborted ? List.of() : moves,
             slow,
             withoutClass,
             size);
@@ -329,8 +329,8 @@ final class Reconciliation {
       // A resync may just have copied the damage, and that copy be the only good one.
       step = new PlacementStep.Wait();
     }
-    boolean hasNoRoom = false;
-    if (step instanceof PlacementStep.Rest && !isBrokenOff) {
+    boolean hasNoSpace = false;
+    if (step instanceof PlacementStep.Rest && !isAborted) {
       volume.settle(partition);
     } else if (step instanceof PlacementStep.HandOver handOver) {
       if (handOvers.admits(round.now, round.stretch)) {
@@ -348,20 +348,20 @@ final class Reconciliation {
               build.cause().isUrgent(),
               terms(build.cause(), volume, partition, entry),
               orders.rate(volume.map().volume()));
-      ReplicaBuilder.Wish wish =
-          new ReplicaBuilder.Wish(
+      ReplicaBuilder.WantedReplica wish =
+          new ReplicaBuilder.WantedReplica(
               volume.spec(), partition, led, build, transfer, copies, slow.contains(self));
       round.wishes.add(wish);
       Optional<ServerId> destination = builds.destination(wish);
       destination.ifPresent(server -> round.ranking().add(server, size));
-      hasNoRoom = destination.isEmpty();
+      hasNoSpace = destination.isEmpty();
       if (builds.fitsNowhere(wish) && build.cause().isUrgent()) {
-        noteWithoutRoom(volume.spec().id(), build.candidates(), round);
+        noteWithoutSpace(volume.spec().id(), build.candidates(), round);
       }
     }
     for (Move move : moves) {
       if (move.isPending(entry)) {
-        round.statuses.put(move, MoveStatus.of(move, led, volume.wanted(), servers, hasNoRoom));
+        round.statuses.put(move, MoveStatus.of(move, led, volume.wanted(), servers, hasNoSpace));
       }
     }
   }
@@ -401,30 +401,30 @@ final class Reconciliation {
             (id, wishes) ->
                 missing.add(
                     MissingCopies.of(
-                        self, Objects.requireNonNull(known.get(id)), wishes, outlook)));
+                        self, Objects.requireNonNull(known.get(id)), wishes, inputs)));
     Set<VolumeId> refused = new HashSet<>();
-    for (MissingCopies volume : builds.withoutRoom(missing)) {
+    for (MissingCopies volume : builds.withoutSpace(missing)) {
       refused.add(volume.volume());
-      noteWithoutRoom(volume.volume(), volume.candidates(), round);
+      noteWithoutSpace(volume.volume(), volume.candidates(), round);
     }
     round.wishes.removeIf(
         wish ->
             wish.transfer().terms() == Admission.REBUILD && refused.contains(wish.volume().id()));
   }
 
-  private void noteWithoutRoom(VolumeId volume, Collection<ServerId> candidates, Round round) {
+  private void noteWithoutSpace(VolumeId volume, Collection<ServerId> candidates, Round round) {
     if (builds.haveAnswered(candidates)) {
-      round.withoutRoom.computeIfAbsent(volume, first -> new HashSet<>()).addAll(candidates);
+      round.withoutSpace.computeIfAbsent(volume, first -> new HashSet<>()).addAll(candidates);
     }
   }
 
-  private Set<ServerId> overdue(LedPartition led, long now) {
+  private Set<ServerId> overdue(UnsettledPartition led, long now) {
     Set<ServerId> overdue = new HashSet<>(led.overdue(rebuildAfter, servers));
     for (ServerId server : led.entry().replicas()) {
       if (led.isStuck(server, servers)
           && (servers.isPresent(server)
               ? absences.hasStalledTooLong(server, now)
-              : outlook.overdue().contains(server))) {
+              : inputs.overdue().contains(server))) {
         overdue.add(server);
       }
     }
@@ -436,7 +436,7 @@ final class Reconciliation {
    * Whether the destination can't finish its copy. The policy then drops that replica, as it does
    * when a plan is paused.
    */
-  private boolean breaksOff(Move move, LedPartition led, int wanted) {
+  private boolean mustAbort(Move move, UnsettledPartition led, int wanted) {
     PartitionEntry entry = led.entry();
     ServerId to = move.to();
     if (move.isPending(entry)
@@ -447,15 +447,15 @@ final class Reconciliation {
         return true;
       }
       if (builds.isOverfull(to)) {
-        led.setBack("server " + to + " has no free space any more");
+        led.abortMove("server " + to + " has no free space any more");
       } else if (led.isStuck(to, servers) && led.bytesToCopy(to).isEmpty()) {
-        led.setBack(
+        led.abortMove(
             "its copy at "
                 + to
                 + " doesn't get in sync; is that disk full, or this one unreadable?");
       }
     }
-    return led.setback().isPresent();
+    return led.abortReason().isPresent();
   }
 
   private static boolean mayDropACopy(PlacementStep step, List<ServerId> copies) {
@@ -464,19 +464,19 @@ final class Reconciliation {
             && !arrange.replicas().containsAll(copies));
   }
 
-  private static void asked(LedPartition led, Round round) {
+  private static void asked(UnsettledPartition led, Round round) {
     led.asked(round.now, round.stretch);
     round.hasActed = true;
   }
 
-  private void warnOfRoom(Round round) {
-    if (round.wishes.isEmpty() && round.withoutRoom.isEmpty()) {
-      hasWarnedOfRoom = false;
-    } else if (!round.withoutRoom.isEmpty() && !hasWarnedOfRoom) {
-      hasWarnedOfRoom = true;
+  private void warnOfSpace(Round round) {
+    if (round.wishes.isEmpty() && round.withoutSpace.isEmpty()) {
+      hasWarnedOfSpace = false;
+    } else if (!round.withoutSpace.isEmpty() && !hasWarnedOfSpace) {
+      hasWarnedOfSpace = true;
       LOG.warn(
           "{} can't get all copies, and no server that may take them has enough free space; add a server, or delete something",
-          Words.counted(round.withoutRoom.size(), "volume"));
+          Words.counted(round.withoutSpace.size(), "volume"));
     }
   }
 }

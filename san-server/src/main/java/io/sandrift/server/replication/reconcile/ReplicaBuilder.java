@@ -37,10 +37,10 @@ final class ReplicaBuilder {
    * @param copies that the partition has, or is getting
    * @param isSlow whether it is to be read from a slow disk or server
    */
-  record Wish(
+  record WantedReplica(
       LineageSpec volume,
       int partition,
-      LedPartition led,
+      UnsettledPartition led,
       PlacementStep.Build step,
       Transfer transfer,
       int copies,
@@ -52,10 +52,10 @@ final class ReplicaBuilder {
     }
   }
 
-  private record Build(Wish wish, ServerId to) {
+  private record Build(WantedReplica wish, ServerId to) {
 
-    boolean isUnderWay(PlacementTopology servers) {
-      LedPartition led = wish.led();
+    boolean isInFlight(PlacementTopology servers) {
+      UnsettledPartition led = wish.led();
       return led.entry().replicas().contains(to)
           ? !led.entry().inSync().contains(to) && !led.isStuck(to, servers)
           : led.isChanging();
@@ -63,27 +63,27 @@ final class ReplicaBuilder {
   }
 
   private final ReplicaControl control;
-  private final Destinations destinations;
+  private final ReplicaDestinations destinations;
   private final LongSupplier nanoTime;
-  private final List<Build> underWay = new ArrayList<>();
+  private final List<Build> inFlight = new ArrayList<>();
 
   ReplicaBuilder(ReplicaControl control, PeerCalls calls, LongSupplier nanoTime) {
     this.control = control;
-    this.destinations = new Destinations(calls, nanoTime);
+    this.destinations = new ReplicaDestinations(calls, nanoTime);
     this.nanoTime = nanoTime;
   }
 
   /** The best candidate that isn't known to lack free space. */
-  Optional<ServerId> destination(Wish wish) {
+  Optional<ServerId> destination(WantedReplica wish) {
     return wish.step().candidates().stream()
-        .filter(server -> destinations.mayHaveRoom(server, wish.transfer()))
+        .filter(server -> destinations.mayHaveSpace(server, wish.transfer()))
         .findFirst();
   }
 
   /** Whether every candidate has answered that it lacks free space. */
-  boolean fitsNowhere(Wish wish) {
+  boolean fitsNowhere(WantedReplica wish) {
     return wish.step().candidates().stream()
-        .allMatch(server -> destinations.lacksRoom(server, wish.transfer()));
+        .allMatch(server -> destinations.lacksSpace(server, wish.transfer()));
   }
 
   boolean haveAnswered(Collection<ServerId> candidates) {
@@ -91,8 +91,8 @@ final class ReplicaBuilder {
   }
 
   /** The volumes whose missing copies don't fit. Waits for the other servers. */
-  List<MissingCopies> withoutRoom(List<MissingCopies> volumes) {
-    RoomBudget budget = new RoomBudget(server -> destinations.roomAt(server, transfers(underWay)));
+  List<MissingCopies> withoutSpace(List<MissingCopies> volumes) {
+    RebuildSpaceBudget budget = new RebuildSpaceBudget(server -> destinations.freeBytesAt(server, transfers(inFlight)));
     List<MissingCopies> refused = new ArrayList<>();
     for (MissingCopies volume : volumes.stream().sorted(MissingCopies.BY_NEED).toList()) {
       if (!budget.reserve(volume.bytes(), volume.candidates())) {
@@ -113,34 +113,34 @@ final class ReplicaBuilder {
    * @param watched all partitions that this server leads and that may need a change
    * @return whether anything has begun
    */
-  boolean begin(List<Wish> wishes, Set<LedPartition> watched, PlacementTopology servers) {
-    underWay.removeIf(build -> !watched.contains(build.wish().led()) || !build.isUnderWay(servers));
+  boolean begin(List<WantedReplica> wishes, Set<UnsettledPartition> watched, PlacementTopology servers) {
+    inFlight.removeIf(build -> !watched.contains(build.wish().led()) || !build.isInFlight(servers));
     List<Build> chosen = choose(wishes);
-    int before = underWay.size();
+    int before = inFlight.size();
     destinations
-        .ask(transfers(underWay), transfers(chosen))
+        .ask(transfers(inFlight), transfers(chosen))
         .forEach(
             (server, admitted) -> {
               List<Build> asked = chosen.stream().filter(each -> each.to().equals(server)).toList();
               admitted.stream().mapToObj(asked::get).forEach(this::place);
             });
-    return underWay.size() > before;
+    return inFlight.size() > before;
   }
 
-  private List<Build> choose(List<Wish> wishes) {
+  private List<Build> choose(List<WantedReplica> wishes) {
     List<Transfer> leaving = new ArrayList<>();
     Map<Integer, List<Transfer>> byDisk = new HashMap<>();
-    for (Build build : underWay) {
+    for (Build build : inFlight) {
       leaving.add(build.wish().transfer());
       ofItsDisk(build.wish(), byDisk).add(build.wish().transfer());
     }
     List<Build> chosen = new ArrayList<>();
-    boolean hasLongOne = underWay.stream().anyMatch(build -> build.wish().takesLong());
-    Comparator<Wish> byNeed =
-        Comparator.comparing((Wish wish) -> wish.volume().isInTrash())
-            .thenComparingInt(Wish::copies)
+    boolean hasLongOne = inFlight.stream().anyMatch(build -> build.wish().takesLong());
+    Comparator<WantedReplica> byNeed =
+        Comparator.comparing((WantedReplica wish) -> wish.volume().isInTrash())
+            .thenComparingInt(WantedReplica::copies)
             .thenComparing(wish -> wish.step().cause());
-    for (Wish wish : wishes.stream().sorted(byNeed).toList()) {
+    for (WantedReplica wish : wishes.stream().sorted(byNeed).toList()) {
       Optional<ServerId> to = destination(wish);
       if (to.isPresent()
           && (wish.transfer().isSmall() || !destinations.isBusy(to.get()))
@@ -155,13 +155,13 @@ final class ReplicaBuilder {
     return chosen;
   }
 
-  private List<Transfer> ofItsDisk(Wish wish, Map<Integer, List<Transfer>> byDisk) {
+  private List<Transfer> ofItsDisk(WantedReplica wish, Map<Integer, List<Transfer>> byDisk) {
     return byDisk.computeIfAbsent(
         control.diskOf(wish.volume().id(), wish.partition()), first -> new ArrayList<>());
   }
 
   private void place(Build build) {
-    Wish wish = build.wish();
+    WantedReplica wish = build.wish();
     VolumeId volume = wish.volume().id();
     PartitionEntry entry = wish.led().entry();
     LOG.atLevel(wish.transfer().bytes() == 0 ? Level.DEBUG : Level.INFO)
@@ -174,7 +174,7 @@ final class ReplicaBuilder {
             new ByteSize(wish.transfer().bytes()));
     control.place(volume, wish.partition(), entry.epoch(), wish.step().replicas(entry, build.to()));
     wish.led().asked(nanoTime.getAsLong(), control.stretch());
-    underWay.add(build);
+    inFlight.add(build);
   }
 
   private static Map<ServerId, List<Transfer>> transfers(List<Build> builds) {

@@ -59,13 +59,13 @@ final class ResyncAdmission implements AutoCloseable {
   private static final Topic<Question, Answer> TOPIC =
       Topic.json("replicas.joins", Question.class, Answer.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
   private final ServerId self;
   private final HostedLineages volumes;
   private final ReplicaControl control;
   private final PeerRpc calls;
-  private final Supplier<Room> room;
+  private final Supplier<FreeSpace> room;
   private final Worker thread = new Worker("reconcile-resyncs");
   private final Worker answering = new Worker("reconcile-sizes");
   private final OnDemandTask rounds = thread.whileNeeded(PAUSE, this::round);
@@ -75,7 +75,7 @@ final class ResyncAdmission implements AutoCloseable {
       HostedLineages volumes,
       ReplicaControl control,
       PeerRpc calls,
-      Supplier<Room> room) {
+      Supplier<FreeSpace> room) {
     this.self = self;
     this.volumes = volumes;
     this.control = control;
@@ -100,7 +100,7 @@ final class ResyncAdmission implements AutoCloseable {
     }
     long[] bytes = volume.extents().bytesByPartition(volume.layout());
     List<Resync> resyncs = new ArrayList<>();
-    for (ReplicaStatus status : control.standings(id)) {
+    for (ReplicaStatus status : control.statuses(id)) {
       Long toCopy = status.bytesToCopy().getOrDefault(from, status.stalledBytes().get(from));
       if (toCopy != null) {
         resyncs.add(new Resync(status.partition(), bytes[status.partition()], toCopy));
@@ -123,7 +123,7 @@ final class ResyncAdmission implements AutoCloseable {
     try {
       List<Need> needs =
           asked.stream().map(Supplier::get).filter(need -> need.bytes() > 0).toList();
-      control.holdBack(needs.isEmpty() ? Set.of() : withoutRoom(needs, room.get().freeBytes()));
+      control.holdBack(needs.isEmpty() ? Set.of() : withoutSpace(needs, room.get().freeBytes()));
     } catch (UncheckedIOException e) {
       LOG.warn(
           "The space that resyncs need is counted once the disk can be read: {}", e.getMessage());
@@ -137,7 +137,7 @@ final class ResyncAdmission implements AutoCloseable {
    */
   private Supplier<Need> ask(HostedLineage volume, PartitionMap map) {
     Map<Integer, ServerId> primaries =
-        control.standings(map.volume()).stream()
+        control.statuses(map.volume()).stream()
             .filter(status -> status.lastInSync() > 0)
             .map(ReplicaStatus::partition)
             .filter(partition -> map.entry(partition).isBehind(self))
@@ -152,7 +152,7 @@ final class ResyncAdmission implements AutoCloseable {
             Set.copyOf(primaries.values()),
             TOPIC,
             new Question(map.volume().toString()),
-            ANSWER_LIMIT);
+            ANSWER_TIMEOUT);
     return () -> {
       long[] own = volume.extents().bytesByPartition(volume.layout());
       List<Resync> resyncs =
@@ -169,7 +169,7 @@ final class ResyncAdmission implements AutoCloseable {
   }
 
   /** The volumes that need least get the free space first. Returns the others' partitions. */
-  static Set<PartitionId> withoutRoom(List<Need> needs, long freeBytes) {
+  static Set<PartitionId> withoutSpace(List<Need> needs, long freeBytes) {
     Set<PartitionId> held = new HashSet<>();
     long left = freeBytes;
     for (Need need : needs.stream().sorted(Comparator.comparingLong(Need::bytes)).toList()) {

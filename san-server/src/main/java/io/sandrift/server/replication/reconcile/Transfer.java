@@ -16,13 +16,13 @@ import java.util.List;
 record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, long fullBytes) {
 
   /** The limit on a disk's outgoing repairs, and separately on its incoming ones. */
-  static final int AT_ONCE = 2;
+  static final int MAX_CONCURRENT = 2;
 
   /** The limit on small transfers, such as a new volume's. */
-  static final int SMALL_AT_ONCE = 128;
+  static final int MAX_CONCURRENT_SMALL = 128;
 
   /** The limit on small transfers that aren't urgent, which leaves capacity for repairs. */
-  static final int SMALL_MOVES_AT_ONCE = 16;
+  static final int MAX_CONCURRENT_SMALL_MOVES = 16;
 
   private static final long SMALL_BYTES = 4 << 20;
   private static final long SMALL_MOVE_BYTES = 32 << 20;
@@ -38,7 +38,7 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, 
    */
   static Transfer of(CopySize size, boolean isUrgent, Admission terms, double rate) {
     long bytes = size.bytes();
-    boolean isQuick = rate == 0 || bytes <= rate / SMALL_MOVES_AT_ONCE;
+    boolean isQuick = rate == 0 || bytes <= rate / MAX_CONCURRENT_SMALL_MOVES;
     return new Transfer(
         bytes,
         isUrgent,
@@ -64,7 +64,7 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, 
     return others.stream()
             .filter(other -> !other.isSmall() && (other.isUrgent || !isUrgent))
             .count()
-        < AT_ONCE * (isUrgent ? Math.max(1L, disks) : 1);
+        < MAX_CONCURRENT * (isUrgent ? Math.max(1L, disks) : 1);
   }
 
   /**
@@ -77,12 +77,12 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, 
       return isOneOfFewSmall(others);
     }
     return isUrgent
-        ? ofItsDisk.stream().filter(other -> !other.isSmall()).count() < AT_ONCE
+        ? ofItsDisk.stream().filter(other -> !other.isSmall()).count() < MAX_CONCURRENT
         : others.stream().allMatch(Transfer::isSmall);
   }
 
   private boolean isOneOfFewSmall(List<Transfer> others) {
     return others.stream().filter(Transfer::isSmall).count()
-        < (isUrgent ? SMALL_AT_ONCE : SMALL_MOVES_AT_ONCE);
+        < (isUrgent ? MAX_CONCURRENT_SMALL : MAX_CONCURRENT_SMALL_MOVES);
   }
 }

@@ -22,7 +22,7 @@ final class WatchedLineage {
 
   private static final long SIZES_KNOWN_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private final Map<Integer, LedPartition> unsettled = new TreeMap<>();
+  private final Map<Integer, UnsettledPartition> unsettled = new TreeMap<>();
   private HostedLineage hosted;
   private PartitionMap map;
   private Set<ServerId> holders = Set.of();
@@ -67,12 +67,12 @@ final class WatchedLineage {
   }
 
   /** The partitions that this server leads and that may need a change, by number. */
-  Map<Integer, LedPartition> unsettled(ServerId self, long now) {
+  Map<Integer, UnsettledPartition> unsettled(ServerId self, long now) {
     for (int p = 0; hasChanged && p < map.size(); p++) {
       PartitionEntry entry = map.entry(p);
       if (entry.primary().equals(self)
           && (entry.isReplicated() || wanted > 1 || movesByPartition.containsKey(p))) {
-        unsettled.computeIfAbsent(p, number -> new LedPartition(entry, now));
+        unsettled.computeIfAbsent(p, number -> new UnsettledPartition(entry, now));
       } else {
         unsettled.remove(p);
       }

@@ -33,9 +33,9 @@ public final class BlockRepairer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(BlockRepairer.class);
 
-  private static final int MOST_LOSSES = 100;
-  private static final Duration LOOK = Duration.ofMillis(500);
-  private static final long PATIENCE_SECONDS = 30;
+  private static final int MAX_LOSSES = 100;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final long TIMEOUT_SECONDS = 30;
   private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -51,7 +51,7 @@ public final class BlockRepairer implements AutoCloseable {
   private final HostedLineages volumes;
   private final Replication replication;
   private final VolumeCatalog catalog;
-  private final DoubtResolver doubts;
+  private final UnverifiedBlockResolver doubts;
   private final Worker thread = new Worker("mending");
   private final Worker doubtThread = new Worker("doubts");
   private volatile Round last = Round.NONE;
@@ -67,21 +67,21 @@ public final class BlockRepairer implements AutoCloseable {
     this.volumes = volumes;
     this.replication = replication;
     this.catalog = catalog;
-    this.doubts = new DoubtResolver(damage, volumes, this::repair, doubtThread::isClosed);
+    this.doubts = new UnverifiedBlockResolver(damage, volumes, this::repair, doubtThread::isClosed);
   }
 
   public void start() {
-    OnDemandTask looks =
+    OnDemandTask polls =
         thread.whileNeeded(
-            LOOK,
+            POLL_INTERVAL,
             () -> {
-              look();
+              poll();
               return damage.blocks() > 0 || !last.equals(Round.NONE);
             });
-    OnDemandTask resolving = doubtThread.whileNeeded(LOOK, doubts::look);
+    OnDemandTask resolving = doubtThread.whileNeeded(POLL_INTERVAL, doubts::poll);
     Runnable wake =
         () -> {
-          looks.wake();
+          polls.wake();
           resolving.wake();
         };
     damage.watch(wake);
@@ -108,14 +108,14 @@ public final class BlockRepairer implements AutoCloseable {
     return new Cause(damage.changes(), scrubber.progress().ended());
   }
 
-  private void look() {
+  private void poll() {
     if (damage.blocks() == 0) {
       last = Round.NONE;
       return;
     }
     Cause cause = cause();
-    boolean isNews = !cause.equals(last.cause);
-    if (!isNews && System.nanoTime() - endedNanos < retryNanos) {
+    boolean hasChanged = !cause.equals(last.cause);
+    if (!hasChanged && System.nanoTime() - endedNanos < retryNanos) {
       return;
     }
     try {
@@ -125,7 +125,7 @@ public final class BlockRepairer implements AutoCloseable {
       LOG.warn("Damaged blocks can't be repaired now", e);
       last = new Round(cause, damage.blocks(), last.losses);
     }
-    retryNanos = isNews ? SHORTEST_RETRY_NANOS : Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
+    retryNanos = hasChanged ? SHORTEST_RETRY_NANOS : Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
     endedNanos = System.nanoTime();
   }
 
@@ -146,7 +146,7 @@ public final class BlockRepairer implements AutoCloseable {
         }
         for (DamagedRange left : repair(lineage, unit)) {
           blocks += left.length() / BlockMasks.BYTES;
-          if (losses.size() < MOST_LOSSES) {
+          if (losses.size() < MAX_LOSSES) {
             losses.add(
                 new DamageReport.Loss(
                     names.of(lineage, left.views()),
@@ -170,7 +170,7 @@ public final class BlockRepairer implements AutoCloseable {
     for (DamagedRange range : ranges) {
       replication
           .repair(id, range)
-          .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS)
+          .completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .join();
     }
   }

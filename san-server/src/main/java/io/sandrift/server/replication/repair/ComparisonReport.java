@@ -20,8 +20,8 @@ public record ComparisonReport(
     long differingBytes, long unrepairedBytes, int skippedPartitions, List<Differing> ranges) {
   static final ComparisonReport NONE = new ComparisonReport(0, 0, 0, List.of());
 
-  private static final int MOST_RANGES = 100;
-  private static final int RANGES_TOLD = 3;
+  private static final int MAX_RANGES = 100;
+  private static final int RANGES_SHOWN = 3;
 
   /**
    * A range in which a server's copy differed.
@@ -44,7 +44,7 @@ public record ComparisonReport(
           more.size() - 1,
           new Differing(
               last.server, last.names, last.offset, last.length + found.length, last.isRepaired));
-    } else if (more.size() < MOST_RANGES) {
+    } else if (more.size() < MAX_RANGES) {
       more.add(found);
     }
     return new ComparisonReport(
@@ -65,7 +65,7 @@ public record ComparisonReport(
     }
     String where =
         ranges.stream()
-            .limit(RANGES_TOLD)
+            .limit(RANGES_SHOWN)
             .map(
                 range ->
                     "%s at byte %d, on %s"

@@ -35,7 +35,7 @@ public final class CopyComparer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyComparer.class);
 
   /** How long to wait for a partition to have a primary that is linked to all members. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration RETRY = Duration.ofMillis(200);
 
@@ -120,7 +120,7 @@ public final class CopyComparer implements AutoCloseable {
     private int opened;
 
     /** False after a wait has timed out. Waits are then short until a comparison succeeds. */
-    private boolean isPatient = true;
+    private boolean usesFullTimeout = true;
 
     void run() {
       for (VolumeId id : disks.volumes()) {
@@ -156,7 +156,7 @@ public final class CopyComparer implements AutoCloseable {
           && volume
               .extents()
               .unitsOf(volume.layout(), partition)
-              .allMatch(unit -> compareInTurn(volume, unit, nanos));
+              .allMatch(unit -> compareThrottled(volume, unit, nanos));
     }
 
     /** How long the reading of a mean unit takes at the scrub's pace; 0 if another server leads. */
@@ -176,8 +176,8 @@ public final class CopyComparer implements AutoCloseable {
           : 0;
     }
 
-    private boolean compareInTurn(HostedLineage volume, long unit, long nanos) {
-      long end = System.nanoTime() + Math.min(nanos, PATIENCE.toNanos());
+    private boolean compareThrottled(HostedLineage volume, long unit, long nanos) {
+      long end = System.nanoTime() + Math.min(nanos, TIMEOUT.toNanos());
       boolean isCompared = compare(volume, unit);
       LockSupport.parkNanos(end - System.nanoTime());
       return isCompared;
@@ -227,16 +227,16 @@ public final class CopyComparer implements AutoCloseable {
      * comparison took.
      */
     private @Nullable List<Difference> differences(VolumeId id, long unit) {
-      long end = System.nanoTime() + (isPatient ? PATIENCE : RETRY).toNanos();
+      long end = System.nanoTime() + (usesFullTimeout ? TIMEOUT : RETRY).toNanos();
       while (!worker.isClosed()) {
         long began = System.nanoTime();
         Answer answer =
             replication
                 .compare(id, unit, keepsPrimary)
-                .completeOnTimeout(Answer.Plain.LOST, PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .completeOnTimeout(Answer.Plain.LOST, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
         if (answer instanceof Answer.Compared compared) {
-          isPatient = true;
+          usesFullTimeout = true;
           LockSupport.parkNanos(Math.min(RETRY.toNanos(), System.nanoTime() - began));
           return compared.differences();
         }
@@ -245,7 +245,7 @@ public final class CopyComparer implements AutoCloseable {
         }
         LockSupport.parkNanos(RETRY.toNanos());
       }
-      isPatient = false;
+      usesFullTimeout = false;
       return null;
     }
 

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public record DamageReport(
     long foundBlocks, long damagedBlocks, boolean isRepairing, List<Loss> losses) {
 
-  private static final int LOSSES_TOLD = 5;
+  private static final int LOSSES_SHOWN = 5;
 
   /**
    * A range that this server can't read.
@@ -33,7 +33,7 @@ public record DamageReport(
     }
     String where =
         losses.stream()
-            .limit(LOSSES_TOLD)
+            .limit(LOSSES_SHOWN)
             .map(
                 loss ->
                     "%s at byte %d (%s)"
@@ -45,7 +45,7 @@ public record DamageReport(
             + Words.counted(damagedBlocks, "damaged block")
             + " that no other copy has repaired: "
             + where
-            + (losses.size() > LOSSES_TOLD ? "; 'sandrift store scrub --status' lists more" : "")
+            + (losses.size() > LOSSES_SHOWN ? "; 'sandrift store scrub --status' lists more" : "")
             + "; check its disk, and start any server that is away, or else write them anew or restore"
             + " them from a backup");
   }

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 /**
  * Decides when to start a plan that moves partitions onto an empty server, for the setting {@code repartition.auto-rebalance}. The planner alone would wait until the other disks are fuller or busier. It does no I/O, and is used by one thread.
  *
- * <p>To prevent flapping, a decision must repeat {@link #WINDOWS} times in a row. Nothing starts while a plan runs, or within {@link #REST} after one ends.
+ * <p>To prevent flapping, a decision must repeat {@link #WINDOWS} times in a row. Nothing starts while a plan runs, or within {@link #COOLDOWN} after one ends.
  */
 final class AutoRebalance {
 
-  static final Duration REST = Duration.ofMinutes(5);
+  static final Duration COOLDOWN = Duration.ofMinutes(5);
   static final int WINDOWS = 3;
 
   private String wanted = "";
@@ -35,7 +35,7 @@ final class AutoRebalance {
   Optional<Plan> check(
       ClusterFacts standing, List<PlanRecord> history, double bytesPerSecond, Instant now) {
     Optional<Plan> plan =
-        isAtRest(history, now) && standing.servers().stream().noneMatch(ServerFacts::isDraining)
+        hasCooledDown(history, now) && standing.servers().stream().noneMatch(ServerFacts::isDraining)
             ? plan(standing, bytesPerSecond)
             : Optional.empty();
     String purpose = plan.map(Plan::purpose).orElse("");
@@ -49,13 +49,13 @@ final class AutoRebalance {
     return plan;
   }
 
-  private static boolean isAtRest(List<PlanRecord> history, Instant now) {
+  private static boolean hasCooledDown(List<PlanRecord> history, Instant now) {
     return history.stream()
         .allMatch(
             record ->
                 record.state().isOver()
                     && record.ended() != null
-                    && record.ended().plus(REST).isBefore(now));
+                    && record.ended().plus(COOLDOWN).isBefore(now));
   }
 
   private static Optional<Plan> plan(ClusterFacts standing, double bytesPerSecond) {

@@ -22,13 +22,13 @@ public final class CopyRateControl {
   }
 
   /** Minimum rate, so that a throttled move still finishes. */
-  static final double LEAST_RATE = 4e6;
+  static final double MIN_RATE = 4e6;
 
   /** The minimum rate while a replica is missing. */
-  static final double LEAST_RATE_OF_REPAIRS = 32e6;
+  static final double MIN_RATE_OF_REPAIRS = 32e6;
 
   /** That minimum is at least this for each disk that is read. */
-  static final double LEAST_RATE_OF_A_DISK = 16e6;
+  static final double MIN_RATE_OF_A_DISK = 16e6;
 
   /** Copying skips rests for this long, which is enough for a returning server or a short plan. */
   private static final long WITHOUT_REST_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -36,12 +36,12 @@ public final class CopyRateControl {
   /** Where the rate begins when there is no limit. */
   private static final double FIRST_RATE = 200e6;
 
-  private static final double MOST_RATE = 4e9;
+  private static final double MAX_RATE = 4e9;
 
   private static final double SLOW = 1.25;
 
   /** Smoothing weight of each new second's slowdown, as percentiles vary widely between seconds. */
-  private static final double NEWS = 0.4;
+  private static final double SMOOTHING_WEIGHT = 0.4;
 
   /**
    * Long enough for another server's samples to cover only the rest. Samples are medians over a few
@@ -76,9 +76,9 @@ public final class CopyRateControl {
   private double allowed = FIRST_RATE;
 
   /** The slowdown, smoothed, and what it would be without copying; 1 or more. */
-  private double felt = 1;
+  private double smoothedSlowdown = 1;
 
-  private double resting = 1;
+  private double baselineSlowdown = 1;
   private boolean isHeldDown;
 
   /** True from the start of a rest until its measurement is evaluated. */
@@ -106,7 +106,7 @@ public final class CopyRateControl {
   private CopyRateControl(
       Foreground foreground, LongSupplier nanoTime, InstantSource clock, boolean isOfRepairs) {
     this.isOfRepairs = isOfRepairs;
-    this.least = isOfRepairs ? LEAST_RATE_OF_REPAIRS : LEAST_RATE;
+    this.least = isOfRepairs ? MIN_RATE_OF_REPAIRS : MIN_RATE;
     this.foreground = foreground;
     this.nanoTime = nanoTime;
     this.clock = clock;
@@ -125,12 +125,12 @@ public final class CopyRateControl {
 
   /** Sets the limit, in bytes each second; 0 for none. */
   public void limit(double bytesPerSecond) {
-    limit = bytesPerSecond <= 0 ? MOST_RATE : bytesPerSecond;
+    limit = bytesPerSecond <= 0 ? MAX_RATE : bytesPerSecond;
   }
 
   /** Sets how many disks the repairs read from, which raises their minimum rate. */
   void readsFrom(int disks) {
-    least = Math.max(LEAST_RATE_OF_REPAIRS, disks * LEAST_RATE_OF_A_DISK);
+    least = Math.max(MIN_RATE_OF_REPAIRS, disks * MIN_RATE_OF_A_DISK);
   }
 
   /** The rate that is aimed at. */
@@ -155,7 +155,7 @@ public final class CopyRateControl {
       allowed = isOfRepairs ? Math.max(allowed, FIRST_RATE) : allowed;
     }
     if (isResting || now - lastNanos >= IDLE_NANOS) {
-      lookAtRest(now);
+      measureBaseline(now);
     } else {
       adapt(now);
     }
@@ -166,7 +166,7 @@ public final class CopyRateControl {
     credit -= bytes;
     counted += bytes;
     boolean mayRest = now - beganNanos >= WITHOUT_REST_NANOS;
-    long rest = mayRest && (isHeldDown || resting > SLOW) ? beginRest() : 0;
+    long rest = mayRest && (isHeldDown || baselineSlowdown > SLOW) ? beginRest() : 0;
     if (rest > 0) {
       restEndsNanos = now + TimeUnit.MILLISECONDS.toNanos(rest);
       return restEndsNanos - now;
@@ -198,9 +198,9 @@ public final class CopyRateControl {
   }
 
   /** Nothing was copied recently, so the current client latency is the baseline. */
-  private void lookAtRest(long now) {
-    resting = Math.max(1, foreground.slowdown());
-    felt = resting;
+  private void measureBaseline(long now) {
+    baselineSlowdown = Math.max(1, foreground.slowdown());
+    smoothedSlowdown = baselineSlowdown;
     isResting = false;
     isHeldDown = false;
     adaptedNanos = now;
@@ -216,15 +216,15 @@ public final class CopyRateControl {
     counted = 0;
     countedSince = now;
     adaptedNanos = now;
-    felt += (foreground.slowdown() - felt) * NEWS;
+    smoothedSlowdown += (foreground.slowdown() - smoothedSlowdown) * SMOOTHING_WEIGHT;
     // Latency with copying can't be lower than without.
-    resting = Math.max(1, Math.min(resting, felt));
-    if (felt > SLOW * resting) {
+    baselineSlowdown = Math.max(1, Math.min(baselineSlowdown, smoothedSlowdown));
+    if (smoothedSlowdown > SLOW * baselineSlowdown) {
       allowed = Math.max(least, rate() * 2 / 3);
       isHeldDown = true;
     } else if (allowed <= limit) {
       // A rate that isn't fully used says nothing about how much higher it could be.
-      allowed = Math.min(MOST_RATE, allowed * 1.1);
+      allowed = Math.min(MAX_RATE, allowed * 1.1);
     }
   }
 }

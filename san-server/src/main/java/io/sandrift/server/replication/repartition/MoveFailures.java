@@ -22,28 +22,28 @@ final class MoveFailures {
    * @param attempts the number of failed attempts
    * @param what the whole sentence, which ends with {@code reason}
    */
-  record Trouble(int attempts, long notBeforeNanos, String what, String reason) {}
+  record MoveFailure(int attempts, long notBeforeNanos, String what, String reason) {}
 
   private final LongSupplier nanoTime;
-  private final Map<Place, Trouble> troubles = new HashMap<>();
+  private final Map<Place, MoveFailure> troubles = new HashMap<>();
 
   MoveFailures(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
   /** The move's last failure; null if there was none. */
-  @Nullable Trouble with(Move move) {
+  @Nullable MoveFailure with(Move move) {
     return troubles.get(place(move));
   }
 
   /** The move's last failure, if it is too early to try again. */
-  @Nullable Trouble holdingUp(Move move) {
-    Trouble trouble = with(move);
+  @Nullable MoveFailure holdingUp(Move move) {
+    MoveFailure trouble = with(move);
     return trouble != null && nanoTime.getAsLong() - trouble.notBeforeNanos() < 0 ? trouble : null;
   }
 
-  Trouble failed(Move move, String reason) {
-    Trouble before = with(move);
+  MoveFailure failed(Move move, String reason) {
+    MoveFailure before = with(move);
     int attempts = before == null ? 1 : before.attempts() + 1;
     long pause =
         Math.min(LONGEST_PAUSE.toMillis(), FIRST_PAUSE_MILLIS << Math.min(attempts - 1, 10));
@@ -59,7 +59,7 @@ final class MoveFailures {
             + " yet: "
             + reason;
     long notBefore = nanoTime.getAsLong() + Duration.ofMillis(pause).toNanos();
-    Trouble trouble = new Trouble(attempts, notBefore, what, reason);
+    MoveFailure trouble = new MoveFailure(attempts, notBefore, what, reason);
     troubles.put(place(move), trouble);
     return trouble;
   }

@@ -49,12 +49,12 @@ final class PlanInputs implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PlanInputs.class);
 
   private static final Topic<byte[], byte[]> TOPIC = Topic.binary("repartition.standing");
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
   private final ServerId self;
   private final HostedLineages volumes;
   private final PeerRpc calls;
-  private final StoreRoom room;
+  private final StoreCapacity room;
   private final Repartitioner.Servers cluster;
   private final Duration interval;
   private final PartitionRates rates = new PartitionRates();
@@ -131,7 +131,7 @@ final class PlanInputs implements AutoCloseable {
       }
       List<PartitionFacts> partitions = new ArrayList<>();
       for (int p = 0; p < map.size(); p++) {
-        ServerId owner = speaker(map.entry(p), answers.keySet());
+        ServerId owner = reporter(map.entry(p), answers.keySet());
         Answer answer = answers.get(owner);
         long used = 0;
         double operations = 0;
@@ -164,14 +164,14 @@ final class PlanInputs implements AutoCloseable {
   private Map<ServerId, Answer> ask() {
     Map<ServerId, CompletableFuture<byte[]>> asked = new HashMap<>();
     for (Member member : cluster.members().get()) {
-      asked.put(member.id(), calls.ask(member.id(), TOPIC, new byte[0], ANSWER_LIMIT));
+      asked.put(member.id(), calls.ask(member.id(), TOPIC, new byte[0], ANSWER_TIMEOUT));
     }
     Map<ServerId, Answer> answers = new HashMap<>();
     asked.forEach(
         (server, answer) -> {
           try {
             answers.put(
-                server, decode(answer.get(ANSWER_LIMIT.toMillis() + 1000, TimeUnit.MILLISECONDS)));
+                server, decode(answer.get(ANSWER_TIMEOUT.toMillis() + 1000, TimeUnit.MILLISECONDS)));
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           } catch (ExecutionException e) {
@@ -231,7 +231,7 @@ final class PlanInputs implements AutoCloseable {
   }
 
   /** The server that reports on a partition. A closed volume may name a primary that is gone. */
-  private static ServerId speaker(PartitionEntry entry, Set<ServerId> present) {
+  private static ServerId reporter(PartitionEntry entry, Set<ServerId> present) {
     return entry.inSync().stream().filter(present::contains).findFirst().orElse(entry.primary());
   }
 
@@ -245,7 +245,7 @@ final class PlanInputs implements AutoCloseable {
     long[] used = extents.bytesByPartition(closed.layout());
     PartitionMap map = closed.map().unpack();
     for (int p = 0; p < used.length; p++) {
-      if (used[p] > 0 && speaker(map.entry(p), present).equals(self)) {
+      if (used[p] > 0 && reporter(map.entry(p), present).equals(self)) {
         partitions.addArray().add(p).add(used[p]);
       }
     }

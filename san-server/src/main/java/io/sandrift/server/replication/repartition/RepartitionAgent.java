@@ -3,10 +3,10 @@ package io.sandrift.server.replication.repartition;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.replication.ResyncPace;
+import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.reconcile.MoveOrders;
 import io.sandrift.server.replication.reconcile.MoveStatus;
-import io.sandrift.server.replication.repartition.MoveFailures.Trouble;
+import io.sandrift.server.replication.repartition.MoveFailures.MoveFailure;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
@@ -53,7 +53,7 @@ public final class RepartitionAgent implements AutoCloseable {
   private final PlanRecords records;
   private final InstantSource clock;
   private final MoveOrders orders;
-  private final ReplicaPace replicaPace;
+  private final AdaptiveResyncThrottle replicaPace;
   private final ReplicaMoves replicaMoves;
   private final Thread thread = new Thread(this::run, "repartition");
   private final PlanReports reports;
@@ -64,7 +64,7 @@ public final class RepartitionAgent implements AutoCloseable {
   /** The reason why each plan waits, by its id. */
   private final Map<Long, String> waiting = new ConcurrentHashMap<>();
 
-  private volatile int mostAttempts = MAX_ATTEMPTS;
+  private volatile int maxAttempts = MAX_ATTEMPTS;
 
   private volatile boolean isClosed;
 
@@ -86,8 +86,8 @@ public final class RepartitionAgent implements AutoCloseable {
     this.maps = maps;
     this.records = records;
     this.clock = clock;
-    this.replicaPace = new ReplicaPace(self, slowdown, System::nanoTime, clock);
-    this.orders = new MoveOrders(replicaPace::isHeldBack, this::call);
+    this.replicaPace = new AdaptiveResyncThrottle(self, slowdown, System::nanoTime, clock);
+    this.orders = new MoveOrders(replicaPace::isHeldBack, this::wake);
     this.replicaMoves = new ReplicaMoves(self, volumes, orders, replicaPace);
     this.reports = new PlanReports(self, records, this::reportOf);
     thread.setDaemon(true);
@@ -100,14 +100,14 @@ public final class RepartitionAgent implements AutoCloseable {
   }
 
   /** Sets the number of attempts at one move after which a plan fails. */
-  void giveUpAfter(int attempts) {
-    mostAttempts = attempts;
+  void setMaxAttempts(int attempts) {
+    maxAttempts = attempts;
   }
 
   /** Begins to take part. */
   public void start() {
 
-    records.watch(this::heard);
+    records.watch(this::plansChanged);
     thread.start();
     reports.wake();
   }
@@ -115,7 +115,7 @@ public final class RepartitionAgent implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    call();
+    wake();
     reports.close();
     try {
 
@@ -134,18 +134,18 @@ public final class RepartitionAgent implements AutoCloseable {
     return orders;
   }
 
-  ResyncPace resyncPace() {
+  ResyncThrottle resyncPace() {
     return replicaPace;
   }
 
   /** A plan, or a report on one, has changed. The thread may be waiting for ZooKeeper. */
-  private void heard() {
+  private void plansChanged() {
     replicaMoves.follow(records.cached());
     reports.wake();
-    call();
+    wake();
   }
 
-  private void call() {
+  private void wake() {
     called.offer(true);
   }
 
@@ -162,21 +162,21 @@ public final class RepartitionAgent implements AutoCloseable {
         }
         for (PlanRecord plan : plans) {
           if (plan.state().isMoving()) {
-            lookAt(plan);
+            check(plan);
           }
         }
-        awaitCall(plans.isEmpty());
+        awaitWakeUp(plans.isEmpty());
       } catch (CatalogException e) {
         LOG.warn("plans wait for ZooKeeper: {}", e.getMessage());
-        awaitCall(false);
+        awaitWakeUp(false);
       } catch (RuntimeException e) {
         FaultHandler.report("A plan for moving partitions", e);
-        awaitCall(false);
+        awaitWakeUp(false);
       }
     }
   }
 
-  private void awaitCall(boolean isIdle) {
+  private void awaitWakeUp(boolean isIdle) {
     try {
       if (!isClosed) {
         called.poll(isIdle ? IDLE_MILLIS * 120 : IDLE_MILLIS, TimeUnit.MILLISECONDS);
@@ -187,7 +187,7 @@ public final class RepartitionAgent implements AutoCloseable {
     }
   }
 
-  private void lookAt(PlanRecord plan) {
+  private void check(PlanRecord plan) {
     boolean isAllDone = true;
     String reason = "";
     Map<VolumeId, Optional<PartitionMap>> known = new HashMap<>();
@@ -203,7 +203,7 @@ public final class RepartitionAgent implements AutoCloseable {
       if (troubles.holdingUp(move) == null) {
         replicaMoves.blocked(move).ifPresent(status -> failed(plan, move, status));
       }
-      Trouble trouble = troubles.holdingUp(move);
+      MoveFailure trouble = troubles.holdingUp(move);
       reason = trouble == null ? reason : trouble.what();
     }
     waiting.put(plan.id(), reason);
@@ -241,10 +241,10 @@ public final class RepartitionAgent implements AutoCloseable {
   }
 
   private void failed(PlanRecord plan, Move move, MoveStatus status) {
-    Trouble trouble = troubles.failed(move, status.obstacle());
+    MoveFailure trouble = troubles.failed(move, status.obstacle());
     LOG.warn("{} (attempt {})", trouble.what(), trouble.attempts());
     if (trouble.attempts()
-        >= (status.isSuperseded() ? Math.min(SUPERSEDED_ATTEMPTS, mostAttempts) : mostAttempts)) {
+        >= (status.isSuperseded() ? Math.min(SUPERSEDED_ATTEMPTS, maxAttempts) : maxAttempts)) {
       troubles.forget(move);
       records.update(
           plan.id(),

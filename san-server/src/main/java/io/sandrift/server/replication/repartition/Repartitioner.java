@@ -9,7 +9,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
-import io.sandrift.server.replication.ResyncPace;
+import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.reconcile.MoveOrders;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -102,14 +102,14 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   private final PlanRecords records;
   private final InstantSource clock;
   private final RepartitionAgent agent;
-  private final PlanInputs survey;
+  private final PlanInputs inputs;
   private final ServerId self;
   private final Supplier<List<Member>> members;
   private final Worker automatic = new Worker("auto-rebalance");
 
   /** This server, and the data that it holds. */
   public record Local(
-      ServerId self, HostedLineages volumes, StoreRoom room, ServerRuntime runtime) {}
+      ServerId self, HostedLineages volumes, StoreCapacity room, ServerRuntime runtime) {}
 
   /**
    * What is known about all servers, and how to call them.
@@ -144,12 +144,12 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     this.clock = clock;
     this.agent =
         new RepartitionAgent(self, local.volumes(), maps, records, servers.slowdown(), clock);
-    this.survey = new PlanInputs(local, servers, PartitionRates.INTERVAL);
+    this.inputs = new PlanInputs(local, servers, PartitionRates.INTERVAL);
   }
 
   /** Sets the number of this server's attempts at one move after which a plan fails. */
-  void giveUpAfter(int attempts) {
-    agent.giveUpAfter(attempts);
+  void setMaxAttempts(int attempts) {
+    agent.setMaxAttempts(attempts);
   }
 
   /** What plans ask of the reconciler. */
@@ -158,13 +158,13 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   }
 
   /** How fast replicas are to be copied, for plans and otherwise. */
-  public ResyncPace resyncPace() {
+  public ResyncThrottle resyncPace() {
     return agent.resyncPace();
   }
 
   /** Starts answering other servers' requests for planning input. Others ask as soon as this server is a member. */
   public void listen() {
-    survey.start();
+    inputs.start();
   }
 
   /** Begins to take part. */
@@ -179,7 +179,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
    * @param interval between two checks
    * @param isAllowed whether data may move without a command now
    */
-  public void rebalanceAlone(Duration interval, BooleanSupplier isAllowed) {
+  public void startAutoRebalance(Duration interval, BooleanSupplier isAllowed) {
     AutoRebalance auto = new AutoRebalance();
     automatic.every(
         interval,
@@ -187,7 +187,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
           try {
             if (isAllowed.getAsBoolean()
                 && Membership.isFirst(self, members.get().stream().map(Member::id).toList())) {
-              auto.check(standing(), history(), expectedRate(), clock.instant())
+              auto.check(clusterFacts(), history(), expectedRate(), clock.instant())
                   .ifPresent(plan -> run(plan, 0, "auto-rebalance"));
             }
           } catch (RuntimeException e) {
@@ -201,20 +201,20 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   public void close() {
     automatic.finish();
     agent.close();
-    survey.close();
+    inputs.close();
     records.close();
   }
 
   /** The current input for planning. */
-  public ClusterFacts standing() {
-    return survey.take(LineageSpec.allOf(catalog.list()));
+  public ClusterFacts clusterFacts() {
+    return inputs.take(LineageSpec.allOf(catalog.list()));
   }
 
   /** Makes a plan without running it. A volume that it names stands for its lineage. */
   public PlanResult plan(PlanRequest request) {
     List<Volume> all = catalog.list();
     return PlanMaker.plan(
-        survey.take(LineageSpec.allOf(all)), request.forLineagesOf(all), expectedRate());
+        inputs.take(LineageSpec.allOf(all)), request.forLineagesOf(all), expectedRate());
   }
 
   /** Makes the plan that would be possible without the lineages that are wholly in the trash. */
@@ -222,7 +222,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     List<Volume> all = catalog.list();
     List<LineageSpec> inUse =
         LineageSpec.allOf(all).stream().filter(lineage -> !lineage.isInTrash()).toList();
-    return PlanMaker.plan(survey.take(inUse), request.forLineagesOf(all), expectedRate());
+    return PlanMaker.plan(inputs.take(inUse), request.forLineagesOf(all), expectedRate());
   }
 
   /** The rate that copying reached when it last ran here; 0 if it never did. */
@@ -244,7 +244,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
         records
             .conflictingWith(plan)
             .map(Repartitioner::inTheWay)
-            .or(() -> PlanCheck.obstacle(plan, standing(), maps::find));
+            .or(() -> PlanCheck.obstacle(plan, clusterFacts(), maps::find));
     if (obstacle.isPresent()) {
       return new Answer.Refused(obstacle.get());
     }
@@ -433,7 +433,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
 
   /** The traffic of a volume's partitions, by number. */
   public Map<Integer, PartitionRate> load(Volume volume) {
-    return survey.rates(volume.lineage());
+    return inputs.rates(volume.lineage());
   }
 
   /** The volume's map, as ZooKeeper has it. */

@@ -30,14 +30,14 @@ final class ReplicaMoves {
   private final ServerId self;
   private final HostedLineages volumes;
   private final MoveOrders orders;
-  private final ReplicaPace pace;
+  private final AdaptiveResyncThrottle pace;
 
   /** Guarded by this, like {@link #followedAt}. */
   private List<PlanRecord> followed = List.of();
 
   private long followedAt;
 
-  ReplicaMoves(ServerId self, HostedLineages volumes, MoveOrders orders, ReplicaPace pace) {
+  ReplicaMoves(ServerId self, HostedLineages volumes, MoveOrders orders, AdaptiveResyncThrottle pace) {
     this.self = self;
     this.volumes = volumes;
     this.orders = orders;

@@ -24,10 +24,10 @@ public final class SealedSector {
   public static @Nullable ByteBuffer read(ExtentFile file) throws IOException {
     ByteBuffer sector = empty();
     file.read(sector, 0);
-    return isWhole(sector) ? sector.clear() : null;
+    return isIntact(sector) ? sector.clear() : null;
   }
 
-  public static boolean isWhole(ByteBuffer sector) {
+  public static boolean isIntact(ByteBuffer sector) {
     return sector.getInt(CONTENT_BYTES) == crc(sector);
   }
 

@@ -45,7 +45,7 @@ public final class StaleChecksumMap implements Closeable {
   record Saved(BitSet marked, BitSet damaged) {
     static Saved read(ExtentFile file, BadSectors badSectors) throws IOException {
       ByteBuffer sector = badSectors.readOrEmpty(file, SealedSector.empty()).clear();
-      if (!SealedSector.isWhole(sector)) {
+      if (!SealedSector.isIntact(sector)) {
         BitSet all = new BitSet();
         all.set(0, REGIONS);
         return new Saved(all, all);

@@ -128,7 +128,7 @@ final class LogBatch {
         && length <= MOST_BYTES;
   }
 
-  boolean isWhole(LogHeader header, long position) {
+  boolean isIntact(LogHeader header, long position) {
     return begins(header, position) && bytes.getInt(0) == crc(header);
   }
 

@@ -149,7 +149,7 @@ record LogHeader(
       throws IOException {
     ByteBuffer sector = SealedSector.empty();
     if (!badSectors.attempt(() -> file.readFromDisk(sector.clear(), offset))
-        || !SealedSector.isWhole(sector.clear())) {
+        || !SealedSector.isIntact(sector.clear())) {
       return null;
     }
     return new LogHeader(

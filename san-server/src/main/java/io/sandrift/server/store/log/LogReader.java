@@ -57,7 +57,7 @@ public final class LogReader {
     int expectedSum = header.tailSum();
     for (long at = expected; at < header.tail() + header.ringBytes(); ) {
       boolean isRead = read(at);
-      if (isRead && batch.isWhole(header, at)) {
+      if (isRead && batch.isIntact(header, at)) {
         isDamaged |= at != expected;
         positions.add(at);
         batch.forEach((number, record, data) -> note(number, record), revoked::add);
@@ -110,7 +110,7 @@ public final class LogReader {
    */
   public void replay(Replay store, boolean hasLostCache) throws IOException {
     for (long position : header.isLive() ? positions : List.<Long>of()) {
-      if (!read(position) || !batch.isWhole(header, position)) {
+      if (!read(position) || !batch.isIntact(header, position)) {
         throw new IOException("the write log gives other bytes at each reading; check the disk");
       }
       batch.forEach(

@@ -36,16 +36,16 @@ class PathQualityTest {
   @ParameterizedTest
   @ValueSource(strings = {"+---", "+-"})
   void aFaultThatComesAndGoesEndsOnlyAfterACalmMinute(String trouble) {
-    note(trouble.repeat(6) + "+".repeat(PathQuality.CALM - 10));
+    note(trouble.repeat(6) + "+".repeat(PathQuality.RECOVERY_ROUNDS - 10));
     assertThat(path.fault()).isNotNull();
 
     note("+".repeat(20));
-    assertThat(path.isSound()).isTrue();
+    assertThat(path.isHealthy()).isTrue();
   }
 
   @Test
   void rareOutagesDoNotAddUp() {
-    note(("+".repeat(PathQuality.CALM) + "---+").repeat(5));
+    note(("+".repeat(PathQuality.RECOVERY_ROUNDS) + "---+").repeat(5));
 
     assertThat(path.fault()).isNull();
   }
@@ -61,11 +61,11 @@ class PathQualityTest {
 
   @Test
   void aHostThatHasLoweredItsMtuIsSoundAgain() {
-    note("+" + "s".repeat(PathQuality.CALM));
+    note("+" + "s".repeat(PathQuality.RECOVERY_ROUNDS));
     path.compare(false);
     note("ssssssss");
 
-    assertThat(path.isSound()).isTrue();
+    assertThat(path.isHealthy()).isTrue();
   }
 
   private void note(String rounds) {

@@ -27,7 +27,7 @@ class PingerTest {
   @ValueSource(strings = {"127.0.0.1", "::1"})
   void theKernelAnswersPingsUnderNewIds(String loopback) {
     try (Pinger pinger = new Pinger(InetAddress.getByName(loopback), 1500)) {
-      for (int round = 0; round < 10 * Pinger.PATIENCE; round++) {
+      for (int round = 0; round < 10 * Pinger.TIMEOUT_ROUNDS; round++) {
         pinger.nextRound();
       }
       Awaitility.await()

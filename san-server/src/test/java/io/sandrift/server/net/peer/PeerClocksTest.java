@@ -79,7 +79,7 @@ class PeerClocksTest {
 
   private void exchange(long there, long back) {
     long asked = clocks.now();
-    ClockFrame question = clocks.question(1, B);
+    ClockFrame question = clocks.request(1, B);
     pass(there);
     AnswerFrame answer = question.answer(clockB, A);
     pass(back);

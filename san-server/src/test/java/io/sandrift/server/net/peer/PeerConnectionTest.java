@@ -122,7 +122,7 @@ class PeerConnectionTest {
   }
 
   @Test
-  void theAnswersToAllReadsUnderWayAreReceivedWithOneSystemCall() {
+  void theAnswersToAllReadsInFlightAreReceivedWithOneSystemCall() {
     for (int i = 0; i < 40; i++) {
       submit(Operation.READ);
     }

@@ -67,7 +67,7 @@ class PeerMessagesTest {
     messages.serve(
         (from, request) -> {
           request.release();
-          servedBy.add(messages.guestLoop());
+          servedBy.add(messages.borrowedLoop());
           return reply;
         });
   }

@@ -346,7 +346,7 @@ class PeersOverLoopbackTest {
   }
 
   @Test
-  void aServerThatIsAwayIsWaitedForAndGoneOnWith() throws Exception {
+  void aServerThatIsAwayIsWaitedForAndContinuedWith() throws Exception {
     Route routed = routed();
     link.down();
     CompletableFuture<IoStatus> waiting = new CompletableFuture<>();
@@ -357,7 +357,7 @@ class PeersOverLoopbackTest {
   }
 
   @Test
-  void moreThanTheLimitUnderWayIsToldToComeAgain() throws Exception {
+  void moreThanTheLimitInFlightIsToldToComeAgain() throws Exception {
     store.hold();
     links.close();
     links =
@@ -465,7 +465,7 @@ class PeersOverLoopbackTest {
   }
 
   @Test
-  void aPeerThatGoesOnBeforeItIsToldToLosesTheConnectionAndNothingElse() throws Exception {
+  void aPeerThatContinuesBeforeItIsToldToLosesTheConnectionAndNothingElse() throws Exception {
     Handshake handshake = new Handshake(A, SECURITY.secret(), PeerVersions.OURS);
     HelloFrame hello = handshake.hello("apart");
     try (Socket hasty = new Socket()) {

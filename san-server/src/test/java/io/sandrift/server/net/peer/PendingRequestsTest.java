@@ -10,32 +10,32 @@ import org.junit.jupiter.api.Test;
 @Tag("S12")
 class PendingRequestsTest {
 
-  private final PendingRequests underWay = new PendingRequests(PeerLimits.DEFAULT);
+  private final PendingRequests inFlight = new PendingRequests(PeerLimits.DEFAULT);
 
   @Test
   void aRequestThatHangsIsSeenAmongOthersThatEnd() {
     send();
-    underWay.longestWait(100);
-    underWay.take(send());
-    underWay.longestWait(200);
-    underWay.take(send());
-    assertThat(underWay.longestWait(300)).isEqualTo(200);
+    inFlight.longestWait(100);
+    inFlight.take(send());
+    inFlight.longestWait(200);
+    inFlight.take(send());
+    assertThat(inFlight.longestWait(300)).isEqualTo(200);
   }
 
   @Test
   void aBusyConnectionWhoseRequestsEndHasNoLongWait() {
     int earlier = send();
-    underWay.longestWait(100);
+    inFlight.longestWait(100);
     send();
-    underWay.take(earlier);
-    assertThat(underWay.longestWait(300)).isZero();
+    inFlight.take(earlier);
+    assertThat(inFlight.longestWait(300)).isZero();
   }
 
   @Test
   void aRequestForASingleCopyMayTakeItsTime() {
     send(false);
-    underWay.longestWait(100);
-    assertThat(underWay.longestWait(300)).isZero();
+    inFlight.longestWait(100);
+    assertThat(inFlight.longestWait(300)).isZero();
   }
 
   private int send() {
@@ -45,6 +45,6 @@ class PendingRequestsTest {
   private int send(boolean isReplicated) {
     BlockRequest flush = new BlockRequest(Operation.FLUSH, 0, 0, 0, (request, status) -> {});
     flush.setReplicated(isReplicated);
-    return underWay.add(new PendingIo(flush));
+    return inFlight.add(new PendingIo(flush));
   }
 }

@@ -12,7 +12,7 @@ import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.server.recovery.rebuild.RecoveryOutlook.ServerState;
 import io.sandrift.server.recovery.rebuild.RecoveryOutlook.VolumeState;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.scsi.unit.UnitState;
 import io.sandrift.server.scsi.unit.UnitStateCodec;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -73,7 +73,7 @@ class RecoveryPlanTest {
     recover(plan(Set.of(), ahead(A, first), ahead(B, copy())));
 
     assertThat(entryOfDb().inSync()).containsExactly(B);
-    assertThat(entryOfDb().epoch()).isGreaterThan(Freshness.JUMP);
+    assertThat(entryOfDb().epoch()).isGreaterThan(RestoreDetection.RECOVERY_INCREMENT);
   }
 
   @Test

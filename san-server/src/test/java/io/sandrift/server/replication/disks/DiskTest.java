@@ -3,7 +3,7 @@ package io.sandrift.server.replication.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.fault.ExpectedFault;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.ledger.ReplicaMetadataStore;
 import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.RunRecord;
@@ -93,8 +93,8 @@ class DiskTest {
 
   private void noteFailedSyncInLedger() throws Exception {
     String id = Superblock.readOrCreate(directory.resolve("store.json"), false).id();
-    Ledger.Store failed = new Ledger.Store(id, Set.of(), () -> false, false, Wait.UNCOUNTED);
-    Ledger.open(new SystemFiles(), directory.resolve("ledger"), failed, "").close();
+    ReplicaMetadataStore.Store failed = new ReplicaMetadataStore.Store(id, Set.of(), () -> false, false, Wait.UNCOUNTED);
+    ReplicaMetadataStore.open(new SystemFiles(), directory.resolve("ledger"), failed, "").close();
   }
 
   /** A new disk has no record of a last run, which counts as a loss. */

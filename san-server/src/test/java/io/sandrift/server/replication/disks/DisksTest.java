@@ -9,7 +9,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
-import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.WriteWay;
@@ -67,7 +67,7 @@ class DisksTest {
   /** Both partitions wait for a recovery. */
   private static final PartitionMap WAITING =
       new PartitionMap(
-          ID, 1, Collections.nCopies(2, Freshness.RULES.withoutOldCopy(MAP.entry(0), SELF)));
+          ID, 1, Collections.nCopies(2, RestoreDetection.RULES.withoutOldCopy(MAP.entry(0), SELF)));
 
   /** Only another server is in sync. */
   private static final PartitionMap BEHIND =
@@ -103,7 +103,7 @@ class DisksTest {
         }
 
         @Override
-        public boolean isGivenUp(int disk) {
+        public boolean isAbandoned(int disk) {
           return givenUp.contains(disk);
         }
 
@@ -163,7 +163,7 @@ class DisksTest {
 
   @Test
   void aMissingLocationRefusesReadsAndFlushesWhileTheOtherServes() throws Exception {
-    SpreadLineage lineage = open(1, 2);
+    DiskRouter lineage = open(1, 2);
 
     assertThat(run(lineage, BlockRequest.Operation.READ, 0, new byte[512])).isEqualTo(IoStatus.OK);
     assertThat(run(lineage, BlockRequest.Operation.READ, 1, new byte[512]))
@@ -190,9 +190,9 @@ class DisksTest {
 
   @Test
   void aSurveyFailsWithoutOneOfItsLocations() throws Exception {
-    SpreadLineage lineage = open(1, 2);
+    DiskRouter lineage = open(1, 2);
 
-    assertThatThrownBy(() -> lineage.survey(List.of(0, 1), (store, units) -> true))
+    assertThatThrownBy(() -> lineage.queryLocations(List.of(0, 1), (store, units) -> true))
         .hasMessageContaining("missing");
   }
 
@@ -225,7 +225,7 @@ class DisksTest {
         new LineageSpec(
             ID, SPEC.name(), SPEC.name(), false, 16L * UNIT, UNIT, 16, 2, 1, "", Locality.STRIPED);
 
-    SpreadLineage lineage = disks.open(wide, new PartitionMap(ID, 0, entries));
+    DiskRouter lineage = disks.open(wide, new PartitionMap(ID, 0, entries));
 
     assertThat(IntStream.range(0, 8).filter(led -> lineage.diskOf(2 * led) == 1))
         .hasSizeBetween(3, 5);
@@ -254,7 +254,7 @@ class DisksTest {
 
   @Test
   void aRecoveryWaitsUntilALateDiskHasBecomeTheLocation() throws Exception {
-    SpreadLineage lineage = open(1, 1);
+    DiskRouter lineage = open(1, 1);
     storeOldCopy(opened.get(2), 1);
     disks.add(opened.get(2));
     assertThat(disks.mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
@@ -278,7 +278,7 @@ class DisksTest {
 
   @Test
   void aDrainDoesNotEraseTheMovedCopyOnALateDisk() throws Exception {
-    SpreadLineage lineage = open(1, 1);
+    DiskRouter lineage = open(1, 1);
     lineage.follow(WAITING);
     storeOldCopy(opened.get(2), 1);
     disks.add(opened.get(2));
@@ -294,7 +294,7 @@ class DisksTest {
     storeOldCopy(opened.get(1), 1);
     disks.add(opened.get(2));
 
-    SpreadLineage lineage = disks.open(SPEC, WAITING);
+    DiskRouter lineage = disks.open(SPEC, WAITING);
 
     assertThat(lineage.locations().toList()).containsExactly(Disk.FIRST, 1);
   }
@@ -302,7 +302,7 @@ class DisksTest {
   @Test
   void aMovedCopyThatWasTrimmedWinsAgainstItsLargerSource() throws Exception {
     disks.add(opened.get(2));
-    SpreadLineage lineage = open(1, 1);
+    DiskRouter lineage = open(1, 1);
     storeOldCopy(opened.get(1), 1);
     disks.prepare(lineage, opened.get(2), List.of(1));
     disks.changeLocations(lineage, Map.of(1, 2));
@@ -361,7 +361,7 @@ class DisksTest {
   @Test
   void aLocationThatWasRebuiltAfterARecoveryPassesTheOneOfTheDroppedHistory() throws Exception {
     disks.add(opened.get(2));
-    SpreadLineage lineage = open(1, 1);
+    DiskRouter lineage = open(1, 1);
     disks.prepare(lineage, opened.get(2), List.of(1));
     disks.changeLocations(lineage, Map.of(1, 2));
     disks.close(ID);
@@ -447,11 +447,11 @@ class DisksTest {
     moveAndDoubt();
     PartitionEntry recovered = MAP.entry(1).afterLoss(List.of(SELF));
 
-    SpreadLineage lineage =
+    DiskRouter lineage =
         reopenWithTheFirstRecord(new PartitionMap(ID, 2, List.of(recovered, recovered)));
     disks.changeLocations(lineage, Map.of());
 
-    assertThatThrownBy(() -> disks.eraseStray(SPEC, 1, recovered, opened.get(2)))
+    assertThatThrownBy(() -> disks.eraseOrphan(SPEC, 1, recovered, opened.get(2)))
         .hasMessageContaining("may be needed");
     assertThatThrownBy(() -> disks.prepare(lineage, opened.get(2), List.of(1)))
         .hasMessageContaining("may be needed");
@@ -460,17 +460,17 @@ class DisksTest {
 
   private void moveAndDoubt() throws Exception {
     disks.add(opened.get(2));
-    SpreadLineage lineage = open(1, 1);
+    DiskRouter lineage = open(1, 1);
     disks.prepare(lineage, opened.get(2), List.of(1));
     disks.changeLocations(lineage, Map.of(1, 2));
     storeOldCopy(opened.get(2), 1);
   }
 
-  private SpreadLineage reopenWithTheFirstRecord() throws StoreException {
+  private DiskRouter reopenWithTheFirstRecord() throws StoreException {
     return reopenWithTheFirstRecord(WAITING);
   }
 
-  private SpreadLineage reopenWithTheFirstRecord(PartitionMap map) throws StoreException {
+  private DiskRouter reopenWithTheFirstRecord(PartitionMap map) throws StoreException {
     disks.close(ID);
     saved.put(ID, Locations.of(List.of(1, 1), 0));
     return disks.open(SPEC, map);
@@ -478,7 +478,7 @@ class DisksTest {
 
   private static void storeOldCopy(Disk disk, int partition) throws Exception {
     run(disk.store().replica(ID, UNIT), BlockRequest.Operation.WRITE, partition, new byte[] {7});
-    saveRecord(disk, partition, Freshness.OLD_COPY);
+    saveRecord(disk, partition, RestoreDetection.OLD_COPY);
   }
 
   private static void saveRecord(Disk disk, int partition, ReplicaRecord record) throws Exception {
@@ -513,12 +513,12 @@ class DisksTest {
   void aLocationIsNeverErasedAsALeftover() throws Exception {
     run(open(1, 1), BlockRequest.Operation.WRITE, 0, new byte[] {7});
 
-    assertThatThrownBy(() -> disks.eraseStray(SPEC, 0, MAP.entry(0), opened.get(1)))
+    assertThatThrownBy(() -> disks.eraseOrphan(SPEC, 0, MAP.entry(0), opened.get(1)))
         .isInstanceOf(StoreException.class);
     assertThat(disks.allocatedBytes(ID)).isPositive();
   }
 
-  private SpreadLineage open(Integer... locations) throws StoreException {
+  private DiskRouter open(Integer... locations) throws StoreException {
     saved.put(ID, Locations.of(List.of(locations), 0));
     return disks.open(SPEC, MAP);
   }

@@ -29,7 +29,7 @@ public final class OneDisk implements LocationRecords {
   }
 
   @Override
-  public boolean isGivenUp(int disk) {
+  public boolean isAbandoned(int disk) {
     return false;
   }
 

@@ -13,20 +13,20 @@ final class Durably {
 
   private Durably() {}
 
-  static CompletableFuture<Boolean> saving(PartitionLedger partition, ReplicaRecord record) {
+  static CompletableFuture<Boolean> saving(PartitionMetadata partition, ReplicaRecord record) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     partition.save(record, () -> done.complete(true));
     return done.orTimeout(30, TimeUnit.SECONDS);
   }
 
-  static CompletableFuture<Boolean> marking(PartitionLedger partition, int first, int count) {
+  static CompletableFuture<Boolean> marking(PartitionMetadata partition, int first, int count) {
     return marking(partition, first, count, (grain, length) -> false);
   }
 
   static CompletableFuture<Boolean> marking(
-      PartitionLedger partition, int first, int count, PartitionLedger.Allocation allocation) {
+      PartitionMetadata partition, int first, int count, PartitionMetadata.Allocation allocation) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    if (partition.mark(first, count, allocation, PartitionLedger.Writer.UNLOGGED)) {
+    if (partition.mark(first, count, allocation, PartitionMetadata.Writer.UNLOGGED)) {
       done.complete(true);
     } else {
       partition.whenDurable(done::complete);
@@ -34,11 +34,11 @@ final class Durably {
     return done.orTimeout(30, TimeUnit.SECONDS);
   }
 
-  static void save(PartitionLedger partition, ReplicaRecord record) {
+  static void save(PartitionMetadata partition, ReplicaRecord record) {
     saving(partition, record).join();
   }
 
-  static void mark(PartitionLedger partition, int grain) {
+  static void mark(PartitionMetadata partition, int grain) {
     assertThat(marking(partition, grain, 1).join()).isTrue();
   }
 }

@@ -20,7 +20,7 @@ class GrainFileTest {
   private static final VolumeId VOLUME = VolumeId.random();
 
   private final ScriptedDrive files = new ScriptedDrive();
-  private Ledger ledger;
+  private ReplicaMetadataStore ledger;
 
   @BeforeEach
   void markAGrain() throws IOException {
@@ -61,14 +61,14 @@ class GrainFileTest {
 
   private void open() throws IOException {
     ledger =
-        Ledger.open(
+        ReplicaMetadataStore.open(
             files,
             Path.of("ledger"),
-            new Ledger.Store("store", Set.of(VOLUME), () -> true, false, Wait.UNCOUNTED),
+            new ReplicaMetadataStore.Store("store", Set.of(VOLUME), () -> true, false, Wait.UNCOUNTED),
             "boot");
   }
 
-  private PartitionLedger partition() {
+  private PartitionMetadata partition() {
     return ledger.volume(VOLUME, 1).partition(0);
   }
 }

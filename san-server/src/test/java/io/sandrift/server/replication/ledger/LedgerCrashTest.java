@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 class LedgerCrashTest {
 
   private static final VolumeId VOLUME = new VolumeId(new UUID(0, 1));
-  private static final Ledger.Store STORE =
-      new Ledger.Store("store", Set.of(VOLUME), () -> true, false, Wait.UNCOUNTED);
+  private static final ReplicaMetadataStore.Store STORE =
+      new ReplicaMetadataStore.Store("store", Set.of(VOLUME), () -> true, false, Wait.UNCOUNTED);
 
   @Test
   void nothingThatWasDurableIsLost() {
@@ -34,7 +34,7 @@ class LedgerCrashTest {
   private static void live(Random random) throws IOException {
     ScriptedDrive files = new ScriptedDrive();
 
-    Ledger.open(files, Path.of("ledger"), STORE, "boot 0").close();
+    ReplicaMetadataStore.open(files, Path.of("ledger"), STORE, "boot 0").close();
     List<Model> models = List.of(new Model(), new Model(), new Model());
     int boot = 0;
     boolean mayBeInOrder = false;
@@ -42,13 +42,13 @@ class LedgerCrashTest {
     for (int run = 0; run < 20; run++) {
       CompletableFuture<Boolean> death =
           files.dieAfter(random.nextInt(random.nextBoolean() ? 30 : 200));
-      Ledger.Store store =
-          new Ledger.Store(
+      ReplicaMetadataStore.Store store =
+          new ReplicaMetadataStore.Store(
               STORE.id(), STORE.volumes(), () -> true, hasStoreLostWrites, Wait.UNCOUNTED);
-      try (Ledger ledger = Ledger.open(files, Path.of("ledger"), store, "boot " + boot)) {
+      try (ReplicaMetadataStore ledger = ReplicaMetadataStore.open(files, Path.of("ledger"), store, "boot " + boot)) {
         hasStoreLostWrites = false;
         models.forEach(model -> model.logged.clear());
-        LineageLedger volume = ledger.volume(VOLUME, models.size());
+        LineageMetadata volume = ledger.volume(VOLUME, models.size());
         for (int number = 0; number < models.size(); number++) {
           models.get(number).checkStart(volume.partition(number));
         }
@@ -103,7 +103,7 @@ class LedgerCrashTest {
     /** Whether it was written since the volume was last synced. */
     boolean isDirty;
 
-    void checkStart(PartitionLedger partition) {
+    void checkStart(PartitionMetadata partition) {
       ReplicaRecord record = partition.record();
       assertThat(record.member()).isBetween(savedEpoch, sentEpoch).isEqualTo(record.cleared());
       if (mustBeUnsure && !record.isNone()) {
@@ -117,13 +117,13 @@ class LedgerCrashTest {
       assertThat(written.stream().filter(grain -> !marked.get(grain))).as("lost marks").isEmpty();
     }
 
-    void step(PartitionLedger partition, Random random, CompletableFuture<Boolean> death) {
+    void step(PartitionMetadata partition, Random random, CompletableFuture<Boolean> death) {
       switch (random.nextInt(8)) {
         case 0 -> save(partition, death);
         case 1 -> turn(partition);
         case 2 -> drop(partition);
         case 3 -> {
-          for (int left = random.nextInt(2 * Span.STICKY_CLEARINGS); left > 0; left--) {
+          for (int left = random.nextInt(2 * ResyncBitmapSegment.STICKY_CLEARINGS); left > 0; left--) {
             turn(partition);
             drop(partition);
           }
@@ -133,7 +133,7 @@ class LedgerCrashTest {
       assertThat(partition.marks().stream().toArray()).isEqualTo(marked.stream().toArray());
     }
 
-    private void save(PartitionLedger partition, CompletableFuture<Boolean> death) {
+    private void save(PartitionMetadata partition, CompletableFuture<Boolean> death) {
       sentEpoch++;
       mustBeUnsure = false;
       ReplicaRecord record = new ReplicaRecord(sentEpoch, sentEpoch, false);
@@ -142,13 +142,13 @@ class LedgerCrashTest {
       }
     }
 
-    private void mark(PartitionLedger partition, Random random) {
-      int first = (1 + random.nextInt(2)) * Span.GRAINS - 400 + random.nextInt(800);
+    private void mark(PartitionMetadata partition, Random random) {
+      int first = (1 + random.nextInt(2)) * ResyncBitmapSegment.GRAINS - 400 + random.nextInt(800);
       int count = 1 + random.nextInt(random.nextBoolean() ? 3 : 300);
       if (random.nextInt(8) == 0) {
-        count = 1 + random.nextInt(Span.GRAINS); // which uses up the budget
+        count = 1 + random.nextInt(ResyncBitmapSegment.GRAINS); // which uses up the budget
       } else if (random.nextBoolean()) {
-        first = random.nextInt(3 * Span.GRAINS);
+        first = random.nextInt(3 * ResyncBitmapSegment.GRAINS);
         count = 1;
       }
       marked.set(first, first + count);
@@ -158,7 +158,7 @@ class LedgerCrashTest {
             first,
             count,
             (grain, length) -> false,
-            random.nextBoolean() ? PartitionLedger.Writer.LOGGED : PartitionLedger.Writer.CACHED);
+            random.nextBoolean() ? PartitionMetadata.Writer.LOGGED : PartitionMetadata.Writer.CACHED);
         logged.set(first, first + count);
       } else if (Durably.marking(
               partition, first, count, (grain, length) -> grain / length % 3 != 0)
@@ -168,12 +168,12 @@ class LedgerCrashTest {
       }
     }
 
-    private void turn(PartitionLedger partition) {
-      partition.turnMarks();
+    private void turn(PartitionMetadata partition) {
+      partition.rotateMarks();
       young.clear();
     }
 
-    private void drop(PartitionLedger partition) {
+    private void drop(PartitionMetadata partition) {
       partition.dropMarks();
       marked.and(young);
       written.and(young);

@@ -34,7 +34,7 @@ class LedgerFilesTest {
 
   @BeforeEach
   void fill() throws IOException {
-    try (Ledger ledger = open()) {
+    try (ReplicaMetadataStore ledger = open()) {
       for (int number = 0; number < 2; number++) {
         Durably.save(partition(ledger, number), RECORD);
         Durably.mark(partition(ledger, number), 300);
@@ -45,17 +45,17 @@ class LedgerFilesTest {
 
   @Test
   void thousandsOfRecordsAreReadBack() throws IOException {
-    try (Ledger ledger = open()) {
-      LineageLedger large = ledger.volume(VOLUME, 5000);
+    try (ReplicaMetadataStore ledger = open()) {
+      LineageMetadata large = ledger.volume(VOLUME, 5000);
       IntStream.range(0, 5000)
           .mapToObj(p -> Durably.saving(large.partition(p), new ReplicaRecord(p + 1, 0, false)))
           .toList()
           .forEach(CompletableFuture::join);
     }
-    flip("records.a", 3000 * LedgerTable.ROW_BYTES + 27);
+    flip("records.a", 3000 * MirroredTable.ROW_BYTES + 27);
 
-    try (Ledger ledger = open()) {
-      LineageLedger read = ledger.volume(VOLUME, 5000);
+    try (ReplicaMetadataStore ledger = open()) {
+      LineageMetadata read = ledger.volume(VOLUME, 5000);
       assertThat(IntStream.range(0, 5000)).allMatch(p -> read.record(p).member() == p + 1);
     }
   }
@@ -63,7 +63,7 @@ class LedgerFilesTest {
   @Test
   void damagedCopyIsRepairedFromTheOther() throws IOException {
     for (String copy : List.of(".a", ".b")) {
-      flip("records" + copy, LedgerTable.ROW_BYTES + 27);
+      flip("records" + copy, MirroredTable.ROW_BYTES + 27);
       Files.delete(directory.resolve("regions" + copy));
       assertThat(records()).containsExactly(RECORD, RECORD);
     }
@@ -71,8 +71,8 @@ class LedgerFilesTest {
 
   @Test
   void recordDamagedInBothFilesCountsAsMissing() throws IOException {
-    flip("records.a", LedgerTable.ROW_BYTES + 27);
-    flip("records.b", LedgerTable.ROW_BYTES + 27);
+    flip("records.a", MirroredTable.ROW_BYTES + 27);
+    flip("records.b", MirroredTable.ROW_BYTES + 27);
 
     assertThat(records()).containsExactly(ReplicaRecord.NONE, RECORD);
   }
@@ -81,7 +81,7 @@ class LedgerFilesTest {
   void aDamagedPageCostsItsPartitionAFullCopy() throws IOException {
     flip("pieces", GrainPage.BYTES + 78);
 
-    assertThat(records()).containsExactly(LedgerRecovery.MARKS_LOST, RECORD);
+    assertThat(records()).containsExactly(ReplicaMetadataRecovery.MARKS_LOST, RECORD);
   }
 
   @ParameterizedTest
@@ -92,22 +92,22 @@ class LedgerFilesTest {
     }
     open().close();
 
-    assertThat(records()).containsOnly(LedgerRecovery.MARKS_LOST);
+    assertThat(records()).containsOnly(ReplicaMetadataRecovery.MARKS_LOST);
   }
 
   @Test
   void regionsThatWereCutOffCostAFullCopy() throws IOException {
     for (String name : List.of("regions.a", "regions.b")) {
       Path file = directory.resolve(name);
-      Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 2 * LedgerTable.ROW_BYTES));
+      Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 2 * MirroredTable.ROW_BYTES));
     }
 
-    assertThat(records()).containsOnly(LedgerRecovery.MARKS_LOST);
+    assertThat(records()).containsOnly(ReplicaMetadataRecovery.MARKS_LOST);
   }
 
   @Test
   void anotherStoreHasNoRecords() throws IOException {
-    try (Ledger ledger = open("another", Set.of(VOLUME))) {
+    try (ReplicaMetadataStore ledger = open("another", Set.of(VOLUME))) {
       assertThat(partition(ledger, 0).record()).isEqualTo(ReplicaRecord.NONE);
     }
   }
@@ -121,9 +121,9 @@ class LedgerFilesTest {
 
   @Test
   void aNewerFormatIsRefused() throws IOException {
-    try (LedgerTables tables = LedgerTables.open(new SystemFiles(), directory, "store")) {
-      LedgerTable table = tables.records();
-      table.put(0, LedgerTable.content().putInt(2));
+    try (ReplicaMetadataFiles tables = ReplicaMetadataFiles.open(new SystemFiles(), directory, "store")) {
+      MirroredTable table = tables.records();
+      table.put(0, MirroredTable.content().putInt(2));
       table.commit();
     }
 
@@ -132,8 +132,8 @@ class LedgerFilesTest {
 
   @Test
   void theFilesGrowForAllPartitionsAndTheLargestVolume() throws IOException {
-    int lastGrain = (int) ((1L << 46) / PartitionLedger.GRAIN_BYTES / 1024 - 1);
-    try (Ledger ledger = open()) {
+    int lastGrain = (int) ((1L << 46) / PartitionMetadata.GRAIN_BYTES / 1024 - 1);
+    try (ReplicaMetadataStore ledger = open()) {
       List<CompletableFuture<Boolean>> all = new ArrayList<>();
       for (int number = 2; number < 1024; number++) {
         all.add(Durably.saving(partition(ledger, number), RECORD));
@@ -142,7 +142,7 @@ class LedgerFilesTest {
       assertThat(all).allMatch(CompletableFuture::join);
       ledger.closeAfterStore();
     }
-    try (Ledger ledger = open()) {
+    try (ReplicaMetadataStore ledger = open()) {
       for (int number = 2; number < 1024; number += 17) {
         assertThat(partition(ledger, number).record()).isEqualTo(RECORD);
         assertThat(partition(ledger, number).marks().stream()).containsExactly(lastGrain - number);
@@ -150,24 +150,24 @@ class LedgerFilesTest {
     }
   }
 
-  private Ledger open() throws IOException {
+  private ReplicaMetadataStore open() throws IOException {
     return open("store", Set.of(VOLUME));
   }
 
-  private Ledger open(String store, Set<VolumeId> volumes) throws IOException {
-    return Ledger.open(
+  private ReplicaMetadataStore open(String store, Set<VolumeId> volumes) throws IOException {
+    return ReplicaMetadataStore.open(
         new SystemFiles(),
         directory,
-        new Ledger.Store(store, volumes, () -> true, false, Wait.UNCOUNTED),
+        new ReplicaMetadataStore.Store(store, volumes, () -> true, false, Wait.UNCOUNTED),
         "boot");
   }
 
-  private static PartitionLedger partition(Ledger ledger, int number) {
+  private static PartitionMetadata partition(ReplicaMetadataStore ledger, int number) {
     return ledger.volume(VOLUME, 1024).partition(number);
   }
 
   private List<ReplicaRecord> records() throws IOException {
-    try (Ledger ledger = open()) {
+    try (ReplicaMetadataStore ledger = open()) {
       return List.of(partition(ledger, 0).record(), partition(ledger, 1).record());
     }
   }

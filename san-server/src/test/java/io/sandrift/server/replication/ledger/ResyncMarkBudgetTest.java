@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class ResyncMarkBudgetTest {
   private static final VolumeId VOLUME = VolumeId.random();
-  private static final int SPARE_GRAINS = ResyncMarkBudget.SPARE_REGIONS * Span.REGION_GRAINS;
+  private static final int SPARE_GRAINS = ResyncMarkBudget.SPARE_REGIONS * ResyncBitmapSegment.REGION_GRAINS;
   private static final int WRITES = 200;
 
   private final ScriptedDrive files = new ScriptedDrive();
   private final GrainSet written = new GrainSet();
-  private Ledger ledger;
+  private ReplicaMetadataStore ledger;
   private int boot;
 
   @AfterEach
@@ -47,7 +47,7 @@ class ResyncMarkBudgetTest {
   void aPowerCutDuringAStartLosesNoMarks() throws IOException {
     open(false);
     Durably.saving(partition(), new ReplicaRecord(1, 1, false)).join();
-    scatter(2 * Span.GRAINS);
+    scatter(2 * ResyncBitmapSegment.GRAINS);
 
     for (int steps = 0; steps < 30; steps++) {
       ledger.closeAfterStore();
@@ -65,7 +65,7 @@ class ResyncMarkBudgetTest {
 
       assertThat(partition().record())
           .as("after %d steps", steps)
-          .isNotEqualTo(LedgerRecovery.MARKS_LOST);
+          .isNotEqualTo(ReplicaMetadataRecovery.MARKS_LOST);
       assertThat(written.without(partition().marks()).size()).as("lost").isZero();
     }
   }
@@ -84,9 +84,9 @@ class ResyncMarkBudgetTest {
   @Test
   void aClearingTurnsRegionsBeyondTheBudgetIntoTheirGrains() throws IOException {
     open(false);
-    assertThat(Durably.marking(partition(), 0, 8 * Span.GRAINS).join()).isTrue();
-    partition().turnMarks();
-    scatter(8 * Span.GRAINS);
+    assertThat(Durably.marking(partition(), 0, 8 * ResyncBitmapSegment.GRAINS).join()).isTrue();
+    partition().rotateMarks();
+    scatter(8 * ResyncBitmapSegment.GRAINS);
     partition().dropMarks();
     Durably.mark(partition(), written.next(0));
 
@@ -94,14 +94,14 @@ class ResyncMarkBudgetTest {
 
     assertThat(written.without(partition().marks()).size()).as("lost").isZero();
     assertThat(partition().marks().size())
-        .isLessThanOrEqualTo(ResyncMarkBudget.KEPT_REGIONS * Span.REGION_GRAINS + WRITES);
+        .isLessThanOrEqualTo(ResyncMarkBudget.KEPT_REGIONS * ResyncBitmapSegment.REGION_GRAINS + WRITES);
   }
 
   @Test
   void aPowerCutLeavesExactlyTheGrainsOfLoggedWrites() throws IOException {
     open(false);
-    for (int grain = 5; grain < 3 * Span.GRAINS; grain += 1000) {
-      partition().mark(grain, 1, (first, count) -> true, PartitionLedger.Writer.LOGGED);
+    for (int grain = 5; grain < 3 * ResyncBitmapSegment.GRAINS; grain += 1000) {
+      partition().mark(grain, 1, (first, count) -> true, PartitionMetadata.Writer.LOGGED);
       written.add(grain, grain + 1);
     }
     ledger.loggedMarks().save();
@@ -119,9 +119,9 @@ class ResyncMarkBudgetTest {
 
     rest();
 
-    PartitionLedger other = ledger.volume(VOLUME, 2).partition(1);
-    Durably.mark(other, Span.GRAINS);
-    assertThat(other.mark(Span.GRAINS + 1, 1)).as("without waiting").isTrue();
+    PartitionMetadata other = ledger.volume(VOLUME, 2).partition(1);
+    Durably.mark(other, ResyncBitmapSegment.GRAINS);
+    assertThat(other.mark(ResyncBitmapSegment.GRAINS + 1, 1)).as("without waiting").isTrue();
     cutPower();
     assertThat(partition().marks().size()).isZero();
   }
@@ -140,36 +140,36 @@ class ResyncMarkBudgetTest {
   @Test
   void anIdlePartitionKeepsRegionsThatNobodyLacks() throws IOException {
     open(false);
-    Durably.mark(partition(), Span.GRAINS);
+    Durably.mark(partition(), ResyncBitmapSegment.GRAINS);
     clear();
 
     rest();
 
-    assertThat(partition().mark(Span.GRAINS, 1)).as("without waiting").isTrue();
+    assertThat(partition().mark(ResyncBitmapSegment.GRAINS, 1)).as("without waiting").isTrue();
   }
 
   @Test
   void aPartitionInUseKeepsItsRegions() throws IOException {
     open(false);
-    Durably.mark(partition(), Span.GRAINS);
+    Durably.mark(partition(), ResyncBitmapSegment.GRAINS);
     scatter(1 << 30);
     clear();
 
     ledger.releaseIdleRegions();
 
-    assertThat(partition().mark(Span.GRAINS, 1)).as("without waiting").isTrue();
+    assertThat(partition().mark(ResyncBitmapSegment.GRAINS, 1)).as("without waiting").isTrue();
   }
 
   @Test
   void aWriteToAReleasedRegionWaitsAgain() throws IOException {
     open(false);
-    Durably.mark(partition(), Span.GRAINS);
+    Durably.mark(partition(), ResyncBitmapSegment.GRAINS);
     scatter(1 << 30);
     clear();
 
     rest();
 
-    assertThat(partition().mark(Span.GRAINS, 1)).as("without waiting").isFalse();
+    assertThat(partition().mark(ResyncBitmapSegment.GRAINS, 1)).as("without waiting").isFalse();
   }
 
   @Test
@@ -178,7 +178,7 @@ class ResyncMarkBudgetTest {
     scatter(1 << 30);
     int waits = 0;
 
-    for (int grain = 0; grain < Span.GRAINS; grain += 16) {
+    for (int grain = 0; grain < ResyncBitmapSegment.GRAINS; grain += 16) {
       waits += partition().mark(grain, 16) ? 0 : 1;
       Durably.mark(partition(), grain);
     }
@@ -190,7 +190,7 @@ class ResyncMarkBudgetTest {
   void scatteredFirstWritesRarelyWait() throws IOException {
     open(false);
 
-    assertThat(writeFirst(64 * Span.GRAINS, new GrainSet()))
+    assertThat(writeFirst(64 * ResyncBitmapSegment.GRAINS, new GrainSet()))
         .as("of 200")
         .isLessThan(ResyncMarkBudget.SPARE_REGIONS + 10);
   }
@@ -199,10 +199,10 @@ class ResyncMarkBudgetTest {
   void afterFirstWritesAPowerCutLeavesNoOldDataToCompare() throws IOException {
     open(false);
     GrainSet old = new GrainSet();
-    for (int region = 0; region < 8 * Span.REGIONS; region += 2) {
-      old.add(region * Span.REGION_GRAINS, (region + 1) * Span.REGION_GRAINS);
+    for (int region = 0; region < 8 * ResyncBitmapSegment.REGIONS; region += 2) {
+      old.add(region * ResyncBitmapSegment.REGION_GRAINS, (region + 1) * ResyncBitmapSegment.REGION_GRAINS);
     }
-    writeFirst(8 * Span.GRAINS, old);
+    writeFirst(8 * ResyncBitmapSegment.GRAINS, old);
 
     cutPower();
 
@@ -213,9 +213,9 @@ class ResyncMarkBudgetTest {
   @Test
   void aClearingTurnsEmptyRegionsIntoTheirGrains() throws IOException {
     open(false);
-    writeFirst(8 * Span.GRAINS, new GrainSet());
+    writeFirst(8 * ResyncBitmapSegment.GRAINS, new GrainSet());
     partition().dropMarks();
-    Durably.mark(partition(), 9 * Span.GRAINS);
+    Durably.mark(partition(), 9 * ResyncBitmapSegment.GRAINS);
 
     cutPower();
 
@@ -226,11 +226,11 @@ class ResyncMarkBudgetTest {
   /** Scatters writes over a partition that has only the old data. Returns how many had to wait. */
   private int writeFirst(int grains, GrainSet old) {
     GrainSet data = old.copy();
-    PartitionLedger.Allocation allocation =
+    PartitionMetadata.Allocation allocation =
         (first, count) -> data.next(first) < 0 || data.next(first) >= first + count;
     int waits = 0;
     for (int grain : new Random(1).ints(WRITES, 0, grains).toArray()) {
-      waits += partition().mark(grain, 1, allocation, PartitionLedger.Writer.UNLOGGED) ? 0 : 1;
+      waits += partition().mark(grain, 1, allocation, PartitionMetadata.Writer.UNLOGGED) ? 0 : 1;
       Durably.mark(partition(), grain);
       data.add(grain, grain + 1);
       written.add(grain, grain + 1);
@@ -241,13 +241,13 @@ class ResyncMarkBudgetTest {
   @Test
   void aSmallVolumeWaitsOnlyOnceForEachPartition() throws IOException {
     open(false);
-    LineageLedger volume = ledger.volume(VOLUME, 64);
+    LineageMetadata volume = ledger.volume(VOLUME, 64);
     for (int number = 0; number < 64; number++) {
       Durably.mark(volume.partition(number), 0);
     }
 
     for (int number = 0; number < 64; number++) {
-      volume.partition(number).turnMarks();
+      volume.partition(number).rotateMarks();
       volume.partition(number).dropMarks();
       assertThat(volume.partition(number).mark(1, 1)).isTrue();
     }
@@ -268,15 +268,15 @@ class ResyncMarkBudgetTest {
   @Test
   void pagesAreNotBelievedAfterARunOfAnEarlierVersion() throws IOException {
     open(false);
-    scatter(Span.GRAINS);
+    scatter(ResyncBitmapSegment.GRAINS);
     ledger.close();
-    LedgerTables tables = LedgerTables.open(files, Path.of("ledger"), "store");
+    ReplicaMetadataFiles tables = ReplicaMetadataFiles.open(files, Path.of("ledger"), "store");
     tables.run().read((row, content) -> {});
     tables.note(new RunRow(RunRow.State.RUNNING, RunRow.running("boot 0").boot(), true, false));
 
     cutPower();
 
-    assertThat(partition().marks().size()).isEqualTo(Span.GRAINS);
+    assertThat(partition().marks().size()).isEqualTo(ResyncBitmapSegment.GRAINS);
   }
 
   private void assertOnlyTheSpareRegionsAreAdded() {
@@ -285,7 +285,7 @@ class ResyncMarkBudgetTest {
   }
 
   private void clear() {
-    partition().turnMarks();
+    partition().rotateMarks();
     partition().dropMarks();
   }
 
@@ -312,14 +312,14 @@ class ResyncMarkBudgetTest {
 
   private void open(boolean hasLostWrites) throws IOException {
     ledger =
-        Ledger.open(
+        ReplicaMetadataStore.open(
             files,
             Path.of("ledger"),
-            new Ledger.Store("store", Set.of(VOLUME), () -> true, hasLostWrites, Wait.UNCOUNTED),
+            new ReplicaMetadataStore.Store("store", Set.of(VOLUME), () -> true, hasLostWrites, Wait.UNCOUNTED),
             "boot " + boot);
   }
 
-  private PartitionLedger partition() {
+  private PartitionMetadata partition() {
     return ledger.volume(VOLUME, 1).partition(0);
   }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("D2")
 class CopiesAsideTest {
-  private final Scene scene = new Scene(3, SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = new OnePartitionFixture(3, SafetyRule.Book.ALL);
 
   @Test
   void aCopyThatIsAsideStaysOutOfItsSetAndCatchesUpLater() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A full disk refuses the writes that need space, and nothing else. */
 @Tag("S11")
 class FullCopyTest {
-  private final Copies copies = new Copies(2);
+  private final ManyGrainsFixture copies = new ManyGrainsFixture(2);
   private final SimulatedServer a = copies.a;
   private final SimulatedServer b = copies.b;
 
@@ -39,7 +39,7 @@ class FullCopyTest {
     assertThat(copies.values(b)).isEqualTo(copies.values(a));
     assertThat(copies.sentToB)
         .as("grains sent, refused ones included")
-        .isLessThanOrEqualTo(16 + ReplicaResync.AT_ONCE);
+        .isLessThanOrEqualTo(16 + ReplicaResync.MAX_IN_FLIGHT);
   }
 
   @Test
@@ -144,7 +144,7 @@ class FullCopyTest {
 
   /** For {@link SafetyRuleTest}. */
   static Optional<String> aWriteIsRefusedByAFullPrimary(SafetyRule.Book rules) {
-    Copies copies = new Copies(2, rules);
+    ManyGrainsFixture copies = new ManyGrainsFixture(2, rules);
     copies.disk(copies.a).capacity = 0;
     copies.write(0, 1, 2);
     return copies.difference();
@@ -152,19 +152,19 @@ class FullCopyTest {
 
   /** For {@link SafetyRuleTest}. */
   static Optional<String> aWriteComesWhileAResyncStands(SafetyRule.Book rules) {
-    Copies copies = new Copies(2, rules);
+    ManyGrainsFixture copies = new ManyGrainsFixture(2, rules);
     copies.disk(copies.b).capacity = 0;
     copies.fill(0, 1, 1);
     copies.pass(10);
     copies.fill(9, 10, 2);
-    copies.disk(copies.b).capacity = Copies.GRAINS;
+    copies.disk(copies.b).capacity = ManyGrainsFixture.GRAINS;
     copies.awaitAllInSync();
     return copies.difference();
   }
 
   /** For {@link SafetyRuleTest}. */
   static Optional<String> aRefusedWriteIsInThePrimarysLog(SafetyRule.Book rules) {
-    Copies copies = new Copies(2, rules);
+    ManyGrainsFixture copies = new ManyGrainsFixture(2, rules);
     copies.world.logsAllWrites = true;
     copies.disk(copies.b).capacity = 0;
     copies.write(0, 1, 2);

@@ -15,8 +15,8 @@ class HandOverTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
-  void aPrimaryGoesOnWithAllCopiesIfItsReleaseIsLost(int copies) {
-    Scene scene = scene(copies);
+  void aPrimaryContinuesWithAllCopiesIfItsReleaseIsLost(int copies) {
+    OnePartitionFixture scene = scene(copies);
     scene.world.swallows = (to, message) -> message instanceof Message.Release;
 
     scene.leading(scene.a).handOver(scene.b.id);
@@ -27,8 +27,8 @@ class HandOverTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
-  void aPrimaryGoesOnWithAllCopiesIfItsSuccessorCantReachZooKeeper(int copies) {
-    Scene scene = scene(copies);
+  void aPrimaryContinuesWithAllCopiesIfItsSuccessorCantReachZooKeeper(int copies) {
+    OnePartitionFixture scene = scene(copies);
     scene.b.isCutFromZooKeeper = true;
 
     scene.leading(scene.a).handOver(scene.b.id);
@@ -40,7 +40,7 @@ class HandOverTest {
   @ParameterizedTest
   @CsvSource({"0, 600", "1, 600", "2, 400", "2, 700"})
   void aShortPauseOfAnyServerDropsNoCopy(int server, int millis) {
-    Scene scene = scene(3);
+    OnePartitionFixture scene = scene(3);
     SimulatedServer paused = scene.world.servers().get(server);
 
     scene.leading(scene.a).handOver(scene.b.id);
@@ -54,19 +54,19 @@ class HandOverTest {
 
   @Test
   void aSuccessorThatIsSlowToOpenIsWaitedFor() {
-    Scene scene = scene(2);
+    OnePartitionFixture scene = scene(2);
     scene.leading(scene.a).handOver(scene.b.id);
     scene.world.swallows = (to, message) -> message instanceof Message.Open;
     scene.await(() -> scene.entry().primary().equals(scene.b.id));
     scene.tellEntry(scene.a);
     scene.pass(900);
 
-    assertThat(scene.replica(scene.a).hasPromised(scene.a.now() + Leases.SERVE)).isTrue();
+    assertThat(scene.replica(scene.a).hasPromised(scene.a.now() + Leases.LEASE_DURATION)).isTrue();
   }
 
   @Test
   void aSuccessorThatDiesIsNotWaitedForLong() {
-    Scene scene = scene(2);
+    OnePartitionFixture scene = scene(2);
     scene.leading(scene.a).handOver(scene.b.id);
     scene.await(() -> scene.entry().primary().equals(scene.b.id));
 
@@ -78,7 +78,7 @@ class HandOverTest {
 
   @Test
   void aFlushDoesNotWaitForTheDiskOfACopyThatWasReplaced() {
-    Scene scene = scene(2);
+    OnePartitionFixture scene = scene(2);
     scene.disk(scene.b).isStuck = true;
     CompletableFuture<RequestOutcome> flush = scene.flush(scene.b, scene.entry().epoch());
     assertThat(flush).isNotDone();
@@ -88,15 +88,15 @@ class HandOverTest {
     assertThat(flush).isCompletedWithValue(RequestOutcome.MOVED);
   }
 
-  private static Scene scene(int copies) {
-    Scene scene = new Scene(copies, SafetyRule.Book.ALL, 0.05);
+  private static OnePartitionFixture scene(int copies) {
+    OnePartitionFixture scene = new OnePartitionFixture(copies, SafetyRule.Book.ALL, 0.05);
     scene.world.listsServers = true;
     scene.write(scene.a);
     scene.pass(1000);
     return scene;
   }
 
-  private static void keepsAllCopies(Scene scene, int millis) {
+  private static void keepsAllCopies(OnePartitionFixture scene, int millis) {
     for (int passed = 0; passed < millis; passed += 10) {
       scene.pass(10);
       assertThat(scene.entry().inSync())

@@ -15,8 +15,8 @@ class InterruptedResyncTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"link", "secondary", "primary"})
-  void aNewCopyGoesOnAfterTheLossOf(String lost) {
-    Copies copies = halfCopied(SafetyRule.Book.ALL);
+  void aNewCopyContinuesAfterTheLossOf(String lost) {
+    ManyGrainsFixture copies = halfCopied(SafetyRule.Book.ALL);
     if (!lost.equals("link")) {
       SimulatedServer server = lost.equals("primary") ? copies.a : copies.b;
       server.kill();
@@ -26,12 +26,12 @@ class InterruptedResyncTest {
     copies.awaitAllInSync();
 
     assertThat(copies.difference()).isEmpty();
-    assertThat(copies.sentToB).isEqualTo(Copies.GRAINS);
+    assertThat(copies.sentToB).isEqualTo(ManyGrainsFixture.GRAINS);
   }
 
   @Test
   void ofARunOnlyTheGrainThatDiffersIsSentAgain() {
-    Copies copies = halfCopied(SafetyRule.Book.ALL);
+    ManyGrainsFixture copies = halfCopied(SafetyRule.Book.ALL);
     copies.b.kill();
     copies.pass(15);
     copies.fill(0, 1, 2);
@@ -40,12 +40,12 @@ class InterruptedResyncTest {
     copies.b.start();
     copies.awaitAllInSync();
 
-    assertThat(copies.sentToB).isEqualTo(Copies.GRAINS + 1);
+    assertThat(copies.sentToB).isEqualTo(ManyGrainsFixture.GRAINS + 1);
   }
 
   /** For {@link SafetyRuleTest}. */
-  static Optional<String> aCopiedGrainChangesBeforeTheResyncGoesOn(SafetyRule.Book rules) {
-    Copies copies = halfCopied(rules);
+  static Optional<String> aCopiedGrainChangesBeforeTheResyncProceeds(SafetyRule.Book rules) {
+    ManyGrainsFixture copies = halfCopied(rules);
     copies.b.kill();
     copies.pass(15);
     copies.fill(0, 1, 2);
@@ -55,9 +55,9 @@ class InterruptedResyncTest {
     return copies.difference();
   }
 
-  private static Copies halfCopied(SafetyRule.Book rules) {
-    Copies copies = new Copies(2, rules);
-    copies.fill(0, Copies.GRAINS, 1);
+  private static ManyGrainsFixture halfCopied(SafetyRule.Book rules) {
+    ManyGrainsFixture copies = new ManyGrainsFixture(2, rules);
+    copies.fill(0, ManyGrainsFixture.GRAINS, 1);
     copies.killB();
     copies.disk(copies.b).replace();
     copies.sentToB = 0;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** A replica that finds its own state impossible leaves the partition to the others. */
 @Tag("S12")
 class InvariantsTest {
-  private final Scene scene = new Scene(2, SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = new OnePartitionFixture(2, SafetyRule.Book.ALL);
 
   @Test
   void aPrimaryThatCountsAStrangerGivesUp() {

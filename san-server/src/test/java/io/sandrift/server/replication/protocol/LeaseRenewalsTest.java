@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S12")
 class LeaseRenewalsTest {
 
-  private final Scene scene = Scene.withoutLeases(SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = OnePartitionFixture.withoutLeases(SafetyRule.Book.ALL);
   private final List<RequestOutcome> outcomes = new ArrayList<>();
   private final List<Message> sent = new ArrayList<>();
 

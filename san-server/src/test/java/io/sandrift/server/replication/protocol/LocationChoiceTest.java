@@ -25,7 +25,7 @@ class LocationChoiceTest {
   private static final PartitionEntry IN_SYNC = PartitionEntry.first(List.of(SELF, OTHER));
   private static final PartitionEntry RECOVERED = IN_SYNC.afterLoss(List.of(SELF));
   private static final PartitionEntry BEHIND = IN_SYNC.without(Set.of(SELF));
-  private static final PartitionEntry WAITING = Freshness.RULES.withoutOldCopy(RECOVERED, SELF);
+  private static final PartitionEntry WAITING = RestoreDetection.RULES.withoutOldCopy(RECOVERED, SELF);
   private static final PartitionEntry ELSEWHERE = PartitionEntry.first(List.of(OTHER));
 
   private record State(Catalog catalog, List<Copy> copies) implements LocationChoice.DiskFacts {
@@ -199,7 +199,7 @@ class LocationChoiceTest {
                 Optional.of(new Copy(disk, false, 0, ReplicaRecord.NONE, () -> 0))));
     for (long move : List.of(LocationChoice.PRESERVED, LocationChoice.NO_COPY, 0L, 1L, 2L)) {
       for (ReplicaRecord record :
-          List.of(ReplicaRecord.NONE, Freshness.OLD_COPY, ReplicaRecord.empty(5))) {
+          List.of(ReplicaRecord.NONE, RestoreDetection.OLD_COPY, ReplicaRecord.empty(5))) {
         states.add(Optional.of(new Copy(disk, false, move, record, () -> 1)));
       }
     }

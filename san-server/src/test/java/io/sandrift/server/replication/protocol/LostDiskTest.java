@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** A primary loses its replica with its disk, while its server keeps renewing leases. */
 @Tag("S12")
 class LostDiskTest {
-  private final Scene scene = new Scene(3, SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = new OnePartitionFixture(3, SafetyRule.Book.ALL);
 
   @Test
   void aReleasedMemberTakesOverWithoutWaitingForTheLease() {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S12")
 class NewVolumeTest {
 
-  private final Scene scene = Scene.ofNewVolume(SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = OnePartitionFixture.ofNewVolume(SafetyRule.Book.ALL);
 
   @Test
   void thePrimaryLeadsWithAllMembersAfterOneChangeAndNoPromise() {
@@ -22,7 +22,7 @@ class NewVolumeTest {
 
     assertThat(scene.entry().inSync()).containsExactly(scene.a.id, scene.b.id);
     assertThat(scene.entry().epoch()).isEqualTo(2);
-    assertThat(scene.world.now()).isLessThan(Leases.PROMISE / 2);
+    assertThat(scene.world.now()).isLessThan(Leases.PROMISE_DURATION / 2);
   }
 
   @Test
@@ -60,9 +60,9 @@ class NewVolumeTest {
   @Tag("D7")
   void aMemberIsWaitedForAsLongAsItSaysThatTheVolumeIsQueued() {
     scene.world.ignoresChangesOf = scene.b;
-    scene.b.queuedUntil = 3 * Takeover.FIRST_SETTLING;
+    scene.b.queuedUntil = 3 * Takeover.FIRST_SETTLE_TIMEOUT;
     startBoth(scene);
-    scene.pass(2 * Takeover.FIRST_SETTLING / World.MILLI);
+    scene.pass(2 * Takeover.FIRST_SETTLE_TIMEOUT / SimulatedWorld.MILLI);
     scene.await(() -> !scene.entry().isBlank());
 
     assertThat(scene.entry().inSync()).hasSize(2);
@@ -74,7 +74,7 @@ class NewVolumeTest {
     scene.b.stretch = 2;
     scene.disk(scene.b).holdsNextAccess = true;
     startBoth(scene);
-    scene.pass(4 * Takeover.FIRST_SETTLING / World.MILLI);
+    scene.pass(4 * Takeover.FIRST_SETTLE_TIMEOUT / SimulatedWorld.MILLI);
     scene.disk(scene.b).unstick();
     scene.await(() -> !scene.entry().isBlank());
 
@@ -88,7 +88,7 @@ class NewVolumeTest {
     scene.awaitAllInSync();
     long epoch = scene.entry().epoch();
     scene.world.ignoresChangesOf = scene.b;
-    scene.b.queuedUntil = scene.world.now() + 8 * World.SECOND;
+    scene.b.queuedUntil = scene.world.now() + 8 * SimulatedWorld.SECOND;
 
     scene.replica(scene.a).pause();
     scene.replica(scene.a).resume();
@@ -154,7 +154,7 @@ class NewVolumeTest {
 
   @Test
   void anOldDiskLeavesABlankEntryBlank() {
-    PartitionEntry after = Freshness.RULES.withoutOldCopy(scene.entry(), scene.a.id);
+    PartitionEntry after = RestoreDetection.RULES.withoutOldCopy(scene.entry(), scene.a.id);
 
     assertThat(after).isEqualTo(scene.entry().without(Set.of(scene.a.id)).blank());
   }
@@ -168,14 +168,14 @@ class NewVolumeTest {
     scene.a.kill();
     scene.b.kill();
 
-    scene.replaceEntry(Freshness.RULES.recovered(saved, Set.of(scene.b.id)));
+    scene.replaceEntry(RestoreDetection.RULES.recovered(saved, Set.of(scene.b.id)));
     scene.b.start();
     scene.awaitLead(scene.b);
 
     assertThat(scene.disk(scene.b).value(0)).isEqualTo(1);
   }
 
-  static void aMemberGetsANewDiskAfterTheFirstWrite(Scene scene) {
+  static void aMemberGetsANewDiskAfterTheFirstWrite(OnePartitionFixture scene) {
     startBoth(scene);
     scene.awaitLead(scene.a);
     scene.pass(100);
@@ -186,7 +186,7 @@ class NewVolumeTest {
     scene.requireLead(scene.b);
   }
 
-  static void thePrimaryDiesAfterTheFirstWrite(Scene scene) {
+  static void thePrimaryDiesAfterTheFirstWrite(OnePartitionFixture scene) {
     startBoth(scene);
     scene.awaitLead(scene.a);
     scene.write(scene.a);
@@ -195,14 +195,14 @@ class NewVolumeTest {
     scene.read(scene.b);
   }
 
-  static void thePrimaryDiesAsItBeginsToLead(Scene scene) {
+  static void thePrimaryDiesAsItBeginsToLead(OnePartitionFixture scene) {
     startBoth(scene);
     scene.await(() -> !scene.entry().isBlank());
     scene.a.kill();
     scene.requireLead(scene.b);
   }
 
-  static void thePowerFailsAsThePrimaryBeginsToLead(Scene scene) {
+  static void thePowerFailsAsThePrimaryBeginsToLead(OnePartitionFixture scene) {
     startBoth(scene);
     scene.await(() -> !scene.entry().isBlank());
     scene.cutPower(scene.a);
@@ -211,7 +211,7 @@ class NewVolumeTest {
     scene.requireLead(scene.a);
   }
 
-  static void aMemberHasLeftovers(Scene scene) {
+  static void aMemberHasLeftovers(OnePartitionFixture scene) {
     scene.disk(scene.b).falsify(0, 7);
     startBoth(scene);
     scene.awaitLead(scene.a);
@@ -223,17 +223,17 @@ class NewVolumeTest {
 
   static Optional<String> theCatalogIsRecoveredBeforeTheFirstUse(SafetyRule.Book rules) {
     return SafetyRuleTest.scene(
-            Scene::ofNewVolume,
+            OnePartitionFixture::ofNewVolume,
             scene -> {
               scene.replaceEntry(
-                  new Freshness(rules).recovered(scene.entry(), Set.of(scene.a.id, scene.b.id)));
+                  new RestoreDetection(rules).recovered(scene.entry(), Set.of(scene.a.id, scene.b.id)));
               startBoth(scene);
               scene.requireLead(scene.a);
             })
         .violation(rules);
   }
 
-  private static void startBoth(Scene scene) {
+  private static void startBoth(OnePartitionFixture scene) {
     scene.b.start();
     scene.a.start();
   }

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 class OverloadSimulationTest {
   private final List<PartitionId> partitions = new ArrayList<>();
   private final List<PartitionEntry> seen = new ArrayList<>();
-  private World world;
+  private SimulatedWorld world;
   private int drops;
 
   @Seeded(4)
   void theResyncsAfterAPauseDropNoFurtherCopy(long seed) {
     start(seed, 900);
-    world.servers().forEach(server -> server.messageCost = (3 + world.random(3)) * World.MILLI);
+    world.servers().forEach(server -> server.messageCost = (3 + world.random(3)) * SimulatedWorld.MILLI);
     SimulatedServer paused = world.servers().get(world.random(3));
     paused.pause();
     pass(4 + world.random(3));
@@ -65,11 +65,11 @@ class OverloadSimulationTest {
   /** Its queue then grows by about a second in each second. */
   private static void starve(SimulatedServer server) {
     server.stretch = 10;
-    server.messageCost = 150 * World.MILLI;
+    server.messageCost = 150 * SimulatedWorld.MILLI;
   }
 
   private void start(long seed, int count) {
-    world = new World(seed, false);
+    world = new SimulatedWorld(seed, false);
     world.trouble = 0;
     world.listsServers = true;
     world.changed = this::countDrops;
@@ -111,7 +111,7 @@ class OverloadSimulationTest {
   }
 
   private void pass(long seconds) {
-    long until = world.now() + seconds * World.SECOND;
+    long until = world.now() + seconds * SimulatedWorld.SECOND;
     while (world.step(until)) {
       // Time passes.
     }

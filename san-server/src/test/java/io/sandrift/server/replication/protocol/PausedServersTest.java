@@ -15,7 +15,7 @@ class PausedServersTest {
   @ParameterizedTest(name = "the primary resumes first: {0}")
   @ValueSource(booleans = {true, false})
   void aPauseThatAllServersShareDropsNoCopy(boolean isPrimaryFirst) {
-    Copies copies = new Copies(2);
+    ManyGrainsFixture copies = new ManyGrainsFixture(2);
     copies.pass(5);
     PartitionEntry before = copies.entry();
     copies.a.pause();
@@ -23,7 +23,7 @@ class PausedServersTest {
     copies.pass(3);
 
     (isPrimaryFirst ? copies.a : copies.b).resume();
-    long second = copies.world.now() + World.SECOND * 4 / 10;
+    long second = copies.world.now() + SimulatedWorld.SECOND * 4 / 10;
     copies.await(() -> copies.world.now() >= second);
     (isPrimaryFirst ? copies.b : copies.a).resume();
     copies.pass(5);
@@ -33,7 +33,7 @@ class PausedServersTest {
 
   @Test
   void aPrimaryThatDiesDuringAPauseOfItsSecondaryIsStillReplaced() {
-    Copies copies = new Copies(2);
+    ManyGrainsFixture copies = new ManyGrainsFixture(2);
     copies.pass(5);
     copies.b.pause();
     copies.a.kill();

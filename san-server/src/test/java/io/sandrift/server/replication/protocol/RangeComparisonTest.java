@@ -16,7 +16,7 @@ class RangeComparisonTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void theAdministratorCanKeepThePrimarysData(int asker) {
-    Copies copies = filled(2);
+    ManyGrainsFixture copies = filled(2);
     PartitionEntry before = copies.entry();
     copies.disk(copies.b).falsify(3, 9);
     copies.disk(copies.b).falsify(40, 9);
@@ -33,7 +33,7 @@ class RangeComparisonTest {
 
   @Test
   void thePrimaryFindsADifferenceThatTheChecksumsHide() {
-    Copies copies = filled(2);
+    ManyGrainsFixture copies = filled(2);
     copies.world.servers().forEach(server -> copies.disk(server).hasEqualChecksums = true);
     copies.disk(copies.b).falsify(3, 9);
 
@@ -44,7 +44,7 @@ class RangeComparisonTest {
 
   @Test
   void twoCopiesThatDifferBothStayEvenThroughAResync() {
-    Copies copies = filled(2);
+    ManyGrainsFixture copies = filled(2);
     copies.disk(copies.a).falsify(3, 9);
 
     assertThat(copies.compare(copies.a)).isNotEqualTo(EQUAL);
@@ -57,7 +57,7 @@ class RangeComparisonTest {
 
   @Test
   void aCopyThatWasBuiltFromAWrongPrimaryDoesNotOutvoteTheRightOne() {
-    Copies copies = new Copies(3);
+    ManyGrainsFixture copies = new ManyGrainsFixture(3);
     SimulatedServer c = copies.world.servers().get(2);
     copies.order(copies.a, copies.b);
     copies.fill(0, 8, 1);
@@ -75,7 +75,7 @@ class RangeComparisonTest {
 
   @Test
   void twoSecondariesThatAgreeDoNotOverwriteThePrimary() {
-    Copies copies = filled(3);
+    ManyGrainsFixture copies = filled(3);
     SimulatedServer c = copies.world.servers().get(2);
     copies.disk(copies.b).falsify(3, 9);
     copies.disk(c).falsify(3, 9);
@@ -89,7 +89,7 @@ class RangeComparisonTest {
 
   @Test
   void keepingThePrimarysDataSparesTwoSecondariesThatAgree() {
-    Copies copies = filled(3);
+    ManyGrainsFixture copies = filled(3);
     copies.disk(copies.a).falsify(3, 9);
 
     copies.compare(copies.a, true);
@@ -100,7 +100,7 @@ class RangeComparisonTest {
 
   @Test
   void rotAtThePrimaryIsNotCopiedOverGoodData() {
-    Copies copies = filled(2);
+    ManyGrainsFixture copies = filled(2);
     copies.disk(copies.a).falsify(3, 9);
     copies.disk(copies.a).rotten.set(3);
 
@@ -110,7 +110,7 @@ class RangeComparisonTest {
 
   @Test
   void aCopyThatCannotBeReadIsNotSaidToBeEqual() {
-    Copies copies = filled(2);
+    ManyGrainsFixture copies = filled(2);
     copies.disk(copies.b).failsReads = true;
 
     assertThat(copies.compare(copies.a)).isEqualTo(Answer.Plain.REFUSED);
@@ -118,7 +118,7 @@ class RangeComparisonTest {
 
   @Test
   void aRepairThatFindsNoSpaceIsLeftToTheNextResync() {
-    Copies copies = filled(2);
+    ManyGrainsFixture copies = filled(2);
     copies.disk(copies.b).falsify(3, 9);
     copies.disk(copies.b).isFull = true;
 
@@ -135,8 +135,8 @@ class RangeComparisonTest {
   }
 
   /** With all marks cleared. */
-  private static Copies filled(int servers) {
-    Copies copies = new Copies(servers);
+  private static ManyGrainsFixture filled(int servers) {
+    ManyGrainsFixture copies = new ManyGrainsFixture(servers);
     copies.fill(0, 8, 1);
     copies.pass(10);
     return copies;

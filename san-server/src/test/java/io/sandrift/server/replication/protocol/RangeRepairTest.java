@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Damaged blocks are repaired from other replicas, and no replica falls out of sync for that. */
 @Tag("S12")
 class RangeRepairTest {
-  private final Scene scene = new Scene(3, SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = new OnePartitionFixture(3, SafetyRule.Book.ALL);
   private final SimulatedServer a = scene.a;
   private final SimulatedServer b = scene.b;
   private final SimulatedServer c = scene.world.servers().get(2);

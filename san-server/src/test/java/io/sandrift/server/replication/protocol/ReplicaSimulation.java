@@ -40,16 +40,16 @@ final class ReplicaSimulation {
     SHORT_REIGNS
   }
 
-  static final long TROUBLE = 20 * World.SECOND;
+  static final long TROUBLE = 20 * SimulatedWorld.SECOND;
 
   /** After the trouble, all must be well again within this time. */
-  static final long RECOVERY = 40 * World.SECOND;
+  static final long RECOVERY = 40 * SimulatedWorld.SECOND;
 
   static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));
 
   private final SafetyRule.Book rules;
-  private final World world;
-  private final Check check;
+  private final SimulatedWorld world;
+  private final ProtocolInvariants check;
   private final List<PartitionId> partitions =
       List.of(new PartitionId(VOLUME, 0), new PartitionId(VOLUME, 1));
   private final List<SimulatedClient> clients = new ArrayList<>();
@@ -61,21 +61,21 @@ final class ReplicaSimulation {
   private final long pause;
 
   private int shortReigns;
-  private long longestPowerCut = 5 * World.SECOND;
+  private long longestPowerCut = 5 * SimulatedWorld.SECOND;
 
   /** Six seeds in a row have two, three and four servers, each with leases and without. */
-  private ReplicaSimulation(Run run) {
+  private ReplicaSimulation(SimulationParameters run) {
     this(run, false);
   }
 
-  private ReplicaSimulation(Run run, boolean isNew) {
+  private ReplicaSimulation(SimulationParameters run, boolean isNew) {
     boolean hasLeases = run.seed() % 2 == 0;
     int servers = 2 + Math.floorMod(run.seed(), 3);
     this.rules = run.rules();
-    this.world = new World(run.seed(), run.isRecorded());
+    this.world = new SimulatedWorld(run.seed(), run.isRecorded());
     this.check =
-        new Check(world, partitions, SimulatedClient.WRITERS * SimulatedClient.OWN + 1, hasLeases);
-    this.pause = world.random(200 * World.MILLI, 4 * World.SECOND);
+        new ProtocolInvariants(world, partitions, SimulatedClient.WRITERS * SimulatedClient.OWN + 1, hasLeases);
+    this.pause = world.random(200 * SimulatedWorld.MILLI, 4 * SimulatedWorld.SECOND);
     world.changed = check::lost;
     world.leads = this::leads;
     world.trouble = world.happens(0.3) ? 4 : 1;
@@ -96,10 +96,10 @@ final class ReplicaSimulation {
     for (int i = 0; i <= SimulatedClient.WRITERS; i++) {
       clients.add(new SimulatedClient(world, check, i, partitions));
     }
-    if (run.cache() != Run.Cache.WRITE_BACK) {
+    if (run.cache() != SimulationParameters.Cache.WRITE_BACK) {
       world.writesDurably = true;
       SimulatedCache cache = new SimulatedCache(world, clients);
-      if (run.cache() == Run.Cache.CHANGING) {
+      if (run.cache() == SimulationParameters.Cache.CHANGING) {
         cache.changeModesAllTheTime();
       }
     }
@@ -116,7 +116,7 @@ final class ReplicaSimulation {
    * Runs one schedule, and returns what went wrong. Where a rule is left out, only wrong data
    * count: not leases, nor whether all recover.
    */
-  static Optional<String> violation(Run run) {
+  static Optional<String> violation(SimulationParameters run) {
     return new ReplicaSimulation(run).run();
   }
 
@@ -124,17 +124,17 @@ final class ReplicaSimulation {
    * A schedule with many power cuts, in which idle copies become clean and unsure ones wait only
    * briefly.
    */
-  static Optional<String> violationWithPowerCuts(Run run) {
+  static Optional<String> violationWithPowerCuts(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.syncsIdleCopies = true;
     simulation.world.unsureWait = Duration.ofSeconds(4);
     simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
-    simulation.longestPowerCut = 12 * World.SECOND;
+    simulation.longestPowerCut = 12 * SimulatedWorld.SECOND;
     return simulation.run();
   }
 
   /** A schedule in which clients read secondaries. One in five has closings, one power cuts. */
-  static Optional<String> violationWithSecondaryReads(Run run) {
+  static Optional<String> violationWithSecondaryReads(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.readsSecondaries = true;
     if (run.seed() % 5 == 0) {
@@ -147,7 +147,7 @@ final class ReplicaSimulation {
   }
 
   /** A schedule in which writes carry their durability. One in three has many power cuts. */
-  static Optional<String> violationWithDurableWrites(Run run) {
+  static Optional<String> violationWithDurableWrites(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.writesDurably = true;
     if (run.seed() / 6 % 3 == 0) {
@@ -158,7 +158,7 @@ final class ReplicaSimulation {
   }
 
   /** A schedule in which one server after another is set aside, whatever else happens. */
-  static Optional<String> violationWithCopiesAside(Run run) {
+  static Optional<String> violationWithCopiesAside(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.readsSecondaries = true;
     simulation.world.writesDurably = true;
@@ -167,7 +167,7 @@ final class ReplicaSimulation {
   }
 
   /** A schedule in which servers yield to each other at random, even both of a pair at once. */
-  static Optional<String> violationWithYields(Run run) {
+  static Optional<String> violationWithYields(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.readsSecondaries = true;
     simulation.world.writesDurably = true;
@@ -182,19 +182,19 @@ final class ReplicaSimulation {
       any().yieldedTo.add(any().id);
     }
     if (world.now() < TROUBLE) {
-      world.after(world.random(100 * World.MILLI, 2 * World.SECOND), this::nextYield);
+      world.after(world.random(100 * SimulatedWorld.MILLI, 2 * SimulatedWorld.SECOND), this::nextYield);
     }
   }
 
   private void nextAside() {
     world.aside = world.now() < TROUBLE && world.happens(0.5) ? any().id : null;
     if (world.now() < TROUBLE) {
-      world.after(world.random(100 * World.MILLI, 4 * World.SECOND), this::nextAside);
+      world.after(world.random(100 * SimulatedWorld.MILLI, 4 * SimulatedWorld.SECOND), this::nextAside);
     }
   }
 
   /** A schedule in which servers also stretch their timeouts, and are slow to open volumes. */
-  static Optional<String> violationUnderOverload(Run run) {
+  static Optional<String> violationUnderOverload(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run, run.seed() / 6 % 2 == 0);
     simulation.world.listsServers = true;
     simulation.world.readsSecondaries = true;
@@ -209,12 +209,12 @@ final class ReplicaSimulation {
       return;
     }
     any().stretch = world.happens(0.3) ? 1 : 2 + world.random(9);
-    any().queuedUntil = world.now() + world.random(0, 2 * World.SECOND);
-    world.after(world.random(100 * World.MILLI, 3 * World.SECOND), this::nextOverload);
+    any().queuedUntil = world.now() + world.random(0, 2 * SimulatedWorld.SECOND);
+    world.after(world.random(100 * SimulatedWorld.MILLI, 3 * SimulatedWorld.SECOND), this::nextOverload);
   }
 
   /** A schedule in which links are also slow, and servers judge their own. */
-  static Optional<String> violationWithSlowLinks(Run run) {
+  static Optional<String> violationWithSlowLinks(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.listsServers = true;
     simulation.world.readsSecondaries = run.seed() % 4 < 2;
@@ -224,17 +224,17 @@ final class ReplicaSimulation {
 
   private void nextSlowLink() {
     SimulatedServer server = any();
-    long time = world.random(World.SECOND, 10 * World.SECOND);
+    long time = world.random(SimulatedWorld.SECOND, 10 * SimulatedWorld.SECOND);
     if (world.now() + time < TROUBLE) {
-      server.linkDelay = world.random(100 * World.MILLI, 2 * World.SECOND);
+      server.linkDelay = world.random(100 * SimulatedWorld.MILLI, 2 * SimulatedWorld.SECOND);
       world.say(() -> server.id + "  has a link that takes " + server.linkDelay / 1e9 + " s");
       world.after(time, () -> server.linkDelay = 0);
-      world.after(world.random(World.SECOND, 12 * World.SECOND), this::nextSlowLink);
+      world.after(world.random(SimulatedWorld.SECOND, 12 * SimulatedWorld.SECOND), this::nextSlowLink);
     }
   }
 
   /** A schedule in which disks and ZooKeeper are also put back from backups. */
-  static Optional<String> violationWithRestores(Run run) {
+  static Optional<String> violationWithRestores(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     // It could take the last good copy while ZooKeeper names another.
     simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
@@ -243,7 +243,7 @@ final class ReplicaSimulation {
   }
 
   /** A schedule in which each server has two disks; see {@link SimulatedDisks}. */
-  static Optional<String> violationWithDisks(Run run) {
+  static Optional<String> violationWithDisks(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
     simulation.world.restores.beginWithDisks(simulation.partitions, run.rules());
@@ -254,9 +254,9 @@ final class ReplicaSimulation {
    * A schedule that begins with blank entries. Servers open them late, and have many faults in
    * their first moments. Every other pair of seeds has restores instead of new disks.
    */
-  static Optional<String> violationOfNewVolume(Run run) {
+  static Optional<String> violationOfNewVolume(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run, true);
-    World world = simulation.world;
+    SimulatedWorld world = simulation.world;
     simulation.faults.addAll(List.of(Fault.KILL, Fault.POWER_CUT));
     if (run.seed() % 4 < 2) {
       simulation.faults.add(Fault.NEW_DISK);
@@ -264,14 +264,14 @@ final class ReplicaSimulation {
       simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
       world.restores.begin(simulation.partitions, SafetyRule.Book.ALL);
     }
-    long firstUse = world.random(0, 6 * World.SECOND);
+    long firstUse = world.random(0, 6 * SimulatedWorld.SECOND);
     for (SimulatedServer server : world.servers()) {
-      server.opensAt = firstUse + world.random(0, 200 * World.MILLI);
+      server.opensAt = firstUse + world.random(0, 200 * SimulatedWorld.MILLI);
       world.after(
-          firstUse + world.random(0, 600 * World.MILLI), () -> simulation.fault(simulation.any()));
+          firstUse + world.random(0, 600 * SimulatedWorld.MILLI), () -> simulation.fault(simulation.any()));
     }
     world.after(world.random(0, firstUse), simulation::placeBlankEntriesAnew);
-    world.after(firstUse + world.random(0, 200 * World.MILLI), simulation::placeBlankEntriesAnew);
+    world.after(firstUse + world.random(0, 200 * SimulatedWorld.MILLI), simulation::placeBlankEntriesAnew);
     return simulation.run();
   }
 
@@ -292,7 +292,7 @@ final class ReplicaSimulation {
    * A schedule in which replicas are also closed and opened again. With even seeds, those that stay
    * open pause and resume meanwhile.
    */
-  static Optional<String> violationWithClosings(Run run) {
+  static Optional<String> violationWithClosings(SimulationParameters run) {
     ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.nextClosing(run.seed() % 2 == 0);
     return simulation.run();
@@ -300,23 +300,23 @@ final class ReplicaSimulation {
 
   /** The clients rest, and about when they begin again some servers close a partition. */
   private void nextClosing(boolean hasPauses) {
-    long rest = world.random(World.SECOND, 5 * World.SECOND);
+    long rest = world.random(SimulatedWorld.SECOND, 5 * SimulatedWorld.SECOND);
     if (world.now() + rest < TROUBLE) {
       clients.forEach(client -> client.rest(rest));
       for (PartitionId partition : partitions) {
         for (SimulatedServer server : world.servers()) {
           if (world.happens(0.7)) {
             world.after(
-                rest + world.random(0, 30 * World.MILLI),
-                () -> server.reopenAfter(partition, world.random(0, 20 * World.MILLI)));
+                rest + world.random(0, 30 * SimulatedWorld.MILLI),
+                () -> server.reopenAfter(partition, world.random(0, 20 * SimulatedWorld.MILLI)));
           } else if (hasPauses) {
             world.after(
-                rest + world.random(0, 30 * World.MILLI),
-                () -> server.pauseLeadFor(partition, world.random(0, 20 * World.MILLI)));
+                rest + world.random(0, 30 * SimulatedWorld.MILLI),
+                () -> server.pauseLeadFor(partition, world.random(0, 20 * SimulatedWorld.MILLI)));
           }
         }
       }
-      world.after(rest + world.random(0, World.SECOND), () -> nextClosing(hasPauses));
+      world.after(rest + world.random(0, SimulatedWorld.SECOND), () -> nextClosing(hasPauses));
     }
   }
 
@@ -329,7 +329,7 @@ final class ReplicaSimulation {
       runUntil(TROUBLE);
       recover();
       return Optional.empty();
-    } catch (Check.Violation violation) {
+    } catch (ProtocolInvariants.Violation violation) {
       return Optional.of(violation.getMessage() + "\n" + String.join("\n", world.lines()));
     }
   }
@@ -348,15 +348,15 @@ final class ReplicaSimulation {
     world.trouble = 0;
     world.slowness = 0;
     world.servers().forEach(this::heal);
-    runUntil(TROUBLE + World.SECOND);
+    runUntil(TROUBLE + SimulatedWorld.SECOND);
     clients.forEach(SimulatedClient::stop);
     while (!isWell() && world.now() < TROUBLE + RECOVERY) {
-      runUntil(world.now() + 100 * World.MILLI);
+      runUntil(world.now() + 100 * SimulatedWorld.MILLI);
     }
     if (!isWell() && rules == SafetyRule.Book.ALL) {
       check.fail(
           "a request, a leader or a copy is still waited for %d s after the trouble",
-          RECOVERY / World.SECOND);
+          RECOVERY / SimulatedWorld.SECOND);
     }
   }
 
@@ -387,7 +387,7 @@ final class ReplicaSimulation {
 
   private void nextWriteBack() {
     world.after(
-        world.random(World.MILLI, 300 * World.MILLI),
+        world.random(SimulatedWorld.MILLI, 300 * SimulatedWorld.MILLI),
         () -> {
           SimulatedServer server = any();
           server.copy(partitions.get(world.random(2))).writeBack(world.random(check.grains()));
@@ -401,7 +401,7 @@ final class ReplicaSimulation {
 
   private void nextFault() {
     world.after(
-        world.random(10 * World.MILLI, pause),
+        world.random(10 * SimulatedWorld.MILLI, pause),
         () -> {
           if (world.now() < TROUBLE) {
             fault(any());
@@ -412,7 +412,7 @@ final class ReplicaSimulation {
 
   private void fault(SimulatedServer server) {
     SimulatedCopy copy = server.copy(partitions.get(world.random(2)));
-    long time = world.random(10 * World.MILLI, 6 * World.SECOND);
+    long time = world.random(10 * SimulatedWorld.MILLI, 6 * SimulatedWorld.SECOND);
     switch (faults.get(world.random(faults.size()))) {
       case PAUSE -> {
         server.pause();
@@ -425,7 +425,7 @@ final class ReplicaSimulation {
       case POWER_CUT -> cutPower(server, time);
       case POWER_CUT_OF_ALL -> {
         for (SimulatedServer each : world.servers()) {
-          cutPower(each, world.random(10 * World.MILLI, longestPowerCut));
+          cutPower(each, world.random(10 * SimulatedWorld.MILLI, longestPowerCut));
         }
       }
       case BROKEN_NETWORK -> cut(server, any(), time);
@@ -468,8 +468,8 @@ final class ReplicaSimulation {
     check.leads(server, partition);
     if (shortReigns > 0 && world.now() < TROUBLE) {
       shortReigns--;
-      world.after(world.random(0, 5 * World.MILLI), server::kill);
-      world.after(world.random(10 * World.MILLI, 6 * World.SECOND), server::start);
+      world.after(world.random(0, 5 * SimulatedWorld.MILLI), server::kill);
+      world.after(world.random(10 * SimulatedWorld.MILLI, 6 * SimulatedWorld.SECOND), server::start);
     }
   }
 
@@ -512,12 +512,12 @@ final class ReplicaSimulation {
   }
 
   private boolean isChanging() {
-    return world.servers().stream().anyMatch(server -> server.changesUnderWay > 0);
+    return world.servers().stream().anyMatch(server -> server.changesInFlight > 0);
   }
 
   /** Never the last one that has everything. */
   private void replaceDisk(SimulatedServer server, long time) {
-    if (server.changesUnderWay > 0) {
+    if (server.changesInFlight > 0) {
       // It may be alone in a set soon.
       return;
     }

@@ -30,7 +30,7 @@ class ReplicaSimulationTest {
 
   @Test
   void noLossIsMissedWhileCacheMarksComeAndGo() {
-    Schedules.assertNoViolation(ReplicaSimulation::violationWithPowerCuts, Run.Cache.CHANGING);
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithPowerCuts, SimulationParameters.Cache.CHANGING);
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S12")
 class ReplicaTest {
 
-  private final Scene scene = new Scene(2, SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = new OnePartitionFixture(2, SafetyRule.Book.ALL);
   private final SimulatedServer a = scene.a;
   private final SimulatedServer b = scene.b;
 
@@ -62,7 +62,7 @@ class ReplicaTest {
 
   @Test
   void theFirstWriteAfterARestIsClearedOnlyAfterAPause() {
-    long pause = scene.replica(a).clearEvery() / World.MILLI;
+    long pause = scene.replica(a).clearEvery() / SimulatedWorld.MILLI;
     scene.pass(10 * pause);
 
     scene.write(a);
@@ -75,7 +75,7 @@ class ReplicaTest {
 
   @Test
   void twoCopiesWithMarksForAThirdStayOpen() {
-    Scene three = new Scene(3, SafetyRule.Book.ALL);
+    OnePartitionFixture three = new OnePartitionFixture(3, SafetyRule.Book.ALL);
     three.world.servers().get(2).kill();
     three.await(() -> three.entry().inSync().size() == 2);
     three.pass(500);
@@ -111,12 +111,12 @@ class ReplicaTest {
 
   @Test
   void aSecondaryWithAWriteThatTheResumedPrimaryLacksIsTakenOut() {
-    Scene three = new Scene(3, SafetyRule.Book.ALL);
+    OnePartitionFixture three = new OnePartitionFixture(3, SafetyRule.Book.ALL);
     three.pass(5000);
     three.writeAtAllBut(three.world.servers().get(2));
     three.giveUpWrite();
     // The kill comes before the primary's early mark is durable.
-    three.disk(three.a).turnMarks();
+    three.disk(three.a).rotateMarks();
     three.disk(three.a).dropMarks();
 
     three.a.kill();
@@ -136,7 +136,7 @@ class ReplicaTest {
 
   @Test
   void theFirstSecondaryTakesOverThoughTheOthersClockIsFaster() {
-    Scene three = new Scene(3, SafetyRule.Book.ALL, -0.1);
+    OnePartitionFixture three = new OnePartitionFixture(3, SafetyRule.Book.ALL, -0.1);
     List<ServerId> set = three.entry().inSync();
 
     three.tellEntry(three.b);
@@ -235,7 +235,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aHandOverWaitsForAChangeOfTheEntryThatIsUnderWay() {
+  void aHandOverWaitsForAChangeOfTheEntryThatIsInFlight() {
     scene.leading(a).place(scene.entry().epoch(), List.of(b.id, a.id));
     scene.leading(a).handOver(b.id);
     scene.pass(200);
@@ -256,7 +256,7 @@ class ReplicaTest {
 
   @Test
   void aCompareAndWriteThatOutlivesTwoPrimariesDoesNotMiscompareWithItself() {
-    Scene three = new Scene(3, SafetyRule.Book.ALL);
+    OnePartitionFixture three = new OnePartitionFixture(3, SafetyRule.Book.ALL);
     SimulatedServer c = three.world.servers().get(2);
     long first = three.entry().epoch();
     three.world.swallows = (to, message) -> to == three.b && message instanceof Message.Write;

@@ -20,7 +20,7 @@ class RotAfterPowerCutTest {
   @ValueSource(ints = {2, 3})
   void theCopyThatVerifiesWinsWhoeverLeads(int servers) {
     for (int bad = 0; bad < servers; bad++) {
-      Copies copies = flushed(servers);
+      ManyGrainsFixture copies = flushed(servers);
       copies.world.servers().forEach(SimulatedServer::cutPower);
       doubt(copies, copies.world.servers().get(bad), ROT);
 
@@ -34,7 +34,7 @@ class RotAfterPowerCutTest {
 
   @Test
   void aStaleCopyDoesNotBeatAWriteThatItHasMissed() {
-    Copies copies = flushed(2);
+    ManyGrainsFixture copies = flushed(2);
     copies.killB();
     copies.fill(GRAIN, GRAIN + 1, 2);
     copies.a.cutPower();
@@ -49,7 +49,7 @@ class RotAfterPowerCutTest {
 
   @Test
   void aBlockThatAHostHasReadStaysAsItIs() {
-    Copies copies = flushed(2);
+    ManyGrainsFixture copies = flushed(2);
     copies.killB();
     doubt(copies, copies.a, 2);
     CompletableFuture<RequestOutcome> read = new CompletableFuture<>();
@@ -64,14 +64,14 @@ class RotAfterPowerCutTest {
   }
 
   /** The grain is durable, and still marked. */
-  private static Copies flushed(int servers) {
-    Copies copies = new Copies(servers);
+  private static ManyGrainsFixture flushed(int servers) {
+    ManyGrainsFixture copies = new ManyGrainsFixture(servers);
     copies.fill(GRAIN, GRAIN + 1, 1);
     copies.world.servers().forEach(server -> copies.disk(server).writeBack(GRAIN));
     return copies;
   }
 
-  private static void doubt(Copies copies, SimulatedServer server, int value) {
+  private static void doubt(ManyGrainsFixture copies, SimulatedServer server, int value) {
     copies.disk(server).falsify(GRAIN, value);
     copies.disk(server).doubted.set(GRAIN);
   }

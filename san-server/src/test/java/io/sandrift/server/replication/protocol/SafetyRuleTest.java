@@ -42,7 +42,7 @@ class SafetyRuleTest {
     return switch (rule) {
       case READS_NEED_THE_LEASE -> seed(rule, 675);
       case CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS ->
-          scene(Scene::withoutLeases, SafetyRuleTest::aReplacedPrimaryWakesUp);
+          scene(OnePartitionFixture::withoutLeases, SafetyRuleTest::aReplacedPrimaryWakesUp);
       case SECONDARY_READS_NEED_A_LEASE, READERS_STAY_IN_THE_SET ->
           scene(2, SecondaryReadsTest::aReaderIsCutOff);
       case SECONDARIES_READ_ONLY_FINISHED_WRITES ->
@@ -52,10 +52,10 @@ class SafetyRuleTest {
           scene(2, SecondaryReadsTest::aPrimaryRestartsAndResumesWithoutItsReader);
       case READ_LEASES_NEED_THE_OTHER_MEMBERS ->
           scene(
-              rules -> Scene.withoutLeases(3, rules), SecondaryReadsTest::aReplacedPrimaryIsAsked);
+              rules -> OnePartitionFixture.withoutLeases(3, rules), SecondaryReadsTest::aReplacedPrimaryIsAsked);
       case READ_LEASES_END_WITH_THE_PRIMARYS ->
           scene(
-              rules -> new Scene(3, rules, 0.2), SecondaryReadsTest::aReaderIsCutOffWithItsPrimary);
+              rules -> new OnePartitionFixture(3, rules, 0.2), SecondaryReadsTest::aReaderIsCutOffWithItsPrimary);
       case READ_LEASES_STOP_BEFORE_A_CHANGE -> scene(3, SecondaryReadsTest::aReaderIsDroppedLate);
       case RETURNED_READ_LEASES_END -> scene(2, SecondaryReadsTest::aReaderHasNoSpaceForAWrite);
       case TAKEOVERS_WAIT_FOR_READERS ->
@@ -70,7 +70,7 @@ class SafetyRuleTest {
       case A_SERVER_WITH_LATE_PEERS_DROPS_NOBODY ->
           scene(3, SlowLinkTest::aPrimaryBehindASlowLinkDies);
       case RESYNCS_SKIP_ONLY_EQUAL_GRAINS ->
-          InterruptedResyncTest::aCopiedGrainChangesBeforeTheResyncGoesOn;
+          InterruptedResyncTest::aCopiedGrainChangesBeforeTheResyncProceeds;
       case RESYNCS_FREE_WHAT_THE_PRIMARY_LACKS -> ThinResyncTest::aUnitIsFreedWhileACopyIsAway;
       case RESYNCS_MARK_WHAT_THEY_SKIP -> ThinResyncTest::aNewCopyLeadsWhenAThirdReturns;
       case WRITES_THAT_A_RESYNC_MISSES_ARE_COPIED -> FullCopyTest::aWriteComesWhileAResyncStands;
@@ -81,7 +81,7 @@ class SafetyRuleTest {
       case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 190);
       case ONLY_MEMBERS_LEAD -> seed(rule, 25);
       case UNSURE_COPIES_WAIT -> seed(rule, 421);
-      case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 52);
+      case OLD_DISKS_FALL_OUT_OF_SYNC -> seedWithRestores(rule, 52);
       case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 70);
       case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 64);
       case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 79);
@@ -96,15 +96,15 @@ class SafetyRuleTest {
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
       case EMPTY_DISKS_DONT_LEAD -> seed(rule, 93);
       case THE_FIRST_PRIMARY_CLEARS_THE_BLANK_FLAG ->
-          scene(Scene::ofNewVolume, NewVolumeTest::aMemberGetsANewDiskAfterTheFirstWrite);
+          scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::aMemberGetsANewDiskAfterTheFirstWrite);
       case THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS ->
-          scene(Scene::ofNewVolume, NewVolumeTest::thePrimaryDiesAfterTheFirstWrite);
+          scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::thePrimaryDiesAfterTheFirstWrite);
       case BLANK_COPIES_ARE_RECORDED_FIRST ->
-          scene(Scene::ofNewVolume, NewVolumeTest::thePrimaryDiesAsItBeginsToLead);
+          scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::thePrimaryDiesAsItBeginsToLead);
       case BLANK_COPIES_ARE_SYNCED_FIRST ->
-          scene(Scene::ofNewVolume, NewVolumeTest::thePowerFailsAsThePrimaryBeginsToLead);
+          scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::thePowerFailsAsThePrimaryBeginsToLead);
       case ONLY_EMPTY_COPIES_ARE_BLANK ->
-          scene(Scene::ofNewVolume, NewVolumeTest::aMemberHasLeftovers);
+          scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::aMemberHasLeftovers);
       case RECOVERIES_KEEP_ENTRIES_BLANK -> NewVolumeTest::theCatalogIsRecoveredBeforeTheFirstUse;
       case FLUSHES_ARE_CONFIRMED -> seed(rule, 371);
       case SYNCS_FOLLOW_THEIR_WRITES -> seedWithDurableWrites(rule, 0);
@@ -126,7 +126,7 @@ class SafetyRuleTest {
       case UNFINISHED_WRITES_ARE_SETTLED ->
           scene(3, SafetyRuleTest::aPrimaryDiesBeforeAWriteIsEverywhere);
       case UNSURE_COPIES_LEAVE_A_GAP ->
-          search(rule, 54, Run.Cache.WRITE_THROUGH, ReplicaSimulation::violationWithPowerCuts);
+          search(rule, 54, SimulationParameters.Cache.WRITE_THROUGH, ReplicaSimulation::violationWithPowerCuts);
       case LOSSES_ARE_COUNTED -> scene(2, UnsureCopiesTest::allCopiesLoseAWrite);
       case COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN ->
           scene(2, UnsureCopiesTest::aCopyIsIdleBeforeAPowerCut);
@@ -140,26 +140,26 @@ class SafetyRuleTest {
   }
 
   private static Schedule seed(SafetyRule rule, long recorded) {
-    return search(rule, recorded, Run.Cache.WRITE_BACK, ReplicaSimulation::violation);
+    return search(rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violation);
   }
 
   private static Schedule seedWithRestores(SafetyRule rule, long recorded) {
-    return search(rule, recorded, Run.Cache.WRITE_BACK, ReplicaSimulation::violationWithRestores);
+    return search(rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violationWithRestores);
   }
 
   private static Schedule seedWithDurableWrites(SafetyRule rule, long recorded) {
     return search(
-        rule, recorded, Run.Cache.WRITE_BACK, ReplicaSimulation::violationWithDurableWrites);
+        rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violationWithDurableWrites);
   }
 
   private static Schedule seedWithDisks(SafetyRule rule, long recorded) {
-    return search(rule, recorded, Run.Cache.WRITE_BACK, ReplicaSimulation::violationWithDisks);
+    return search(rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violationWithDisks);
   }
 
   private static Schedule search(
-      SafetyRule rule, long recorded, Run.Cache cache, Schedules.Simulation simulation) {
+      SafetyRule rule, long recorded, SimulationParameters.Cache cache, Schedules.Simulation simulation) {
     LongFunction<Schedule> schedules =
-        seed -> rules -> simulation.violation(new Run(seed, cache, rules, false));
+        seed -> rules -> simulation.violation(new SimulationParameters(seed, cache, rules, false));
     for (long seed = recorded; seed <= recorded + SEARCH; seed++) {
       if (schedules.apply(seed).violation(SafetyRule.Book.without(rule)).isPresent()) {
         if (seed != recorded) {
@@ -172,24 +172,24 @@ class SafetyRuleTest {
         "no seed needs " + rule + "; raise -Dsandrift.search, or write a scene");
   }
 
-  private static Schedule scene(int servers, Consumer<Scene> script) {
-    return scene(rules -> new Scene(servers, rules), script);
+  private static Schedule scene(int servers, Consumer<OnePartitionFixture> script) {
+    return scene(rules -> new OnePartitionFixture(servers, rules), script);
   }
 
-  static Schedule scene(Function<SafetyRule.Book, Scene> stage, Consumer<Scene> script) {
+  static Schedule scene(Function<SafetyRule.Book, OnePartitionFixture> stage, Consumer<OnePartitionFixture> script) {
     return rules -> {
-      Scene scene = stage.apply(rules);
+      OnePartitionFixture scene = stage.apply(rules);
       try {
         script.accept(scene);
         scene.pass(1000);
         return Optional.empty();
-      } catch (Check.Violation violation) {
+      } catch (ProtocolInvariants.Violation violation) {
         return Optional.of(violation.getMessage());
       }
     };
   }
 
-  private static void aReplacedPrimaryWakesUp(Scene scene) {
+  private static void aReplacedPrimaryWakesUp(OnePartitionFixture scene) {
     scene.a.pause();
     scene.awaitLead(scene.b);
     scene.write(scene.b);
@@ -198,7 +198,7 @@ class SafetyRuleTest {
     scene.a.resume();
   }
 
-  private static void aWriteEndsAfterTheSuccessorHasLostIt(Scene scene) {
+  private static void aWriteEndsAfterTheSuccessorHasLostIt(OnePartitionFixture scene) {
     scene.disk(scene.a).isStuck = true;
     scene.write(scene.a);
     scene.isolate(scene.a);
@@ -209,7 +209,7 @@ class SafetyRuleTest {
     scene.disk(scene.a).unstick();
   }
 
-  private static void aStaleReadOutlastsItsPrimary(Scene scene) {
+  private static void aStaleReadOutlastsItsPrimary(OnePartitionFixture scene) {
     scene.disk(scene.a).isStuck = true;
     scene.isolate(scene.a);
     scene.awaitLead(scene.b);
@@ -219,7 +219,7 @@ class SafetyRuleTest {
     scene.disk(scene.a).unstick();
   }
 
-  private static void aSecondaryRestartsWithinItsLease(Scene scene) {
+  private static void aSecondaryRestartsWithinItsLease(OnePartitionFixture scene) {
     scene.isolate(scene.a);
     scene.b.kill();
     scene.b.start();
@@ -228,7 +228,7 @@ class SafetyRuleTest {
     scene.read(scene.a);
   }
 
-  private static void aReplacedPrimaryRenewsItsLease(Scene scene) {
+  private static void aReplacedPrimaryRenewsItsLease(OnePartitionFixture scene) {
     scene.world.swallows = (to, message) -> message instanceof Message.OfPartition;
     scene.a.isCutFromZooKeeper = true;
     scene.a.pause();
@@ -238,7 +238,7 @@ class SafetyRuleTest {
     scene.read(scene.a);
   }
 
-  private static void aPrimaryRestartsInTheMiddleOfAWrite(Scene scene) {
+  private static void aPrimaryRestartsInTheMiddleOfAWrite(OnePartitionFixture scene) {
     scene.awaitAllInSync();
     scene.disk(scene.a).isStuck = true;
     scene.write(scene.a);
@@ -250,7 +250,7 @@ class SafetyRuleTest {
     scene.read(scene.world.server(scene.entry().primary()));
   }
 
-  private static void anOldAttemptArrivesWhenTheLeadIsBack(Scene scene) {
+  private static void anOldAttemptArrivesWhenTheLeadIsBack(OnePartitionFixture scene) {
     long epoch = scene.entry().epoch();
     scene.leading(scene.a).handOver(scene.b.id);
     scene.awaitAllInSync();
@@ -261,7 +261,7 @@ class SafetyRuleTest {
     scene.send(scene.a, epoch, 1, outcome -> {});
   }
 
-  private static void aReleaseArrivesWhenItsSenderLeadsAgain(Scene scene) {
+  private static void aReleaseArrivesWhenItsSenderLeadsAgain(OnePartitionFixture scene) {
     List<Message> held = new ArrayList<>();
     scene.world.swallows =
         (to, message) -> message instanceof Message.OfPartition && held.add(message);
@@ -272,7 +272,7 @@ class SafetyRuleTest {
     scene.b.replicas().handle(scene.a.id, held.get(0), answer -> {});
   }
 
-  private static void theOnlyCopyWithAWriteReturns(Scene scene) {
+  private static void theOnlyCopyWithAWriteReturns(OnePartitionFixture scene) {
     SimulatedServer c = scene.world.servers().get(2);
     scene.writeAtAllBut(c);
     scene.a.kill();
@@ -284,14 +284,14 @@ class SafetyRuleTest {
     scene.await(() -> scene.entry().inSync().contains(scene.b.id));
   }
 
-  private static void aPrimaryDiesBeforeAWriteIsEverywhere(Scene scene) {
+  private static void aPrimaryDiesBeforeAWriteIsEverywhere(OnePartitionFixture scene) {
     scene.writeAtAllBut(scene.world.servers().get(2));
     scene.a.kill();
     scene.awaitLead(scene.b);
     scene.read(scene.b);
   }
 
-  private static void twoPrimariesDieBeforeAWriteIsEverywhere(Scene scene) {
+  private static void twoPrimariesDieBeforeAWriteIsEverywhere(OnePartitionFixture scene) {
     SimulatedServer c = scene.world.servers().get(2);
     scene.writeAtAllBut(scene.world.servers().get(3));
     scene.a.kill();
@@ -303,7 +303,7 @@ class SafetyRuleTest {
     scene.read(c);
   }
 
-  private static void aFormerPrimaryReplaysAnOldWrite(Scene scene) {
+  private static void aFormerPrimaryReplaysAnOldWrite(OnePartitionFixture scene) {
     scene.world.logsAllWrites = true;
     scene.writeAtAllBut(scene.b);
     scene.leading(scene.a).stepDown();

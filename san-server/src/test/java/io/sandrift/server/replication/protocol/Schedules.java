@@ -14,22 +14,22 @@ final class Schedules {
 
   interface Simulation {
     /** Returns what went wrong; with all that happened, if it is recorded. */
-    Optional<String> violation(Run run);
+    Optional<String> violation(SimulationParameters run);
   }
 
   private Schedules() {}
 
   static void assertNoViolation(Simulation simulation) {
-    assertNoViolation(simulation, Run.Cache.WRITE_THROUGH);
-    assertNoViolation(simulation, Run.Cache.WRITE_BACK);
+    assertNoViolation(simulation, SimulationParameters.Cache.WRITE_THROUGH);
+    assertNoViolation(simulation, SimulationParameters.Cache.WRITE_BACK);
   }
 
-  static void assertNoViolation(Simulation simulation, Run.Cache cache) {
+  static void assertNoViolation(Simulation simulation, SimulationParameters.Cache cache) {
     Seeds.each(
         COUNT,
         seed -> {
-          if (simulation.violation(new Run(seed, cache, SafetyRule.Book.ALL, false)).isPresent()) {
-            Run recorded = new Run(seed, cache, SafetyRule.Book.ALL, true);
+          if (simulation.violation(new SimulationParameters(seed, cache, SafetyRule.Book.ALL, false)).isPresent()) {
+            SimulationParameters recorded = new SimulationParameters(seed, cache, SafetyRule.Book.ALL, true);
             fail(
                 cache
                     + ": "

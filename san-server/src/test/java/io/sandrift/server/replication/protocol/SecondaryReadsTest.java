@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S12")
 class SecondaryReadsTest {
 
-  private final Scene scene = new Scene(2, SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = new OnePartitionFixture(2, SafetyRule.Book.ALL);
 
   @Test
   void oneLeaseServesManyReads() {
@@ -28,12 +28,12 @@ class SecondaryReadsTest {
 
   @Test
   void aFailedWriteIsHeldBackForAsLongAsAReadLeaseCanLast() {
-    assertThat(DeadlineGate.READ_LEASE_NANOS).isGreaterThanOrEqualTo(Leases.PROMISE);
+    assertThat(DeadlineGate.READ_LEASE_NANOS).isGreaterThanOrEqualTo(Leases.PROMISE_DURATION);
   }
 
   @Test
   void withoutLeasesThePrimaryConfirmsEachRead() {
-    Scene virtual = Scene.withoutLeases(SafetyRule.Book.ALL);
+    OnePartitionFixture virtual = OnePartitionFixture.withoutLeases(SafetyRule.Book.ALL);
     List<Message> questions = questionsIn(virtual);
 
     for (int i = 0; i < 10; i++) {
@@ -75,7 +75,7 @@ class SecondaryReadsTest {
   void aReaderThatClosesDoesNotDelayWrites() {
     scene.readAsSecondary(scene.b);
 
-    scene.b.reopenAfter(scene.replica(scene.b).partition(), 5 * World.SECOND);
+    scene.b.reopenAfter(scene.replica(scene.b).partition(), 5 * SimulatedWorld.SECOND);
     scene.write(scene.a);
     scene.pass(100);
 
@@ -97,7 +97,7 @@ class SecondaryReadsTest {
 
   @Test
   void aHandoverWithoutReadersWaitsForASilentMemberNoLongerThanAWriteWould() {
-    Scene three = new Scene(3, SafetyRule.Book.ALL);
+    OnePartitionFixture three = new OnePartitionFixture(3, SafetyRule.Book.ALL);
     three.isolate(third(three));
 
     three.leading(three.a).handOver(three.b.id);
@@ -106,7 +106,7 @@ class SecondaryReadsTest {
     assertThat(three.entry().primary()).isEqualTo(three.b.id);
   }
 
-  static void aReaderIsCutOff(Scene scene) {
+  static void aReaderIsCutOff(OnePartitionFixture scene) {
     scene.readAsSecondary(scene.b);
     scene.isolate(scene.b);
     dropSecondary(scene);
@@ -114,7 +114,7 @@ class SecondaryReadsTest {
     scene.readAsSecondary(scene.b);
   }
 
-  static void aReadFollowsAWriteThatThePrimaryLacks(Scene scene) {
+  static void aReadFollowsAWriteThatThePrimaryLacks(OnePartitionFixture scene) {
     scene.readAsSecondary(scene.b);
     scene.disk(scene.a).holdsNextAccess = true;
     scene.write(scene.a);
@@ -122,7 +122,7 @@ class SecondaryReadsTest {
     scene.read(scene.a);
   }
 
-  static void aWriteOvertakesARead(Scene scene) {
+  static void aWriteOvertakesARead(OnePartitionFixture scene) {
     scene.readAsSecondary(scene.b);
     scene.disk(scene.b).holdsNextAccess = true;
     scene.readAsSecondary(scene.b);
@@ -132,7 +132,7 @@ class SecondaryReadsTest {
     scene.read(scene.a);
   }
 
-  static void aPrimaryRestartsAndResumesWithoutItsReader(Scene scene) {
+  static void aPrimaryRestartsAndResumesWithoutItsReader(OnePartitionFixture scene) {
     scene.readAsSecondary(scene.b);
     scene.isolate(scene.b);
     scene.a.kill();
@@ -144,14 +144,14 @@ class SecondaryReadsTest {
     scene.readAsSecondary(scene.b);
   }
 
-  static void aReplacedPrimaryIsAsked(Scene scene) {
+  static void aReplacedPrimaryIsAsked(OnePartitionFixture scene) {
     cutOffWithPrimary(scene, third(scene));
     scene.awaitLead(scene.b);
     scene.write(scene.b);
     scene.readAsSecondary(third(scene));
   }
 
-  static void aReaderIsCutOffWithItsPrimary(Scene scene) {
+  static void aReaderIsCutOffWithItsPrimary(OnePartitionFixture scene) {
     cutOffWithPrimary(scene, third(scene));
     while (scene.leading(scene.a).mayAnswer()) {
       askPrimary(scene, third(scene));
@@ -161,7 +161,7 @@ class SecondaryReadsTest {
     scene.readAsSecondary(third(scene));
   }
 
-  static void aReaderIsDroppedLate(Scene scene) {
+  static void aReaderIsDroppedLate(OnePartitionFixture scene) {
     SimulatedServer reader = third(scene);
     scene.world.ignoresChangesOf = scene.a;
     scene.leading(scene.a).place(scene.entry().epoch(), List.of(scene.a.id, scene.b.id));
@@ -173,7 +173,7 @@ class SecondaryReadsTest {
     scene.readAsSecondary(reader);
   }
 
-  static void aReaderHasNoSpaceForAWrite(Scene scene) {
+  static void aReaderHasNoSpaceForAWrite(OnePartitionFixture scene) {
     scene.readAsSecondary(scene.b);
     scene.b.isCutFromZooKeeper = true;
     scene.disk(scene.b).isFull = true;
@@ -190,7 +190,7 @@ class SecondaryReadsTest {
     scene.readAsSecondary(scene.b);
   }
 
-  static void aReaderIsCutOffDuringAHandover(Scene scene) {
+  static void aReaderIsCutOffDuringAHandover(OnePartitionFixture scene) {
     scene.readAsSecondary(third(scene));
     scene.isolate(third(scene));
     scene.leading(scene.a).handOver(scene.b.id);
@@ -200,7 +200,7 @@ class SecondaryReadsTest {
   }
 
   /** A read of another range asks for a new lease. */
-  private static void askPrimary(Scene scene, SimulatedServer reader) {
+  private static void askPrimary(OnePartitionFixture scene, SimulatedServer reader) {
     SecondaryReads.Read read =
         scene.replica(reader).beginRead(scene.entry().epoch(), SimulatedCopy.range(1, 1));
     read.confirm(outcome -> read.close());
@@ -208,13 +208,13 @@ class SecondaryReadsTest {
   }
 
   /** The primary finds its connection to the secondary broken. */
-  private static void dropSecondary(Scene scene) {
+  private static void dropSecondary(OnePartitionFixture scene) {
     PrimaryRole primary = scene.leading(scene.a);
     primary.lost(primary.membership().member(scene.b.id));
     scene.await(() -> primary.membership().members().stream().noneMatch(link -> link.isCounted));
   }
 
-  private static void cutOffWithPrimary(Scene scene, SimulatedServer reader) {
+  private static void cutOffWithPrimary(OnePartitionFixture scene, SimulatedServer reader) {
     scene.world.swallows =
         (to, message) ->
             to == scene.b || message instanceof Message.Settle || message instanceof Message.Open;
@@ -223,11 +223,11 @@ class SecondaryReadsTest {
     scene.world.ignoresChangesOf = scene.a;
   }
 
-  private static SimulatedServer third(Scene scene) {
+  private static SimulatedServer third(OnePartitionFixture scene) {
     return scene.world.servers().get(2);
   }
 
-  private static List<Message> questionsIn(Scene scene) {
+  private static List<Message> questionsIn(OnePartitionFixture scene) {
     List<Message> questions = new ArrayList<>();
     scene.world.swallows =
         (to, message) -> {

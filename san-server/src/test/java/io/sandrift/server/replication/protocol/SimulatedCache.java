@@ -23,7 +23,7 @@ final class SimulatedCache {
 
   private static final int FASTER = 60;
 
-  private final World world;
+  private final SimulatedWorld world;
   private final MemoryMarks marks = new MemoryMarks(this::trip);
   private final List<SessionServer> servers = new ArrayList<>();
   private Volume volume =
@@ -48,7 +48,7 @@ final class SimulatedCache {
   }
 
   /** Begins with write-through. */
-  SimulatedCache(World world, List<SimulatedClient> clients) {
+  SimulatedCache(SimulatedWorld world, List<SimulatedClient> clients) {
     this.world = world;
     setMode(CacheMode.WRITE_THROUGH);
     clients.forEach(client -> servers.add(new SessionServer(client)));
@@ -58,7 +58,7 @@ final class SimulatedCache {
   void changeModesAllTheTime() {
     if (world.now() < ReplicaSimulation.TROUBLE) {
       setMode(world.happens(0.6) ? CacheMode.WRITE_BACK : CacheMode.WRITE_THROUGH);
-      world.after(world.random(World.SECOND / 2, 8 * World.SECOND), this::changeModesAllTheTime);
+      world.after(world.random(SimulatedWorld.SECOND / 2, 8 * SimulatedWorld.SECOND), this::changeModesAllTheTime);
     }
   }
 
@@ -66,7 +66,7 @@ final class SimulatedCache {
     world.say(() -> "the volume is " + mode.word());
     volume =
         volume.changed(JsonNodeFactory.instance.objectNode().put(CacheMode.FIELD, mode.word()));
-    servers.forEach(server -> world.after(world.random(World.MILLI, World.SECOND), server::hear));
+    servers.forEach(server -> world.after(world.random(SimulatedWorld.MILLI, SimulatedWorld.SECOND), server::hear));
   }
 
   private CachedWrites at(String server) {
@@ -74,7 +74,7 @@ final class SimulatedCache {
   }
 
   private CompletableFuture<?> trip() {
-    long longest = (world.happens(0.01 * world.trouble) ? 2000 : 5) * World.MILLI;
+    long longest = (world.happens(0.01 * world.trouble) ? 2000 : 5) * SimulatedWorld.MILLI;
     return after(world.random(0, longest))
         .thenRun(
             () -> {

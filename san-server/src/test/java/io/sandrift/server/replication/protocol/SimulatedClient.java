@@ -25,16 +25,16 @@ final class SimulatedClient {
   /** Further clients only read and flush, so they stay with a replaced primary while it answers. */
   static final int WRITERS = 2;
 
-  private static final long PATIENCE = 1500 * World.MILLI;
+  private static final long TIMEOUT = 1500 * SimulatedWorld.MILLI;
 
-  private final World world;
-  private final Check check;
+  private final SimulatedWorld world;
+  private final ProtocolInvariants check;
   private final int number;
   private final Map<PartitionId, PartitionEntry> map = new HashMap<>();
   private final List<PartitionId> partitions;
 
   /** After how long it asks again, at most. */
-  private final long patience;
+  private final long timeout;
 
   /**
    * The longest time between two requests. Busy clients cover up what idle ones leave to be seen.
@@ -55,13 +55,13 @@ final class SimulatedClient {
   private long restUntil;
   private boolean isBusy;
 
-  SimulatedClient(World world, Check check, int number, List<PartitionId> partitions) {
+  SimulatedClient(SimulatedWorld world, ProtocolInvariants check, int number, List<PartitionId> partitions) {
     this.world = world;
     this.check = check;
     this.number = number;
     this.partitions = partitions;
-    this.pause = world.random(60 * World.MILLI, 1500 * World.MILLI);
-    this.patience = world.random(World.SECOND, 10 * World.SECOND);
+    this.pause = world.random(60 * SimulatedWorld.MILLI, 1500 * SimulatedWorld.MILLI);
+    this.timeout = world.random(SimulatedWorld.SECOND, 10 * SimulatedWorld.SECOND);
     partitions.forEach(partition -> map.put(partition, world.entry(partition)));
   }
 
@@ -87,7 +87,7 @@ final class SimulatedClient {
     if (isStopped) {
       return;
     }
-    world.after(world.random(World.MILLI, pause), this::begin);
+    world.after(world.random(SimulatedWorld.MILLI, pause), this::begin);
   }
 
   private void begin() {
@@ -248,7 +248,7 @@ final class SimulatedClient {
 
   /** Each client is logged in at one server, and first tries a secondary replica there. */
   private void read(PartitionId partition, int grain) {
-    Register.Read read = check.register(partition, grain).read();
+    GrainModel.Read read = check.register(partition, grain).read();
     Attempts attempts =
         new Attempts(
             partition,
@@ -275,7 +275,7 @@ final class SimulatedClient {
 
   /** COMPARE AND WRITE: only this client writes there, so it knows what there is. */
   private void change(PartitionId partition, int grain) {
-    Register register = check.register(partition, grain);
+    GrainModel register = check.register(partition, grain);
     int there = register.value();
     if (there < 0) {
       next();
@@ -348,7 +348,7 @@ final class SimulatedClient {
       Reply reply =
           outcome -> {
             if (outcome != RequestOutcome.DONE) {
-              world.after(world.random(World.MILLI, PATIENCE), () -> again(attempt));
+              world.after(world.random(SimulatedWorld.MILLI, TIMEOUT), () -> again(attempt));
             } else if (--awaited[0] == 0 && attempt == round) {
               round++;
               world.say(() -> "client " + number + "  has flushed " + partition.number());
@@ -365,7 +365,7 @@ final class SimulatedClient {
         world.after(
             latency(), () -> server.run(run, () -> server.flush(partition, entry.epoch(), reply)));
       }
-      world.after(PATIENCE, () -> again(attempt));
+      world.after(TIMEOUT, () -> again(attempt));
     }
 
     private void again(long attempt) {
@@ -378,8 +378,8 @@ final class SimulatedClient {
 
   private long latency() {
     return world.happens(0.01)
-        ? world.random(World.MILLI, 4 * World.SECOND)
-        : world.random(World.MILLI / 20, World.MILLI);
+        ? world.random(SimulatedWorld.MILLI, 4 * SimulatedWorld.SECOND)
+        : world.random(SimulatedWorld.MILLI / 20, SimulatedWorld.MILLI);
   }
 
   private interface Begin {
@@ -418,7 +418,7 @@ final class SimulatedClient {
           () ->
               server.run(
                   run, () -> server.request(number, attempt, () -> begin(server, entry, attempt))));
-      world.after(world.random(200 * World.MILLI, patience), () -> again(attempt));
+      world.after(world.random(200 * SimulatedWorld.MILLI, timeout), () -> again(attempt));
     }
 
     void sendToSecondary(SimulatedServer server, Range range) {
@@ -443,7 +443,7 @@ final class SimulatedClient {
                   range,
                   (outcome, content) -> answered(server, attempt, outcome, content));
       server.run(server.run(), () -> server.request(number, attempt, read));
-      world.after(world.random(200 * World.MILLI, patience), () -> again(attempt));
+      world.after(world.random(200 * SimulatedWorld.MILLI, timeout), () -> again(attempt));
     }
 
     private void begin(SimulatedServer server, PartitionEntry entry, long attempt) {
@@ -480,7 +480,7 @@ final class SimulatedClient {
         done.accept(outcome, content);
         world.touch(partition);
       } else if (attempt == current) {
-        world.after(world.random(World.MILLI, 50 * World.MILLI), () -> again(attempt));
+        world.after(world.random(SimulatedWorld.MILLI, 50 * SimulatedWorld.MILLI), () -> again(attempt));
       }
       server.ended(number);
     }

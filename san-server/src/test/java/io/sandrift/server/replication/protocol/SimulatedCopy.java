@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * A partition in a server's store: the page cache, the disk below it, and the marks. Each grain has
  * one value; a unit of zeros has no extent.
  */
-final class SimulatedCopy implements LocalCopy {
+final class SimulatedCopy implements ReplicaStorage {
 
   static final int GRAIN_BYTES = 65_536;
   private static final int GRAINS_IN_REGION = 2;
@@ -56,7 +56,7 @@ final class SimulatedCopy implements LocalCopy {
     }
 
     @Override
-    public int doubtedSectors() {
+    public int unverifiedSectors() {
       return isDoubted ? 1 : 0;
     }
 
@@ -74,7 +74,7 @@ final class SimulatedCopy implements LocalCopy {
     }
 
     @Override
-    public SalvagedRange believed() {
+    public SalvagedRange acceptUnverified() {
       return new Remains(value, false, remainder);
     }
   }
@@ -151,7 +151,7 @@ final class SimulatedCopy implements LocalCopy {
   /** Grains that can't be read until they are written or repaired. */
   final BitSet rotten = new BitSet();
 
-  private final World world;
+  private final SimulatedWorld world;
   private final SimulatedServer server;
   final PartitionId partition;
   private final int[] cache;
@@ -205,7 +205,7 @@ final class SimulatedCopy implements LocalCopy {
   /** Whether a failed sync takes the ledger with it, so that no save ends. */
   boolean failsWhole;
 
-  SimulatedCopy(World world, SimulatedServer server, PartitionId partition, int grains) {
+  SimulatedCopy(SimulatedWorld world, SimulatedServer server, PartitionId partition, int grains) {
     this.world = world;
     this.server = server;
     this.partition = partition;
@@ -286,7 +286,7 @@ final class SimulatedCopy implements LocalCopy {
       action.run();
     } else {
       world.after(
-          world.random(World.MILLI / 100, (world.happens(world.slowness) ? 300 : 1) * World.MILLI),
+          world.random(SimulatedWorld.MILLI / 100, (world.happens(world.slowness) ? 300 : 1) * SimulatedWorld.MILLI),
           () -> {
             if (isStuck) {
               stuck.add(() -> server.run(run, action));
@@ -596,7 +596,7 @@ final class SimulatedCopy implements LocalCopy {
 
   /** Its server has found that the disk is old. */
   void doubt() {
-    record = record.isNone() ? record : Freshness.OLD_COPY;
+    record = record.isNone() ? record : RestoreDetection.OLD_COPY;
   }
 
   /** Leaves only some data, and no record, as an interrupted move does. */
@@ -692,7 +692,7 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public void turnMarks() {
+  public void rotateMarks() {
     older.or(newer);
     newer = new BitSet();
   }

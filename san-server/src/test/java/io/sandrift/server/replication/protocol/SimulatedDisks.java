@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /**
  * The two added disks of a server: partitions move between them, and they are lost, restored, late,
- * or newer than their records. {@link LocationChoice} and {@link Freshness} decide what a start
+ * or newer than their records. {@link LocationChoice} and {@link RestoreDetection} decide what a start
  * makes of that. Each event stops the server, as the end of a move stops a replica.
  *
  * <p>A partition's {@link SimulatedCopy} holds what the disk in use has of it. What the other disk
@@ -66,10 +66,10 @@ final class SimulatedDisks {
     }
   }
 
-  private final World world;
+  private final SimulatedWorld world;
   private final SimulatedServer server;
   private final List<PartitionId> partitions;
-  private final Freshness freshness;
+  private final RestoreDetection freshness;
   private final LocationChoice choice;
   private final Disk[] disks = {new Disk(), new Disk()};
   private final Map<PartitionId, Integer> inUse = new HashMap<>();
@@ -85,11 +85,11 @@ final class SimulatedDisks {
   boolean isPending;
 
   SimulatedDisks(
-      World world, SimulatedServer server, List<PartitionId> partitions, SafetyRule.Book rules) {
+      SimulatedWorld world, SimulatedServer server, List<PartitionId> partitions, SafetyRule.Book rules) {
     this.world = world;
     this.server = server;
     this.partitions = partitions;
-    this.freshness = new Freshness(rules);
+    this.freshness = new RestoreDetection(rules);
     this.choice = new LocationChoice(rules);
     partitions.forEach(partition -> inUse.put(partition, world.random(DISKS.size())));
     records.locations.putAll(inUse);
@@ -205,7 +205,7 @@ final class SimulatedDisks {
       isDirectoryOld = true;
       if (world.happens(0.5)) {
         away = world.random(DISKS.size());
-        world.after(world.random(World.SECOND, 3 * World.SECOND), () -> away = -1);
+        world.after(world.random(SimulatedWorld.SECOND, 3 * SimulatedWorld.SECOND), () -> away = -1);
       }
     };
   }
@@ -227,14 +227,14 @@ final class SimulatedDisks {
     server.kill();
     world.say(() -> server.id + "  " + what);
     isPending = true;
-    world.after(world.random(10 * World.MILLI, World.SECOND), server::start);
+    world.after(world.random(10 * SimulatedWorld.MILLI, SimulatedWorld.SECOND), server::start);
   }
 
   // ---- What the server does.
 
   /** Opens the disks; false if the server must wait. */
   boolean mayStart() {
-    if (DISKS.stream().anyMatch(disk -> age(disk) == Freshness.Age.OLD_CATALOG)) {
+    if (DISKS.stream().anyMatch(disk -> age(disk) == RestoreDetection.Age.OLD_CATALOG)) {
       world.say(() -> server.id + "  refuses its disks, and gets its newer records back");
       records = newest;
       return false;
@@ -242,10 +242,10 @@ final class SimulatedDisks {
     if (isDirectoryOld) {
       DISKS.stream()
           .filter(disk -> freshness.distrusts(known(disk)))
-          .forEach(disk -> records.inZooKeeper.put(disk, Freshness.UNREACHABLE));
+          .forEach(disk -> records.inZooKeeper.put(disk, RestoreDetection.UNREACHABLE));
     }
     Predicate<PartitionId> isOld =
-        partition -> age(records.locations.get(partition)) == Freshness.Age.OLD_DISK;
+        partition -> age(records.locations.get(partition)) == RestoreDetection.Age.OLD_DISK;
     Map<PartitionId, PartitionEntry> entries = new HashMap<>();
     Map<PartitionId, Integer> chosen = new HashMap<>();
     for (PartitionId partition : partitions) {
@@ -260,7 +260,7 @@ final class SimulatedDisks {
     }
     for (PartitionId partition : partitions) {
       boolean isDoubted =
-          isOld.test(partition) || age(chosen.get(partition)) == Freshness.Age.OLD_DISK;
+          isOld.test(partition) || age(chosen.get(partition)) == RestoreDetection.Age.OLD_DISK;
       open(partition, chosen.get(partition));
       if (isDoubted) {
         server.copy(partition).doubt();
@@ -313,7 +313,7 @@ final class SimulatedDisks {
     Image image = disks[disk].images.get(partition);
     return image == null || image.record().isNone()
         ? ReplicaRecord.NONE
-        : age(disk) == Freshness.Age.OLD_DISK ? Freshness.OLD_COPY : image.record();
+        : age(disk) == RestoreDetection.Age.OLD_DISK ? RestoreDetection.OLD_COPY : image.record();
   }
 
   /** The verdict on what a move has left on the other disk. */
@@ -377,7 +377,7 @@ final class SimulatedDisks {
   void raiseCounters() {
     for (int number : DISKS) {
       Disk disk = disks[number];
-      long known = known(number).stream().filter(v -> v != Freshness.UNREACHABLE).sum();
+      long known = known(number).stream().filter(v -> v != RestoreDetection.UNREACHABLE).sum();
       disk.value = Math.max(disk.value, Math.max(known, inDirectory(number))) + 1;
       disk.confirmed = known;
       records.inZooKeeper.put(number, disk.value);
@@ -385,7 +385,7 @@ final class SimulatedDisks {
     }
   }
 
-  private Freshness.Age age(int disk) {
+  private RestoreDetection.Age age(int disk) {
     return freshness.compareDisk(
         disks[disk].value, disks[disk].confirmed, known(disk), inDirectory(disk));
   }

@@ -5,11 +5,11 @@ import java.util.function.Consumer;
 /** The disk of one copy as its {@link IdleSync} sees it. Syncs are slow, so writes meet them. */
 final class SimulatedIdleSync implements IdleSync.Disk {
 
-  private final World world;
+  private final SimulatedWorld world;
   private final SimulatedServer server;
   private final SimulatedCopy copy;
 
-  SimulatedIdleSync(World world, SimulatedServer server, SimulatedCopy copy) {
+  SimulatedIdleSync(SimulatedWorld world, SimulatedServer server, SimulatedCopy copy) {
     this.world = world;
     this.server = server;
     this.copy = copy;
@@ -28,7 +28,7 @@ final class SimulatedIdleSync implements IdleSync.Disk {
     server.idleSyncs++;
     long run = server.run();
     world.after(
-        world.random(100 * World.MILLI, 600 * World.MILLI),
+        world.random(100 * SimulatedWorld.MILLI, 600 * SimulatedWorld.MILLI),
         () -> server.run(run, () -> then.accept(true)));
   }
 

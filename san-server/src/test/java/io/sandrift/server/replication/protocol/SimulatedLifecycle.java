@@ -51,7 +51,7 @@ final class SimulatedLifecycle {
    * Closes the replica, in the middle of anything but a failed sync, and opens it again after that
    * time.
    */
-  void reopenAfter(World world, long time) {
+  void reopenAfter(SimulatedWorld world, long time) {
     Replica closed = replica;
     if (closed == null
         || (closed.copy().hasFailed() && closed.readiness() == CloseReadiness.BUSY)) {
@@ -67,7 +67,7 @@ final class SimulatedLifecycle {
         .remove(closed, () -> world.after(time, () -> server.run(run, () -> open(world))));
   }
 
-  private void open(World world) {
+  private void open(SimulatedWorld world) {
     isClosed = false;
     follow(world.entry(partition));
     if (replica != null) {

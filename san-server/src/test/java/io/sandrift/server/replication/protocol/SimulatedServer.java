@@ -26,7 +26,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   long linkDelay;
 
   /** Changes of entries that it has sent, and that ZooKeeper will still get. */
-  int changesUnderWay;
+  int changesInFlight;
 
   int idleSyncs;
 
@@ -52,7 +52,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   /** Until this time the volume is closed here, and has no replicas. */
   long opensAt;
 
-  private final World world;
+  private final SimulatedWorld world;
   private final SafetyRule.Book rules;
   private final boolean hasLeases;
 
@@ -76,9 +76,9 @@ final class SimulatedServer implements ReplicaEnvironment {
   /** Requests of clients by session: the newest, and whether it is in flight. */
   private Map<Integer, Long> newest = new HashMap<>();
 
-  private Map<Integer, List<Runnable>> underWay = new HashMap<>();
+  private Map<Integer, List<Runnable>> inFlight = new HashMap<>();
 
-  SimulatedServer(World world, String id, double speed, boolean hasLeases, SafetyRule.Book rules) {
+  SimulatedServer(SimulatedWorld world, String id, double speed, boolean hasLeases, SafetyRule.Book rules) {
     this.world = world;
     this.id = new ServerId(id);
     this.speed = speed;
@@ -134,7 +134,7 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   /** Whether this process has answered all that clients have asked of it. */
   boolean hasAnsweredAll() {
-    return underWay.isEmpty() && flushes == 0;
+    return inFlight.isEmpty() && flushes == 0;
   }
 
   long run() {
@@ -189,7 +189,7 @@ final class SimulatedServer implements ReplicaEnvironment {
       return;
     }
     if (isCutFromZooKeeper || !world.restores.mayStart(this)) {
-      world.after(World.SECOND / 5, this::start);
+      world.after(SimulatedWorld.SECOND / 5, this::start);
       return;
     }
     isUp = true;
@@ -197,7 +197,7 @@ final class SimulatedServer implements ReplicaEnvironment {
     startedAt = now();
     world.say(() -> id + "  starts");
     newest = new HashMap<>();
-    underWay = new HashMap<>();
+    inFlight = new HashMap<>();
     replicas =
         new Replicas(
             id,
@@ -231,7 +231,7 @@ final class SimulatedServer implements ReplicaEnvironment {
         () -> {
           requireNoMissedWakeUp();
           replicas.tick(isWell());
-          world.after(world.random(20 * World.MILLI, 80 * World.MILLI), () -> tick(which));
+          world.after(world.random(20 * SimulatedWorld.MILLI, 80 * SimulatedWorld.MILLI), () -> tick(which));
         });
   }
 
@@ -284,14 +284,14 @@ final class SimulatedServer implements ReplicaEnvironment {
     }
     world.say(() -> id + "  continues");
     isPaused = false;
-    pausedNanos += Math.max(0, now() - pausedAt - World.SECOND / 5);
+    pausedNanos += Math.max(0, now() - pausedAt - SimulatedWorld.SECOND / 5);
     List<Runnable> now = new ArrayList<>(missed);
     missed.clear();
     long which = run;
     // One after the other, so that whatever is next can come in between.
     long delay = 0;
     for (Runnable action : now) {
-      delay += world.random(0, World.MILLI / 100);
+      delay += world.random(0, SimulatedWorld.MILLI / 100);
       world.after(delay, () -> run(which, action));
     }
   }
@@ -305,9 +305,9 @@ final class SimulatedServer implements ReplicaEnvironment {
       return;
     }
     newest.put(session, attempt);
-    List<Runnable> waiting = underWay.get(session);
+    List<Runnable> waiting = inFlight.get(session);
     if (waiting == null) {
-      underWay.put(session, new ArrayList<>());
+      inFlight.put(session, new ArrayList<>());
       begin.run();
     } else {
       waiting.add(() -> request(session, attempt, begin));
@@ -316,7 +316,7 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   /** The session's request that was in flight has ended. */
   void ended(int session) {
-    List<Runnable> waiting = underWay.remove(session);
+    List<Runnable> waiting = inFlight.remove(session);
     if (waiting != null) {
       waiting.forEach(Runnable::run);
     }
@@ -358,7 +358,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   @Override
   public void afterBatch(Runnable then) {
     long which = run;
-    world.after(world.random(0, World.MILLI), () -> run(which, then));
+    world.after(world.random(0, SimulatedWorld.MILLI), () -> run(which, then));
   }
 
   @Override
@@ -401,7 +401,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   @Override
-  public void inTurn(
+  public void scheduleCopy(
       PartitionId partition,
       ServerId to,
       int inSync,
@@ -413,7 +413,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   private void soon(Runnable action) {
     long which = run;
     world.after(
-        world.random(0, (world.happens(world.slowness) ? 300 : 5) * World.MILLI),
+        world.random(0, (world.happens(world.slowness) ? 300 : 5) * SimulatedWorld.MILLI),
         () -> run(which, action));
   }
 

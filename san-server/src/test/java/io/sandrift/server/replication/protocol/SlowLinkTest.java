@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("S12")
 class SlowLinkTest {
 
-  static void aPrimaryBehindASlowLinkDies(Scene scene) {
+  static void aPrimaryBehindASlowLinkDies(OnePartitionFixture scene) {
     scene.world.listsServers = true;
     scene.pass(1000);
-    scene.a.linkDelay = 600 * World.MILLI;
+    scene.a.linkDelay = 600 * SimulatedWorld.MILLI;
     scene.pass(4000);
     scene.a.kill();
     scene.requireLead(scene.b);
@@ -36,10 +36,10 @@ class SlowLinkTest {
     "7, 2, 700"
   })
   void aPrimaryBehindASlowLinkHandsOverAndDropsNobody(int servers, int copies, int millis) {
-    Scene scene = scene(servers, copies);
+    OnePartitionFixture scene = scene(servers, copies);
     List<ServerId> healthy = scene.entry().inSync().subList(1, copies);
 
-    scene.a.linkDelay = millis * World.MILLI;
+    scene.a.linkDelay = millis * SimulatedWorld.MILLI;
 
     keepsInSync(scene, healthy);
     assertThat(scene.entry().primary()).isEqualTo(scene.b.id);
@@ -49,10 +49,10 @@ class SlowLinkTest {
   @Tag("D7")
   @CsvSource({"2, 1400", "3, 2100"})
   void aLaggingPrimaryBehindASlowLinkHandsOverToo(int stretch, int millis) {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     scene.a.stretch = stretch;
 
-    scene.a.linkDelay = millis * World.MILLI;
+    scene.a.linkDelay = millis * SimulatedWorld.MILLI;
 
     keepsInSync(scene, List.of(scene.b.id));
     assertThat(scene.entry().primary()).isEqualTo(scene.b.id);
@@ -61,7 +61,7 @@ class SlowLinkTest {
   @Test
   @Tag("D7")
   void aLaggingSecondaryDoesNotWaitForAPrimaryThatHasRestarted() {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     scene.b.stretch = 10;
     scene.world.ignoresChangesOf = scene.a;
 
@@ -75,11 +75,11 @@ class SlowLinkTest {
   @Test
   @Tag("D7")
   void aStarvedSecondaryWhoseGrantsComeVeryLateKeepsItsCopy() {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     scene.b.stretch = 10;
 
     for (int seconds = 1; seconds <= 7; seconds++) {
-      scene.b.linkDelay = seconds * World.SECOND;
+      scene.b.linkDelay = seconds * SimulatedWorld.SECOND;
       scene.pass(3000);
     }
 
@@ -89,10 +89,10 @@ class SlowLinkTest {
   @Test
   @Tag("D7")
   void aStarvedThirdServerIsNoReasonToGiveTheLeadToAHungSecondary() {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     SimulatedServer third = scene.world.servers().get(2);
     third.stretch = 10;
-    third.linkDelay = 2 * World.SECOND;
+    third.linkDelay = 2 * SimulatedWorld.SECOND;
     scene.pass(8000);
 
     scene.b.pause();
@@ -105,7 +105,7 @@ class SlowLinkTest {
   @Test
   @Tag("D7")
   void aRestartedPrimaryLetsALaggingSecondaryFinishItsTakeover() {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     scene.writeAtAllBut(scene.b);
     scene.b.stretch = 10;
     scene.world.ignoresChangesOf = scene.b;
@@ -122,7 +122,7 @@ class SlowLinkTest {
   @Test
   @Tag("D7")
   void aRestartedPrimaryDoesNotWaitForALaggingSecondaryThatHasRestartedToo() {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     scene.writeAtAllBut(scene.b);
     scene.b.stretch = 10;
 
@@ -135,12 +135,12 @@ class SlowLinkTest {
 
   @Test
   void aLostReleaseIsSentAgain() {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     AtomicBoolean isLost = new AtomicBoolean();
     scene.world.swallows =
         (to, message) -> message instanceof Message.Release && !isLost.getAndSet(true);
 
-    scene.a.linkDelay = 700 * World.MILLI;
+    scene.a.linkDelay = 700 * SimulatedWorld.MILLI;
 
     keepsInSync(scene, List.of(scene.b.id));
     assertThat(isLost).isTrue();
@@ -150,17 +150,17 @@ class SlowLinkTest {
   @ParameterizedTest
   @ValueSource(ints = {600, 1500, 3000})
   void aSecondaryBehindASlowLinkDropsNobody(int millis) {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
 
-    scene.b.linkDelay = millis * World.MILLI;
+    scene.b.linkDelay = millis * SimulatedWorld.MILLI;
 
     keepsInSync(scene, List.of(scene.a.id));
   }
 
   @Test
   void aServerBehindASlowLinkThatIsHandedTheLeadKeepsTheThirdCopy() {
-    Scene scene = scene(3, 3);
-    scene.b.linkDelay = 250 * World.MILLI;
+    OnePartitionFixture scene = scene(3, 3);
+    scene.b.linkDelay = 250 * SimulatedWorld.MILLI;
     scene.pass(2000);
 
     scene.leading(scene.a).handOver(scene.b.id);
@@ -172,7 +172,7 @@ class SlowLinkTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aServerThatIsCutOffLetsTheOthersGoFirst(int number) {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     SimulatedServer cutOff = scene.world.servers().get(number);
 
     scene.world.servers().forEach(other -> cutOff.isCutFrom.add(other.id));
@@ -183,7 +183,7 @@ class SlowLinkTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void aPrimaryWhoseWritesAreDroppedLosesTheLeadOnceItYields(int copies) {
-    Scene scene = scene(3, copies);
+    OnePartitionFixture scene = scene(3, copies);
     List<ServerId> healthy = scene.entry().inSync().subList(1, copies);
     scene.writeAtAllBut(scene.b);
 
@@ -194,10 +194,10 @@ class SlowLinkTest {
   }
 
   @Test
-  void oneServerGoesOnIfAllLinksAreSlow() {
-    Scene scene = scene(3, 2);
+  void oneServerContinuesIfAllLinksAreSlow() {
+    OnePartitionFixture scene = scene(3, 2);
 
-    scene.world.servers().forEach(server -> server.linkDelay = 400 * World.MILLI);
+    scene.world.servers().forEach(server -> server.linkDelay = 400 * SimulatedWorld.MILLI);
 
     assertThat(millisUntilOneLeadsAlone(scene)).isLessThan(3500);
   }
@@ -205,7 +205,7 @@ class SlowLinkTest {
   @ParameterizedTest
   @CsvSource({"2, true", "2, false", "3, true", "3, false", "4, true", "4, false"})
   void aDeadOrHungSecondaryIsDroppedWhenItsLeaseEnds(int servers, boolean isDead) {
-    Scene scene = scene(servers, 2);
+    OnePartitionFixture scene = scene(servers, 2);
 
     if (isDead) {
       scene.b.kill();
@@ -218,7 +218,7 @@ class SlowLinkTest {
 
   @Test
   void aPauseOfThePrimaryDoesNotDelayTheNextDrop() {
-    Scene scene = scene(3, 2);
+    OnePartitionFixture scene = scene(3, 2);
     scene.world.swallows =
         (to, message) -> {
           if (to == scene.b) {
@@ -238,8 +238,8 @@ class SlowLinkTest {
   }
 
   @Test
-  void theLastOfThreeServersGoesOnAlone() {
-    Scene scene = scene(3, 3);
+  void theLastOfThreeServersContinuesAlone() {
+    OnePartitionFixture scene = scene(3, 3);
 
     scene.world.servers().stream().skip(1).forEach(SimulatedServer::pause);
 
@@ -248,8 +248,8 @@ class SlowLinkTest {
 
   @Test
   void aMemberWhoseDiskHangsIsNotGivenTheLead() {
-    Scene scene = scene(3, 2);
-    scene.a.linkDelay = 250 * World.MILLI;
+    OnePartitionFixture scene = scene(3, 2);
+    scene.a.linkDelay = 250 * SimulatedWorld.MILLI;
     scene.pass(2000);
 
     scene.disk(scene.b).isStuck = true;
@@ -259,8 +259,8 @@ class SlowLinkTest {
   }
 
   /** The first servers have the copies. */
-  private static Scene scene(int servers, int copies) {
-    Scene scene = new Scene(servers, SafetyRule.Book.ALL, 0.05);
+  private static OnePartitionFixture scene(int servers, int copies) {
+    OnePartitionFixture scene = new OnePartitionFixture(servers, SafetyRule.Book.ALL, 0.05);
     scene.world.listsServers = true;
     scene
         .leading(scene.a)
@@ -270,7 +270,7 @@ class SlowLinkTest {
     return scene;
   }
 
-  private static void keepsInSync(Scene scene, List<ServerId> healthy) {
+  private static void keepsInSync(OnePartitionFixture scene, List<ServerId> healthy) {
     for (int i = 0; i < 3000; i++) {
       scene.pass(10);
       assertThat(scene.entry().inSync())
@@ -279,10 +279,10 @@ class SlowLinkTest {
     }
   }
 
-  private static long millisUntilOneLeadsAlone(Scene scene) {
+  private static long millisUntilOneLeadsAlone(OnePartitionFixture scene) {
     long began = scene.world.now();
     scene.await(() -> scene.entry().inSync().size() == 1);
     scene.awaitLead(scene.world.server(scene.entry().primary()));
-    return (scene.world.now() - began) / World.MILLI;
+    return (scene.world.now() - began) / SimulatedWorld.MILLI;
   }
 }

@@ -14,8 +14,8 @@ class ThinResyncTest {
 
   @Test
   void afterAPowerCutOnlyUnitsWithDataCostMessages() {
-    Copies copies = new Copies(2);
-    copies.fill(0, Copies.GRAINS, 0);
+    ManyGrainsFixture copies = new ManyGrainsFixture(2);
+    copies.fill(0, ManyGrainsFixture.GRAINS, 0);
     copies.fill(10, 11, 1);
     copies.world.servers().forEach(SimulatedServer::cutPower);
     List<Message> asked = new ArrayList<>();
@@ -27,7 +27,7 @@ class ThinResyncTest {
           return false;
         };
     for (SimulatedServer server : copies.world.servers()) {
-      copies.disk(server).mark(SimulatedCopy.range(0, Copies.GRAINS));
+      copies.disk(server).mark(SimulatedCopy.range(0, ManyGrainsFixture.GRAINS));
       copies.disk(server).falsify(10, server == copies.a ? 1 : 2);
       server.start();
     }
@@ -40,7 +40,7 @@ class ThinResyncTest {
 
   @Test
   void marksAreClearedEarlyWhenTheDiskHasGotMany() {
-    Copies copies = new Copies(2);
+    ManyGrainsFixture copies = new ManyGrainsFixture(2);
     copies.fill(0, 1, 1);
     copies.await(() -> copies.disk(copies.b).marks().isEmpty());
     copies.fill(0, 1, 2);
@@ -48,7 +48,7 @@ class ThinResyncTest {
     copies.await(() -> copies.disk(copies.b).marks().isEmpty());
     long usual = copies.world.now() - before;
 
-    copies.disk(copies.a).markedOnDisk += ResyncMarkClearer.MOST_GRAINS;
+    copies.disk(copies.a).markedOnDisk += ResyncMarkClearer.MAX_GRAINS;
     copies.fill(0, 1, 3);
     before = copies.world.now();
     copies.await(() -> copies.disk(copies.b).marks().isEmpty());
@@ -58,7 +58,7 @@ class ThinResyncTest {
 
   /** For {@link SafetyRuleTest}. */
   static Optional<String> aUnitIsFreedWhileACopyIsAway(SafetyRule.Book rules) {
-    Copies copies = freedWithoutB(2, rules);
+    ManyGrainsFixture copies = freedWithoutB(2, rules);
     copies.b.start();
     copies.awaitAllInSync();
     return copies.difference();
@@ -71,14 +71,14 @@ class ThinResyncTest {
 
   @Test
   void aNewCopyMarksAGrainThatItHappenedToHave() {
-    Copies copies = freedWithoutB(3, SafetyRule.Book.ALL);
+    ManyGrainsFixture copies = freedWithoutB(3, SafetyRule.Book.ALL);
     copies.fill(0, 2, 7);
 
     assertThat(afterTheLossOfBoth(copies, 7)).isEmpty();
   }
 
   /** The third copy resyncs as a new one with a leftover, and is alone when the second returns. */
-  private static Optional<String> afterTheLossOfBoth(Copies copies, int leftover) {
+  private static Optional<String> afterTheLossOfBoth(ManyGrainsFixture copies, int leftover) {
     SimulatedServer c = copies.world.servers().get(2);
     c.kill();
     copies.await(() -> copies.entry().inSync().size() == 1);
@@ -94,8 +94,8 @@ class ThinResyncTest {
     return copies.difference();
   }
 
-  private static Copies freedWithoutB(int servers, SafetyRule.Book rules) {
-    Copies copies = new Copies(servers, rules);
+  private static ManyGrainsFixture freedWithoutB(int servers, SafetyRule.Book rules) {
+    ManyGrainsFixture copies = new ManyGrainsFixture(servers, rules);
     copies.fill(0, 2, 1);
     copies.primary().clearMarks();
     copies.await(() -> copies.disk(copies.b).marks().isEmpty());

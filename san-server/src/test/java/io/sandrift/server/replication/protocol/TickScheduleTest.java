@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class TickScheduleTest {
   private static final int PARTITIONS = 1000;
 
-  private final World world = new World(0, false);
+  private final SimulatedWorld world = new SimulatedWorld(0, false);
   private final SimulatedServer a = new SimulatedServer(world, "a", 1, true, SafetyRule.Book.ALL);
   private final SimulatedServer b = new SimulatedServer(world, "b", 1, true, SafetyRule.Book.ALL);
   private final List<PartitionId> partitions =
@@ -57,7 +57,7 @@ class TickScheduleTest {
     settle();
     a.kill();
 
-    pass(Leases.PROMISE + 100 * World.MILLI);
+    pass(Leases.PROMISE_DURATION + 100 * SimulatedWorld.MILLI);
 
     assertThat(partitions)
         .allMatch(
@@ -72,7 +72,7 @@ class TickScheduleTest {
     long led = partitions.stream().filter(p -> a.leading(p) != null).count();
     b.pause();
 
-    pass(Leases.SERVE + 200 * World.MILLI);
+    pass(Leases.LEASE_DURATION + 200 * SimulatedWorld.MILLI);
 
     assertThat(a.replicas().awake())
         .isGreaterThanOrEqualTo((int) led)
@@ -85,9 +85,9 @@ class TickScheduleTest {
     Queue<Runnable> turns = new ArrayDeque<>();
     AtomicLong now = new AtomicLong();
     List<Integer> visited = new ArrayList<>();
-    new Slices(64, turns::add, now::get).forEach(Collections.nCopies(8000, 1), visited::add);
+    new TimeSlicer(64, turns::add, now::get).forEach(Collections.nCopies(8000, 1), visited::add);
 
-    now.addAndGet(100 * World.MILLI);
+    now.addAndGet(100 * SimulatedWorld.MILLI);
     turns.remove().run();
 
     assertThat(visited).hasSize(64 + 640);
@@ -98,7 +98,7 @@ class TickScheduleTest {
     Queue<Runnable> turns = new ArrayDeque<>();
     List<PartitionId> visited = new ArrayList<>();
 
-    new Slices(64, turns::add, () -> 0).forEach(partitions, visited::add);
+    new TimeSlicer(64, turns::add, () -> 0).forEach(partitions, visited::add);
 
     for (int turn = 1; !turns.isEmpty(); turn++) {
       assertThat(visited).hasSize(64 * turn);
@@ -116,11 +116,11 @@ class TickScheduleTest {
       world.servers().forEach(server -> server.create(partition, 1));
     }
     world.servers().forEach(SimulatedServer::start);
-    pass(10 * World.SECOND);
+    pass(10 * SimulatedWorld.SECOND);
     for (SimulatedServer server : world.servers()) {
       partitions.forEach(partition -> server.replicas().replica(partition).wake());
     }
-    pass(150 * World.MILLI);
+    pass(150 * SimulatedWorld.MILLI);
   }
 
   private void pass(long nanos) {

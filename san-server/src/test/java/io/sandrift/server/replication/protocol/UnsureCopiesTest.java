@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S12")
 class UnsureCopiesTest {
 
-  private final Scene scene = new Scene(2, SafetyRule.Book.ALL);
+  private final OnePartitionFixture scene = new OnePartitionFixture(2, SafetyRule.Book.ALL);
   private final long waitMillis = scene.world.unsureWait.toMillis();
 
   @Test
@@ -78,7 +78,7 @@ class UnsureCopiesTest {
     scene.write(scene.a);
     cutBoth(scene);
     scene.b.start();
-    scene.b.reopenAfter(scene.replica(scene.b).partition(), waitMillis * World.MILLI);
+    scene.b.reopenAfter(scene.replica(scene.b).partition(), waitMillis * SimulatedWorld.MILLI);
 
     scene.pass(waitMillis + 6_000);
 
@@ -90,7 +90,7 @@ class UnsureCopiesTest {
   void anUnsureCopyKeepsWaitingForAMemberWhoseVolumeIsQueued() {
     scene.write(scene.a);
     scene.world.ignoresChangesOf = scene.a;
-    scene.a.queuedUntil = scene.world.now() + 3 * waitMillis * World.MILLI;
+    scene.a.queuedUntil = scene.world.now() + 3 * waitMillis * SimulatedWorld.MILLI;
     scene.cutPower(scene.b);
     scene.world.swallows = (to, message) -> message instanceof Message.Open;
     scene.b.start();
@@ -113,7 +113,7 @@ class UnsureCopiesTest {
 
   // Scenes for SafetyRuleTest.
 
-  static void allCopiesLoseAWrite(Scene scene) {
+  static void allCopiesLoseAWrite(OnePartitionFixture scene) {
     scene.write(scene.a);
     cutBoth(scene);
     scene.a.start();
@@ -121,7 +121,7 @@ class UnsureCopiesTest {
     scene.pass(5_000);
   }
 
-  static void aCopyIsIdleBeforeAPowerCut(Scene scene) {
+  static void aCopyIsIdleBeforeAPowerCut(OnePartitionFixture scene) {
     scene.world.syncsIdleCopies = true;
     // Alone it clears no marks, which would sync it too.
     scene.b.kill();
@@ -131,7 +131,7 @@ class UnsureCopiesTest {
     cutBoth(scene);
   }
 
-  static void aWriteMeetsTheSyncOfAnIdleCopy(Scene scene) {
+  static void aWriteMeetsTheSyncOfAnIdleCopy(OnePartitionFixture scene) {
     scene.world.syncsIdleCopies = true;
     scene.await(() -> scene.a.idleSyncs > 0);
     scene.write(scene.a);
@@ -139,7 +139,7 @@ class UnsureCopiesTest {
     cutBoth(scene);
   }
 
-  private static void cutBoth(Scene scene) {
+  private static void cutBoth(OnePartitionFixture scene) {
     scene.cutPower(scene.a);
     scene.cutPower(scene.b);
   }

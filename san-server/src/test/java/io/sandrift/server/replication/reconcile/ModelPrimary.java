@@ -9,7 +9,7 @@ import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
-import io.sandrift.server.replication.ResyncPace;
+import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -142,7 +142,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   @Override
-  public List<ReplicaStatus> standings(VolumeId volume) {
+  public List<ReplicaStatus> statuses(VolumeId volume) {
     questions++;
     return toCopy.entrySet().stream()
         .map(
@@ -158,7 +158,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   @Override
-  public void noteWithoutRoom(Map<VolumeId, Set<ServerId>> servers) {
+  public void noteWithoutSpace(Map<VolumeId, Set<ServerId>> servers) {
     withoutRoom = servers;
   }
 
@@ -168,7 +168,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   @Override
-  public void setThrottle(ResyncPace pace) {}
+  public void setThrottle(ResyncThrottle pace) {}
 
   @Override
   public void onChange(Runnable listener) {}
@@ -242,8 +242,8 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   /** Empty disks, each of which takes so much of a rebuild. */
-  static Room room(long bytes, int disks) {
-    return new Room(
+  static FreeSpace room(long bytes, int disks) {
+    return new FreeSpace(
         Collections.nCopies(disks, new Fullness((bytes * 10 + 8) / 9, 0)), size -> true);
   }
 

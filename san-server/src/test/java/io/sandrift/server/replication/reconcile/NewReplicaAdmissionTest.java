@@ -52,7 +52,7 @@ class NewReplicaAdmissionTest {
   @Test
   void spaceThatTheCopiesOfADeadDiskWillTakeIsNotPromised() {
     var request = new AdmissionMessages.Request(List.of(), List.of(REPAIR));
-    Room room = new Room(List.of(new Fullness(10 * GIB, 0)), size -> true, 9 * GIB);
+    FreeSpace room = new FreeSpace(List.of(new Fullness(10 * GIB, 0)), size -> true, 9 * GIB);
 
     var answer = admission.admit(new ServerId("a"), request, room, now);
 
@@ -72,7 +72,7 @@ class NewReplicaAdmissionTest {
   @Test
   void admissionsOfASilentPrimaryExpire() {
     admitted("a", REPAIR, REPAIR);
-    now += NewReplicaAdmission.LAPSE_NANOS;
+    now += NewReplicaAdmission.EXPIRY_NANOS;
     assertThat(admitted("b", REPAIR, REPAIR)).isEqualTo(2);
   }
 
@@ -99,7 +99,7 @@ class NewReplicaAdmissionTest {
   void aCopyForTheSakeOfItsZoneNeedsASettledServerThatIsRoomyWithAllThatArrives() {
     Transfer spread = Transfer.of(new CopySize(0, GIB), false, Admission.BALANCE, 0);
     var request = new AdmissionMessages.Request(List.of(spread), List.of(spread, spread, spread));
-    Room three = new Room(ModelPrimary.room(room, 1).disks(), size -> size.fullBytes() <= 3 * GIB);
+    FreeSpace three = new FreeSpace(ModelPrimary.room(room, 1).disks(), size -> size.fullBytes() <= 3 * GIB);
 
     assertThat(admission.admit(new ServerId("a"), request, three, now).admitted().isEmpty())
         .isTrue();

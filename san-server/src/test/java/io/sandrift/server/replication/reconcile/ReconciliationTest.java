@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("S12")
 class ReconciliationTest {
 
-  private static final long PATIENCE = ModelPrimary.REBUILD_AFTER.toSeconds();
+  private static final long TIMEOUT = ModelPrimary.REBUILD_AFTER.toSeconds();
 
   @Test
   void anEmptyVolumeGetsAllItsCopiesAtOnce() {
@@ -98,7 +98,7 @@ class ReconciliationTest {
   void absentReplicaIsReplacedAfterTheSetTime() {
     ModelPrimary primary = new ModelPrimary(2, 0, "ab/a");
     primary.present.remove(id('b'));
-    assertThat(primary.after(PATIENCE)).containsExactly("ab");
+    assertThat(primary.after(TIMEOUT)).containsExactly("ab");
     assertThat(primary.after(1)).containsExactly("acb");
   }
 
@@ -107,7 +107,7 @@ class ReconciliationTest {
     ModelPrimary primary = new ModelPrimary(2, 0, "ab/a");
     primary.present.remove(id('b'));
     primary.inMaintenance = Set.of(id('b'));
-    assertThat(primary.after(3 * PATIENCE)).containsExactly("ab");
+    assertThat(primary.after(3 * TIMEOUT)).containsExactly("ab");
     primary.inMaintenance = Set.of();
     assertThat(primary.after(1)).containsExactly("acb");
   }
@@ -117,13 +117,13 @@ class ReconciliationTest {
     ModelPrimary primary = new ModelPrimary(2, 0, "ab/a", "ad/a");
     primary.present.removeAll(Set.of(id('b'), id('d')));
     primary.inMaintenance = Set.of(id('b'));
-    assertThat(primary.after(PATIENCE + 1)).containsExactly("ab", "acd");
+    assertThat(primary.after(TIMEOUT + 1)).containsExactly("ab", "acd");
   }
 
   @Test
   void aReplicaThatTakesTheSameBytesAgainAndAgainIsReplaced() {
     ModelPrimary primary = new ModelPrimary(2, 0, "ab/a");
-    for (long second = 0; second < 2 * PATIENCE; second++) {
+    for (long second = 0; second < 2 * TIMEOUT; second++) {
       primary.toCopy.put(0, Map.of(id('b'), 1000 - second % 3));
       primary.after(1);
     }
@@ -134,7 +134,7 @@ class ReconciliationTest {
   void replicasThatCatchUpSlowlyOrAwaitTheirTurnStay() {
     ModelPrimary primary = new ModelPrimary(2, 0, "ab/a", "ab/a");
     primary.toCopy.put(1, Map.of(id('b'), 1000L));
-    for (long second = 0; second < 3 * PATIENCE; second++) {
+    for (long second = 0; second < 3 * TIMEOUT; second++) {
       primary.toCopy.put(0, Map.of(id('b'), 1000 - second));
       assertThat(primary.after(1)).containsOnly("ab");
     }
@@ -179,7 +179,7 @@ class ReconciliationTest {
     primary.isHeldBack = isHeldBack;
     primary.toCopy.put(0, Map.of(id('b'), left));
 
-    assertThat(primary.after(2 * PATIENCE)).containsExactly("ba");
+    assertThat(primary.after(2 * TIMEOUT)).containsExactly("ba");
     assertThat(primary.orders.status(move).orElseThrow().obstacle()).isEmpty();
   }
 

@@ -21,8 +21,8 @@ class ResyncAdmissionTest {
   void theVolumeThatNeedsLeastGetsTheRoom() {
     List<Need> needs = List.of(new Need(Set.of(LARGE), 70), new Need(Set.of(SMALL), 30));
 
-    assertThat(ResyncAdmission.withoutRoom(needs, 99)).containsExactly(LARGE);
-    assertThat(ResyncAdmission.withoutRoom(needs, 100)).isEmpty();
+    assertThat(ResyncAdmission.withoutSpace(needs, 99)).containsExactly(LARGE);
+    assertThat(ResyncAdmission.withoutSpace(needs, 100)).isEmpty();
   }
 
   @Test

@@ -43,7 +43,7 @@ class RoomForCopiesTest {
 
   @Test
   void roomIsPromisedToOneVolumeOnly() {
-    RoomBudget budget = new RoomBudget(server -> 10);
+    RebuildSpaceBudget budget = new RebuildSpaceBudget(server -> 10);
     assertThat(budget.reserve(7, List.of(id('b')))).isTrue();
     assertThat(budget.reserve(7, List.of(id('b')))).isFalse();
     assertThat(budget.reserve(13, List.of(id('b'), id('c')))).isTrue();

@@ -61,7 +61,7 @@ class AutoRebalanceTest {
       assertThat(
               look(
                   standing(OLD, NEW),
-                  List.of(record(PlanState.DONE, NOW.minus(AutoRebalance.REST).plusSeconds(5)))))
+                  List.of(record(PlanState.DONE, NOW.minus(AutoRebalance.COOLDOWN).plusSeconds(5)))))
           .isEmpty();
     }
   }
@@ -75,7 +75,7 @@ class AutoRebalanceTest {
 
   @Test
   void aPlanThatEndedLongAgoIsNoReasonToWait() {
-    PlanRecord old = record(PlanState.DONE, NOW.minus(AutoRebalance.REST).minusSeconds(5));
+    PlanRecord old = record(PlanState.DONE, NOW.minus(AutoRebalance.COOLDOWN).minusSeconds(5));
     look(standing(OLD, NEW), List.of(old));
     look(standing(OLD, NEW), List.of(old));
     assertThat(look(standing(OLD, NEW), List.of(old))).isPresent();

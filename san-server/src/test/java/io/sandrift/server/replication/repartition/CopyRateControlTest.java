@@ -47,7 +47,7 @@ class CopyRateControlTest {
     copied(10);
     assertThat(pace.rate())
         .isLessThan(before / 10)
-        .isGreaterThanOrEqualTo(CopyRateControl.LEAST_RATE);
+        .isGreaterThanOrEqualTo(CopyRateControl.MIN_RATE);
     slowdown = 1;
     copied(60);
     assertThat(pace.rate()).isGreaterThan(before * 0.9);
@@ -66,7 +66,7 @@ class CopyRateControlTest {
   void copyingNeverStopsAltogether() {
     slowdown = 100;
     copied(120);
-    assertThat(pace.rate()).isBetween(CopyRateControl.LEAST_RATE, CopyRateControl.LEAST_RATE * 1.5);
+    assertThat(pace.rate()).isBetween(CopyRateControl.MIN_RATE, CopyRateControl.MIN_RATE * 1.5);
   }
 
   @Test

@@ -22,7 +22,7 @@ import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.reconcile.Reconciler;
-import io.sandrift.server.replication.reconcile.Room;
+import io.sandrift.server.replication.reconcile.FreeSpace;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -124,7 +124,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
   }
 
   /** One server, how it is doing, and a host that is logged in there. */
-  final class Server implements AllOpenLineages, StoreRoom {
+  final class Server implements AllOpenLineages, StoreCapacity {
 
     final ServerId id;
     final Repartitioner repartitioner;
@@ -179,7 +179,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
               new Reconciler.Local(
                   id,
                   () ->
-                      new Room(
+                      new FreeSpace(
                           List.of(new Fullness(capacityBytes, capacityBytes - freeBytes())),
                           size -> true),
                   inputs -> {}),

@@ -147,8 +147,8 @@ class PlanInputsTest {
             return List.of(volume);
           }
         };
-    StoreRoom room =
-        new StoreRoom() {
+    StoreCapacity room =
+        new StoreCapacity() {
           @Override
           public long capacityBytes() {
             return capacityBytes;

@@ -398,7 +398,7 @@ class RepartitionerTest {
 
   @Test
   void aPlanWithAMoveThatCannotBeMadeComesToAnEndAndSaysWhy() {
-    a.repartitioner.giveUpAfter(2);
+    a.repartitioner.setMaxAttempts(2);
     PlanRecord begun = begun(a, plan(PlanRequest.removing(a.id)), SLOW);
     b.freeBytes = 0;
     awaitState(begun, PlanState.FAILED);
@@ -415,11 +415,11 @@ class RepartitionerTest {
     b.capacityBytes = 1000;
     b.freeBytes = -5;
     b.isDraining = true;
-    assertThat(a.repartitioner.standing().servers())
+    assertThat(a.repartitioner.clusterFacts().servers())
         .containsExactly(
             new ServerFacts(a.id, 1, 1L << 30, (1L << 30) - 2 * PARTITION, 0, false, "", Map.of()),
             new ServerFacts(b.id, 3, 1000, 0, 0.5, true, "", Map.of()));
-    assertThat(a.repartitioner.standing().volumes().get(0).partitions())
+    assertThat(a.repartitioner.clusterFacts().volumes().get(0).partitions())
         .allSatisfy(
             partition -> {
               assertThat(partition.owner()).isEqualTo(a.id);
@@ -443,12 +443,12 @@ class RepartitionerTest {
 
   @Test
   void partitionsMoveByThemselvesToAServerThatHasNone() {
-    b.repartitioner.rebalanceAlone(Duration.ofMillis(20), () -> true);
+    b.repartitioner.startAutoRebalance(Duration.ofMillis(20), () -> true);
     await()
         .during(Duration.ofMillis(300))
         .atMost(SOON)
         .until(() -> a.repartitioner.history().isEmpty());
-    a.repartitioner.rebalanceAlone(Duration.ofMillis(20), () -> true);
+    a.repartitioner.startAutoRebalance(Duration.ofMillis(20), () -> true);
     await().atMost(SOON).until(() -> cluster.holders().contains("b"));
     assertThat(a.repartitioner.history().get(0).by()).isEqualTo("auto-rebalance");
   }

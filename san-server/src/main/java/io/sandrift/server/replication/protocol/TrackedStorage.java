@@ -1,0 +1,130 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Wraps a replica's local storage to count its writes in flight, remember a failed sync, and cache its {@link ReplicaRecord}.
+ */
+final class TrackedStorage {
+
+  private final ReplicaStorage copy;
+  private final SafetyRule.Book rules;
+  private List<Runnable> whenQuiet = new ArrayList<>();
+  private ReplicaRecord record;
+  private int writing;
+  private long writes;
+  private long syncedWrites;
+
+  /**
+   * Whether the last sync has failed. After a failure for lack of space, later syncs can succeed.
+   */
+  private boolean hasFailed;
+
+  TrackedStorage(ReplicaStorage copy, SafetyRule.Book rules) {
+    this.copy = copy;
+    this.rules = rules;
+    this.record = copy.record();
+  }
+
+  void write(Range range, Content content, Consumer<ReplicaStorage.Written> then) {
+    writing++;
+    writes++;
+    copy.write(range, content, written -> ended(() -> then.accept(written)));
+  }
+
+  /** Until its record is revoked, an abandoned write counts as in flight. */
+  void abandon(ReplicaStorage.Logged write, Runnable then) {
+    writing++;
+    write.abandon(() -> ended(then));
+  }
+
+  private void ended(Runnable then) {
+    writing--;
+    then.run();
+    if (writing == 0) {
+      List<Runnable> waiting = whenQuiet;
+      whenQuiet = new ArrayList<>();
+      waiting.forEach(Runnable::run);
+    }
+  }
+
+  /** Runs something once nothing is being written, perhaps at once. */
+  void whenQuiet(Runnable then) {
+    if (writing == 0 || !rules.has(SafetyRule.COPIES_ARE_QUIET_FIRST)) {
+      then.run();
+    } else {
+      whenQuiet.add(then);
+    }
+  }
+
+  /**
+   * Makes completed writes durable. If that fails, the replica is unsure until it has resynced
+   * again, even across restarts.
+   */
+  void sync(Consumer<Boolean> then) {
+    long ended = writes - writing;
+    copy.sync(
+        isDone -> {
+          hasFailed = !isDone;
+          syncedWrites = isDone ? ended : syncedWrites;
+          if (!isDone && !record.isUnsure() && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED)) {
+            // Don't wait for the save: the disk has just failed, and may never complete it.
+            save(record.unsure(), () -> {});
+          }
+          then.accept(isDone);
+        });
+  }
+
+  /** One step of clearing the marks. */
+  void clear(Message.Clear.Step step, long epoch, Consumer<Boolean> then) {
+    switch (step) {
+      case TURN -> {
+        copy.rotateMarks();
+        then.accept(true);
+      }
+      case SYNC -> sync(then);
+      case DROP ->
+          save(
+              record.cleared(epoch),
+              () -> {
+                copy.dropMarks();
+                then.accept(true);
+              });
+    }
+  }
+
+  /** Records that the replica has all writes that were acknowledged at this epoch. */
+  void inSync(long epoch, long sourceCleared, Runnable then) {
+    ReplicaRecord sure = record.inSync(epoch, sourceCleared);
+    save(hasFailed && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED) ? sure.unsure() : sure, then);
+  }
+
+  /** How many writes have begun. */
+  long writes() {
+    return writes;
+  }
+
+  /** Whether a sync has followed the last write, as far as this replica has seen. */
+  boolean isFlushed() {
+    return syncedWrites == writes;
+  }
+
+  boolean isWriting() {
+    return writing > 0;
+  }
+
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  ReplicaRecord record() {
+    return record;
+  }
+
+  void save(ReplicaRecord newRecord, Runnable then) {
+    record = newRecord;
+    copy.save(newRecord, then);
+  }
+}

@@ -1,0 +1,98 @@
+package io.sandrift.server.replication.repair;
+
+import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.store.DamagedRange;
+import io.sandrift.server.store.StoreDamage;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resolves the blocks that a power cut has left unverified, and that no host has read since. A block is unverified if it doesn't match a checksum which the power cut may have outdated. The other replicas are asked once all are in sync; an unreplicated block is accepted as it is. Used by one thread; blocks.
+ */
+final class UnverifiedBlockResolver {
+
+  private static final Logger LOG = LoggerFactory.getLogger(UnverifiedBlockResolver.class);
+  private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  private final StoreDamage damage;
+  private final HostedLineages volumes;
+  private final BiConsumer<VolumeId, List<DamagedRange>> repair;
+  private final BooleanSupplier isStopping;
+  private long retryNanos = SHORTEST_RETRY_NANOS;
+  private long dueNanos = System.nanoTime();
+
+  UnverifiedBlockResolver(
+      StoreDamage damage,
+      HostedLineages volumes,
+      BiConsumer<VolumeId, List<DamagedRange>> repair,
+      BooleanSupplier isStopping) {
+    this.damage = damage;
+    this.volumes = volumes;
+    this.repair = repair;
+    this.isStopping = isStopping;
+  }
+
+  /** Waits for the scrubber, which resolves most unverified blocks by reading them. Returns whether some are left. */
+  boolean poll() {
+    if (damage.doubtedBlocks() > 0 && !damage.hasUnchecked() && System.nanoTime() - dueNanos >= 0) {
+      try {
+        for (VolumeId id : volumes.known().ids()) {
+          resolve(id);
+        }
+      } catch (StoreException | RuntimeException e) {
+        FaultHandler.reportIfBug("Checking blocks after a power cut", e);
+        LOG.warn("Blocks from before a power cut are checked later: {}", e.toString());
+      }
+      dueNanos = System.nanoTime() + retryNanos;
+      retryNanos = Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
+    }
+    boolean hasDoubts = damage.doubtedBlocks() > 0;
+    if (!hasDoubts) {
+      // A move may bring new ones.
+      retryNanos = SHORTEST_RETRY_NANOS;
+      dueNanos = System.nanoTime();
+    }
+    return hasDoubts;
+  }
+
+  private void resolve(VolumeId id) throws StoreException {
+    for (long unit : isStopping.getAsBoolean() ? Set.<Long>of() : damage.doubtedUnits(id)) {
+      PartitionEntry entry =
+          volumes.mapOf(id).map(map -> map.entry((int) (unit % map.size()))).orElse(null);
+      if (entry != null
+          && entry.inSync().size() == entry.replicas().size()
+          && !isStopping.getAsBoolean()) {
+        HostedLineage volume = volumes.open(id).exceptionally(FaultHandler::endOfChain).join();
+        if (volume == null) {
+          return;
+        }
+        resolve(id, unit, volume.gates().snapshotGate().lineage().views(), entry.isReplicated());
+      }
+    }
+  }
+
+  private void resolve(VolumeId id, long unit, Map<Long, View> views, boolean isReplicated) {
+    Optional<List<DamagedRange>> doubts = damage.doubts(id, unit, views);
+    if (isReplicated && doubts.isPresent() && !doubts.get().isEmpty()) {
+      repair.accept(id, doubts.get());
+      doubts = damage.doubts(id, unit, views);
+    }
+    if (doubts.filter(left -> left.isEmpty() || !isReplicated).isPresent()) {
+      damage.believe(id, unit);
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.sandrift.server.replication.repartition;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.ResyncThrottle;
+import io.sandrift.server.replication.ledger.PartitionMetadata;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.repartition.Move;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Throttles the resyncs for which this server is the source. All of them back off when client latency rises. Resyncs caused by a plan also obey its rate limit; the others are repairs, and back off less. Called on one thread.
+ */
+final class AdaptiveResyncThrottle implements ResyncThrottle {
+
+  /** How long a server's client latency counts after its last grain. */
+  private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** Maximum wait, because the plan's rate may change meanwhile. */
+  private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private record Resync(VolumeId volume, int partition, ServerId to) {}
+
+  private final LongSupplier nanoTime;
+  private final CopyRateControl repairs;
+  private final CopyRateControl moves;
+  private final Map<ServerId, Long> lastSent = new HashMap<>();
+
+  /** The resyncs of plans, each with its limit in bytes a second; 0 for none. */
+  private volatile Map<Resync, Double> planned = Map.of();
+
+  private volatile double movedPerSecond;
+
+  /**
+   * Resyncs that no plan needs any more, with the time this became known. They are about to be
+   * dropped.
+   */
+  private final Map<Resync, Long> withdrawn = new ConcurrentHashMap<>();
+
+  /** When a move last had to wait. */
+  private volatile long heldAt;
+
+  /** Whether the next grain is counted already, whichever move sends it. */
+  private boolean isCounted;
+
+  AdaptiveResyncThrottle(
+      ServerId self,
+      RepartitionAgent.Slowdown slowdown,
+      LongSupplier nanoTime,
+      InstantSource clock) {
+    this.nanoTime = nanoTime;
+    this.repairs = CopyRateControl.ofRepairs(() -> worst(self, slowdown), nanoTime, clock);
+    this.moves = new CopyRateControl(() -> worst(self, slowdown), nanoTime, clock);
+    this.heldAt = nanoTime.getAsLong() - LATELY_NANOS;
+  }
+
+  /** These are the moves that plans ask for, each with its limit in bytes a second; 0 for none. */
+  void limit(Map<Move, Double> limits) {
+    Map<Resync, Double> resyncs = new HashMap<>();
+    limits.forEach(
+        (move, limit) ->
+            resyncs.put(new Resync(move.volumeId(), move.partition(), move.to()), limit));
+    long now = nanoTime.getAsLong();
+    withdrawn.values().removeIf(at -> now - at >= LATELY_NANOS);
+    planned.keySet().stream()
+        .filter(resync -> !resyncs.containsKey(resync))
+        .forEach(resync -> withdrawn.put(resync, now));
+    planned = resyncs;
+  }
+
+  /** The current or last copy rate for plans, in bytes a second. */
+  double movedPerSecond() {
+    return movedPerSecond;
+  }
+
+  /** Whether moves are throttled, in which case lack of progress is not a fault. */
+  boolean isHeldBack() {
+    return nanoTime.getAsLong() - heldAt < LATELY_NANOS;
+  }
+
+  /**
+   * Charges a move for each grain before it is sent, so that grains are evenly spaced at any rate.
+   */
+  @Override
+  public long nanosUntilAllowed(VolumeId volume, int partition, ServerId to) {
+    long now = nanoTime.getAsLong();
+    Resync resync = new Resync(volume, partition, to);
+    Double limit = planned.get(resync);
+    if (limit == null) {
+      Long since = withdrawn.get(resync);
+      return since != null && now - since < LATELY_NANOS ? LONGEST_WAIT_NANOS : 0;
+    }
+    lastSent.put(to, now);
+    moves.limit(limit);
+    long wait = moves.dueOfSeveral(isCounted ? 0 : PartitionMetadata.GRAIN_BYTES);
+    movedPerSecond = moves.measured();
+    isCounted = wait > 0;
+    if (wait > 0) {
+      heldAt = now;
+    }
+    return Math.min(wait, LONGEST_WAIT_NANOS);
+  }
+
+  @Override
+  public boolean hasLowRate(VolumeId volume, int partition, ServerId to) {
+    double limit = planned.getOrDefault(new Resync(volume, partition, to), 0.0);
+    return limit > 0 && limit < CopyRateControl.MIN_RATE_OF_REPAIRS;
+  }
+
+  @Override
+  public void readsFrom(int disks) {
+    repairs.readsFrom(disks);
+  }
+
+  @Override
+  public long recordCopied(VolumeId volume, int partition, ServerId to, int bytes) {
+    lastSent.put(to, nanoTime.getAsLong());
+    if (!planned.containsKey(new Resync(volume, partition, to))) {
+      return repairs.dueOfSeveral(bytes);
+    }
+    // The next copy waits for the further grains and layers of this one.
+    moves.dueOfSeveral(Math.max(0, bytes - PartitionMetadata.GRAIN_BYTES));
+    return 0;
+  }
+
+  private double worst(ServerId self, RepartitionAgent.Slowdown slowdown) {
+    long now = nanoTime.getAsLong();
+    lastSent.values().removeIf(at -> now - at > LATELY_NANOS);
+    return lastSent.keySet().stream()
+        .mapToDouble(slowdown::at)
+        .reduce(slowdown.at(self), Math::max);
+  }
+}
