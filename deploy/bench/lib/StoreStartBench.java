@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.store.checksum.CheckedFile;
-import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.checksum.ChecksummedFile;
+import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.layer.BlockMasks;
@@ -93,8 +93,8 @@ final class StoreStartBench {
         store.index().writer().write(batch -> enter(batch, volume, first));
       }
     }
-    makeFiles(store.family(UNIT), mainSlots);
-    makeFiles(store.family(BlockMasks.GRAIN_BYTES), grainSlots);
+    makeFiles(store.slotPool(UNIT), mainSlots);
+    makeFiles(store.slotPool(BlockMasks.GRAIN_BYTES), grainSlots);
   }
 
   private void enter(IndexBatch batch, VolumeSummary volume, int first) throws RocksDBException {
@@ -113,11 +113,11 @@ final class StoreStartBench {
   /** Sparse ones of full length, with checksums. Closes each, to need few descriptors. */
   private void makeFiles(SlotPool family, long slots) throws Exception {
     long perFile = FileLayer.FILE_BYTES / family.slotBytes();
-    CheckedFiles files = new CheckedFiles(new SystemFiles(), false, () -> true, () -> true);
+    ChecksummedFileOpener files = new ChecksummedFileOpener(new SystemFiles(), false, () -> true, () -> true);
     for (long first = 0; first < slots; first += perFile) {
       Path path = family.path(family.fileIndexOf(first));
       long length = Math.min(perFile, slots - first) * family.slotBytes();
-      try (CheckedFile file = files.open(path)) {
+      try (ChecksummedFile file = files.open(path)) {
         file.write(ByteBuffer.allocate(BlockMasks.BYTES), length - BlockMasks.BYTES);
         file.upkeep().finish();
       }

@@ -11,7 +11,7 @@ import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
 import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.load.json.Json;
-import io.sandrift.server.disks.PlainDisks;
+import io.sandrift.server.disks.UnencryptedDisks;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
@@ -222,7 +222,7 @@ class DisksIT {
   @Test
   @Tag("long")
   void aClusterThatEncryptsUsesAPlainDiskOnlyWithConsent() throws Exception {
-    assumeTrue(PlainDisks.hold(directory));
+    assumeTrue(UnencryptedDisks.contains(directory));
     Files.writeString(
         Files.createDirectories(directory.resolve("cluster")).resolve("disk-keys"),
         "ab".repeat(32));

@@ -3,7 +3,7 @@ package io.sandrift.server.balance;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.protocol.PartitionId;
-import io.sandrift.server.store.DiskExercise;
+import io.sandrift.server.store.DiskBenchmark;
 import io.sandrift.server.store.DiskMeter;
 import io.sandrift.server.store.PartitionHeat;
 import io.sandrift.volume.balance.ServerReport.Activity;
@@ -54,7 +54,7 @@ final class DiskGauge {
   private final Disk disk;
   private final Supplier<List<Long>> device;
   private final Map<PartitionId, Heat> heats = new HashMap<>();
-  private final DiskExercise exercise;
+  private final DiskBenchmark exercise;
   private final SpeedProbe<DiskCounts> probe =
       new SpeedProbe<>(SpeedProbe.LENGTH, MAX_PROBE_BYTES / DiskMeter.ACCESS_BYTES);
   private DiskCounts counted;
@@ -66,7 +66,7 @@ final class DiskGauge {
   DiskGauge(Disk disk, Supplier<List<Long>> device) {
     this.disk = disk;
     this.device = device;
-    this.exercise = disk.store().exercise();
+    this.exercise = disk.store().benchmark();
     this.counted = counts();
   }
 

@@ -3,7 +3,7 @@ package io.sandrift.server.disks;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.store.DiskWatch;
+import io.sandrift.server.store.DiskHangDetector;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
@@ -85,8 +85,8 @@ final class AddedDisk {
   }
 
   /** Determines the disk's current state. Never waits for the disk. */
-  Disk.State judge() {
-    DiskWatch watch = disk.store().health().watch();
+  Disk.State checkState() {
+    DiskHangDetector watch = disk.store().health().watch();
     if (watch.isBusy()) {
       device.ifPresent(its -> its.completedWrites().ifPresent(watch::noteDeviceWrites));
     }

@@ -21,13 +21,13 @@ import java.util.random.RandomGenerator;
  * Chooses which partitions move off a filling or draining disk, and to which other disks of the same server. Pure.
  */
 final class DiskBalance {
-  private static final double LEAST_GAP = 0.04;
+  private static final double MIN_GAP = 0.04;
 
   /** Partitions move together up to this size, since each move ends with a short pause. */
   private static final long BATCH_BYTES = 1L << 30;
 
   /** The class and fill level of a disk that accepts new replicas. */
-  record Site(String diskClass, Fullness fullness) {}
+  record CandidateDisk(String diskClass, Fullness fullness) {}
 
   /**
    * A transfer to another disk.
@@ -36,7 +36,7 @@ final class DiskBalance {
    * @param bytes as many as should go
    * @param mostBytes the limit for a single partition, if none is as small as that
    */
-  record Shedding(int to, Admission terms, long bytes, long mostBytes) {}
+  record TransferOption(int to, Admission terms, long bytes, long mostBytes) {}
 
   private DiskBalance() {}
 
@@ -44,27 +44,27 @@ final class DiskBalance {
    * The transfers that would relieve a filling disk, the cheapest first. They stay within its class
    * and spare the trash, unless writes are about to be refused.
    */
-  static List<Shedding> sheddings(int from, Map<Integer, Site> disks, boolean isUrgent) {
-    Site source = disks.get(from);
+  static List<TransferOption> transferOptions(int from, Map<Integer, CandidateDisk> disks, boolean isUrgent) {
+    CandidateDisk source = disks.get(from);
     if (source == null || !source.fullness.isAbove(Level.FILLING)) {
       return List.of();
     }
-    Function<Shedding, String> classOf = its -> Objects.requireNonNull(disks.get(its.to)).diskClass;
-    Predicate<Shedding> leavesClass = its -> !classOf.apply(its).equals(source.diskClass);
-    List<Shedding> all = new ArrayList<>();
+    Function<TransferOption, String> classOf = its -> Objects.requireNonNull(disks.get(its.to)).diskClass;
+    Predicate<TransferOption> leavesClass = its -> !classOf.apply(its).equals(source.diskClass);
+    List<TransferOption> all = new ArrayList<>();
     disks.forEach(
         (to, target) -> {
-          if (source.fullness.share() - target.fullness.share() > LEAST_GAP) {
-            all.add(shedding(source, to, target, Admission.RELIEF));
-            all.add(shedding(source, to, target, Admission.NEED));
+          if (source.fullness.share() - target.fullness.share() > MIN_GAP) {
+            all.add(transferOption(source, to, target, Admission.RELIEF));
+            all.add(transferOption(source, to, target, Admission.NEED));
           }
         });
     return all.stream()
         .filter(its -> its.mostBytes > 0)
         .filter(its -> isUrgent || (its.terms == Admission.RELIEF && !leavesClass.test(its)))
         .sorted(
-            Comparator.<Shedding, Boolean>comparing(leavesClass::test)
-                .thenComparing(Shedding::terms)
+            Comparator.<TransferOption, Boolean>comparing(leavesClass::test)
+                .thenComparing(TransferOption::terms)
                 .thenComparing(classOf, DiskClass.FASTEST_FIRST)
                 .thenComparingLong(its -> -its.mostBytes))
         .toList();
@@ -73,17 +73,17 @@ final class DiskBalance {
   /**
    * The target stays emptier than the source was, so that nothing moves straight back. A move that changes the disk class or needs the trash's space takes only enough to bring the source below "nearly full".
    */
-  private static Shedding shedding(Site from, int to, Site site, Admission terms) {
+  private static TransferOption transferOption(CandidateDisk from, int to, CandidateDisk site, Admission terms) {
     Fullness source = from.fullness;
     Fullness target = site.fullness;
     double gap = source.share() - target.share();
     long most =
-        Math.min(terms.room(target), (long) ((gap - LEAST_GAP / 2) * target.capacityBytes()));
+        Math.min(terms.room(target), (long) ((gap - MIN_GAP / 2) * target.capacityBytes()));
     long even =
         Math.min(
             most, (long) (gap / (1.0 / source.capacityBytes() + 1.0 / target.capacityBytes())));
     boolean isFree = terms == Admission.RELIEF && site.diskClass.equals(from.diskClass);
-    return new Shedding(
+    return new TransferOption(
         to,
         terms,
         isFree ? even : Math.min(even, -source.roomBelow(Level.NEARLY_FULL)),
@@ -117,17 +117,17 @@ final class DiskBalance {
    * the space of the trash, and then leave the wanted class, only if nothing fits otherwise.
    */
   static Map<Integer, Integer> toDrain(
-      Map<Integer, Long> sizes, Map<Integer, Site> disks, String wanted, RandomGenerator random) {
+      Map<Integer, Long> sizes, Map<Integer, CandidateDisk> disks, String wanted, RandomGenerator random) {
     for (String diskClass : List.of(wanted, "")) {
       for (Admission terms : List.of(Admission.RELIEF, Admission.NEED)) {
-        Map<Integer, Long> room = new HashMap<>();
+        Map<Integer, Long> freeSpace = new HashMap<>();
         disks.forEach(
             (disk, site) -> {
               if (Admission.isInClass(diskClass, site.diskClass)) {
-                room.put(disk, terms.room(site.fullness));
+                freeSpace.put(disk, terms.room(site.fullness));
               }
             });
-        Map<Integer, Integer> chosen = spread(sizes, room, random);
+        Map<Integer, Integer> chosen = spread(sizes, freeSpace, random);
         if (!chosen.isEmpty()) {
           return chosen;
         }
@@ -137,22 +137,22 @@ final class DiskBalance {
   }
 
   private static Map<Integer, Integer> spread(
-      Map<Integer, Long> sizes, Map<Integer, Long> room, RandomGenerator random) {
+      Map<Integer, Long> sizes, Map<Integer, Long> freeSpace, RandomGenerator random) {
     Map<Integer, Integer> chosen = new TreeMap<>();
-    if (room.isEmpty()) {
+    if (freeSpace.isEmpty()) {
       return chosen;
     }
     long sum = 0;
     for (Map.Entry<Integer, Integer> wish :
-        DiskChoice.choose(List.copyOf(sizes.keySet()), room, random).entrySet()) {
+        DiskChoice.choose(List.copyOf(sizes.keySet()), freeSpace, random).entrySet()) {
       long size = sizes.getOrDefault(wish.getKey(), 0L);
       int disk =
-          room.getOrDefault(wish.getValue(), 0L) >= size
+          freeSpace.getOrDefault(wish.getValue(), 0L) >= size
               ? wish.getValue()
-              : Collections.max(room.entrySet(), Map.Entry.comparingByValue()).getKey();
-      if (sum < BATCH_BYTES && (size == 0 || room.getOrDefault(disk, 0L) >= size)) {
+              : Collections.max(freeSpace.entrySet(), Map.Entry.comparingByValue()).getKey();
+      if (sum < BATCH_BYTES && (size == 0 || freeSpace.getOrDefault(disk, 0L) >= size)) {
         chosen.put(wish.getKey(), disk);
-        room.merge(disk, -size, Long::sum);
+        freeSpace.merge(disk, -size, Long::sum);
         sum += size;
       }
     }

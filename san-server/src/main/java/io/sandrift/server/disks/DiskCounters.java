@@ -4,7 +4,7 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.recovery.CounterRounds;
+import io.sandrift.server.recovery.CounterSchedule;
 import io.sandrift.server.replication.RestoreChecks;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.protocol.RestoreDetection;
@@ -52,8 +52,8 @@ public final class DiskCounters implements AutoCloseable {
   private final ZnodeTable<Values> table;
   private final Path ownCopy;
   private final Map<Disk, Path> mounts = new ConcurrentHashMap<>();
-  private final CounterRounds rounds =
-      new CounterRounds("disk-counters", this::activity, this::raiseNow, () -> {});
+  private final CounterSchedule rounds =
+      new CounterSchedule("disk-counters", this::activity, this::raiseNow, () -> {});
 
   /**
    * @param directory in the data directory

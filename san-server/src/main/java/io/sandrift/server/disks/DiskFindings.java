@@ -76,7 +76,7 @@ public final class DiskFindings {
                     + "; check the fans and power supplies"
                     + disk.whereabouts()));
       }
-      PlainDisks.finding(disk).ifPresent(findings::add);
+      UnencryptedDisks.finding(disk).ifPresent(findings::add);
     }
     return Finding.joined(findings);
   }

@@ -2,7 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.SingleCopyLosses;
-import io.sandrift.server.recovery.OldCopies;
+import io.sandrift.server.recovery.RestoredReplicas;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
@@ -27,8 +27,8 @@ public record DiskLosses(
    */
   public String withdrawCopies(Disk disk, BiPredicate<VolumeId, Integer> isOnIt)
       throws IOException {
-    OldCopies copies =
-        new OldCopies(self, disk.ledger(), disk.store(), new PartitionMaps(zookeeper), mirror);
+    RestoredReplicas copies =
+        new RestoredReplicas(self, disk.ledger(), disk.store(), new PartitionMaps(zookeeper), mirror);
     String effect = copies.withdraw(isOnIt);
     copies.forgetDeleted(zookeeper);
     refreshMaps.run();

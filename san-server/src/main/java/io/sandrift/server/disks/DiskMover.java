@@ -3,8 +3,8 @@ package io.sandrift.server.disks;
 import static java.util.Objects.requireNonNull;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.server.disks.DiskBalance.Shedding;
-import io.sandrift.server.disks.DiskBalance.Site;
+import io.sandrift.server.disks.DiskBalance.TransferOption;
+import io.sandrift.server.disks.DiskBalance.CandidateDisk;
 import io.sandrift.server.disks.MovePolicy.Duty;
 import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
@@ -51,14 +51,14 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskMover {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMover.class);
-  private static final Duration REJOIN_LIMIT = Duration.ofSeconds(10);
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** The time slice for one disk, after which the mover visits the others. */
-  private static final Duration TURN = Duration.ofSeconds(1);
+  private static final Duration TIME_SLICE = Duration.ofSeconds(1);
 
   /** A disk that has refused a write within this time may have writes waiting for it. */
-  private static final Duration LATELY = Duration.ofSeconds(5);
+  private static final Duration RECENT_REFUSAL = Duration.ofSeconds(5);
 
   /** How long the space that a move has freed may take to become usable. */
   private static final Duration RECLAIMING = Duration.ofSeconds(2);
@@ -71,21 +71,21 @@ final class DiskMover {
    * Removes this server from the replica lists of some partitions, if they still have these entries.
    * Blocks.
    */
-  interface Resignation {
+  interface ReplicaRemoval {
     void resign(VolumeId lineage, Map<Integer, PartitionEntry> partitions);
   }
 
   private final MovableCopies copies;
-  private final Resignation resignation;
+  private final ReplicaRemoval resignation;
   private final Disks disks;
   private final DiskRegistry registry;
   private final Duration rebuildAfter;
   private final LongSupplier clock;
   private final LongConsumer pause;
-  private final Leftovers leftovers;
+  private final OrphanedCopySweeper orphans;
   private final LocalRebuilds rebuilds;
   private final RandomGenerator random = new SplittableRandom();
-  private final Map<Integer, DiskWork> byDisk = new ConcurrentHashMap<>();
+  private final Map<Integer, DiskMoveProgress> byDisk = new ConcurrentHashMap<>();
 
   private volatile boolean isFollowingPlan;
 
@@ -96,7 +96,7 @@ final class DiskMover {
    */
   DiskMover(
       MovableCopies copies,
-      Resignation resignation,
+      ReplicaRemoval resignation,
       DiskRegistry registry,
       Duration rebuildAfter,
       Runnable saveSpares,
@@ -109,7 +109,7 @@ final class DiskMover {
     this.rebuildAfter = rebuildAfter;
     this.pause = pause;
     this.clock = clock;
-    this.leftovers = new Leftovers(copies, disks, registry, saveSpares, clock);
+    this.orphans = new OrphanedCopySweeper(copies, disks, registry, saveSpares, clock);
     this.rebuilds =
         new LocalRebuilds(
             copies.self(),
@@ -130,8 +130,8 @@ final class DiskMover {
   }
 
   /** On any thread. */
-  DiskWork work(int disk) {
-    return byDisk.computeIfAbsent(disk, DiskWork::new);
+  DiskMoveProgress work(int disk) {
+    return byDisk.computeIfAbsent(disk, DiskMoveProgress::new);
   }
 
   /** Whether nothing is left on a disk that a repair may need. On any thread. */
@@ -141,20 +141,20 @@ final class DiskMover {
   }
 
   /** Makes the next run retry failed moves at once. */
-  void hasten() {
-    byDisk.values().forEach(DiskWork::hasten);
+  void retryNow() {
+    byDisk.values().forEach(DiskMoveProgress::retryNow);
   }
 
   /**
    * Returns whether work is left for the next run.
    *
-   * @param survey asks the servers about the copies of a lineage
+   * @param queryCopies asks the servers about the copies of a lineage
    */
   boolean runOnce(
-      Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, BalanceMode mode) {
+      Function<VolumeId, List<PartitionCopies>> queryCopies, boolean isInMaintenance, BalanceMode mode) {
     byDisk.keySet().retainAll(registry.disks());
     for (DiskList.Entry entry : registry.list().disks()) {
-      DiskWork work = work(entry.number());
+      DiskMoveProgress work = work(entry.number());
       Disk disk = disks.find(work.number).filter(Disk::isWorking).orElse(null);
       Health health = work.observe(disk, clock.getAsLong(), rebuildAfter);
       State state = MovePolicy.state(entry.use(), health, isInMaintenance);
@@ -163,24 +163,24 @@ final class DiskMover {
         work.state = state;
         work.pass.clear();
       }
-      turn(work, disk, mode, survey);
+      serveDisk(work, disk, mode, queryCopies);
     }
     return byDisk.values().stream().anyMatch(work -> !work.pass.isEmpty());
   }
 
-  private void turn(
-      DiskWork work,
+  private void serveDisk(
+      DiskMoveProgress work,
       @Nullable Disk disk,
       BalanceMode mode,
-      Function<VolumeId, List<PartitionCopies>> survey) {
+      Function<VolumeId, List<PartitionCopies>> queryCopies) {
     if (disk != null) {
       followPlan(work, disk);
     }
     Duty duty =
-        MovePolicy.duty(work.state, mode, work.isResting(clock.getAsLong()), !work.pass.isEmpty());
+        MovePolicy.duty(work.state, mode, work.isBackingOff(clock.getAsLong()), !work.pass.isEmpty());
     switch (duty) {
       case WAIT -> {}
-      case PASS -> pass(work, disk, survey);
+      case PASS -> pass(work, disk, queryCopies);
       case SHED, SHED_IF_FULL -> {
         work.problem = null;
         boolean isFull = disks.fullness(requireNonNull(disk)).isAbove(Level.FULL);
@@ -190,12 +190,12 @@ final class DiskMover {
       }
     }
     if (duty != Duty.WAIT && disk != null && !disk.equals(work.swept)) {
-      leftovers.sweep(work, disk);
+      orphans.sweep(work, disk);
     }
   }
 
   /** Makes a lineage's failure the disk's problem. Not even a bug holds up the other lineages. */
-  private void attempt(DiskWork work, VolumeId id, Task task) {
+  private void attempt(DiskMoveProgress work, VolumeId id, Task task) {
     try {
       task.run();
     } catch (StoreException | RuntimeException e) {
@@ -218,13 +218,13 @@ final class DiskMover {
   }
 
   /** Moves those partitions that the planner wants on another disk of this server. */
-  private void followPlan(DiskWork work, Disk disk) {
+  private void followPlan(DiskMoveProgress work, Disk disk) {
     for (VolumeId id : disks.planned().keySet()) {
       Locations locations = disks.locationsOf(id);
       Map<Integer, Integer> targets = new TreeMap<>(disks.planned().getOrDefault(id, Map.of()));
       targets.keySet().removeIf(partition -> locations.diskOf(partition) != work.number);
       targets.values().removeIf(to -> to == work.number || !registry.takesCopies(to));
-      if (!targets.isEmpty() && !work.isResting(clock.getAsLong())) {
+      if (!targets.isEmpty() && !work.isBackingOff(clock.getAsLong())) {
         isFollowingPlan = true;
         attempt(work, id, () -> followPlan(work, disk, id, targets));
         isFollowingPlan = false;
@@ -232,7 +232,7 @@ final class DiskMover {
     }
   }
 
-  private void followPlan(DiskWork work, Disk disk, VolumeId id, Map<Integer, Integer> targets)
+  private void followPlan(DiskMoveProgress work, Disk disk, VolumeId id, Map<Integer, Integer> targets)
       throws StoreException {
     // A copy that is about to arrive would go to the location that an earlier one has left.
     release(work, id);
@@ -246,30 +246,30 @@ final class DiskMover {
 
   /** Continues the pass over a disk's lineages for one time slice, or begins a new pass. */
   private void pass(
-      DiskWork work, @Nullable Disk disk, Function<VolumeId, List<PartitionCopies>> survey) {
+      DiskMoveProgress work, @Nullable Disk disk, Function<VolumeId, List<PartitionCopies>> queryCopies) {
     if (work.pass.isEmpty()) {
       work.pass.addAll(copies.lineagesOn(work.number));
       work.hasPassFailed = false;
     }
-    long end = clock.getAsLong() + TURN.toNanos();
+    long end = clock.getAsLong() + TIME_SLICE.toNanos();
     while (!work.pass.isEmpty() && clock.getAsLong() - end < 0 && !isStopping()) {
       VolumeId id = work.pass.getFirst();
-      attempt(work, id, () -> takeSteps(work, disk, id, survey));
+      attempt(work, id, () -> takeSteps(work, disk, id, queryCopies));
     }
     if (work.pass.isEmpty() && !work.hasPassFailed) {
       work.problem = null;
     }
     if (work.state == State.DEAD) {
-      work.rest(clock.getAsLong());
+      work.backOff(clock.getAsLong());
     }
   }
 
   /** Takes the lineage out of the pass, unless a drain has more of it to move. */
   private void takeSteps(
-      DiskWork work,
+      DiskMoveProgress work,
       @Nullable Disk disk,
       VolumeId id,
-      Function<VolumeId, List<PartitionCopies>> survey)
+      Function<VolumeId, List<PartitionCopies>> queryCopies)
       throws StoreException {
     boolean isHere = disks.mayBeLocation(work.number, id);
     if (isHere && work.state == State.DRAINING) {
@@ -277,27 +277,27 @@ final class DiskMover {
         return;
       }
     } else if (isHere && work.state == State.DEAD) {
-      giveUp(work, id, survey);
+      releaseDeadCopies(work, id, queryCopies);
     } else if (isHere && work.state == State.GIVEN_UP) {
-      replaceLost(work, id, survey);
+      replaceLost(work, id, queryCopies);
     } else if (isHere && disks.opened(id).isPresent()) {
       release(work, id);
     }
     work.pass.remove(id);
   }
 
-  private Predicate<PartitionEntry> takes(DiskWork work, Step step) {
+  private Predicate<PartitionEntry> takes(DiskMoveProgress work, Step step) {
     return entry -> MovePolicy.step(work.state, entry, copies.self()) == step;
   }
 
   /** Releases the replicas on a disk that doesn't work, as far as they can be rebuilt. */
-  private void giveUp(DiskWork work, VolumeId id, Function<VolumeId, List<PartitionCopies>> survey)
+  private void releaseDeadCopies(DiskMoveProgress work, VolumeId id, Function<VolumeId, List<PartitionCopies>> queryCopies)
       throws StoreException {
     List<Integer> stale = copies.partitionsOn(work.number, id, takes(work, Step.RELEASE));
     if (stale.isEmpty() || disks.takingCopies().isEmpty()) {
       return;
     }
-    List<PartitionCopies> reported = survey.apply(id);
+    List<PartitionCopies> reported = queryCopies.apply(id);
     Map<Integer, PartitionEntry> served =
         reported.stream()
             .filter(each -> stale.contains(each.number()) && each.survivesLossOf(copies.self()))
@@ -317,14 +317,14 @@ final class DiskMover {
    * fit there, their primaries are to choose among all servers instead, as for any missing copy.
    */
   private void replaceLost(
-      DiskWork work, VolumeId id, Function<VolumeId, List<PartitionCopies>> survey)
+      DiskMoveProgress work, VolumeId id, Function<VolumeId, List<PartitionCopies>> queryCopies)
       throws StoreException {
     PartitionMap map = copies.map(id);
     Set<Integer> lost =
         Set.copyOf(
             copies.partitionsOn(work.number, id, map, entry -> entry.isBehind(copies.self())));
     if (!lost.isEmpty()) {
-      List<PartitionCopies> reported = survey.apply(id);
+      List<PartitionCopies> reported = queryCopies.apply(id);
       long bytes = meanBytesElsewhere(reported);
       if (bytes == 0 || !rebuilds.admits(id, lost, bytes)) {
         // A replica that is left alone serves whatever it has, so it must be known to work.
@@ -350,13 +350,13 @@ final class DiskMover {
         .orElse(0);
   }
 
-  private void release(DiskWork work, VolumeId id) throws StoreException {
+  private void release(DiskMoveProgress work, VolumeId id) throws StoreException {
     Predicate<PartitionEntry> isDispensable = takes(work, Step.RELEASE);
     release(work, id, copies.partitionsOn(work.number, id, isDispensable), isDispensable);
   }
 
   private void release(
-      DiskWork work,
+      DiskMoveProgress work,
       VolumeId id,
       Collection<Integer> partitions,
       Predicate<PartitionEntry> isDispensable)
@@ -368,7 +368,7 @@ final class DiskMover {
   }
 
   /** Moves one batch of a lineage's partitions. Returns false if none was left. */
-  private boolean drain(DiskWork work, Disk disk, VolumeId id) throws StoreException {
+  private boolean drain(DiskMoveProgress work, Disk disk, VolumeId id) throws StoreException {
     if (!disks.locationsOf(id).uses(work.number)) {
       throw new StoreException(
           "ZooKeeper doesn't say whether its data on this disk are in use; to discard them, unmount the disk and remove it");
@@ -383,7 +383,7 @@ final class DiskMover {
       return false;
     }
     String pin = pinOf(id);
-    Map<Integer, Site> sites = new HashMap<>(sites());
+    Map<Integer, CandidateDisk> sites = new HashMap<>(sites());
     sites.keySet().removeIf(other -> work(other).preserved.contains(id));
     Map<Integer, Integer> targets =
         DiskBalance.toDrain(sizes, sites, pin.isEmpty() ? disks.classOf(work.number) : pin, random);
@@ -398,7 +398,7 @@ final class DiskMover {
   boolean freeUpSpace() {
     List<Disk> full =
         disks.working().stream()
-            .filter(disk -> disk.store().hasRefusedSpaceWithin(LATELY))
+            .filter(disk -> disk.store().hasRefusedSpaceWithin(RECENT_REFUSAL))
             .toList();
     if (full.isEmpty() || disks.working().size() == 1) {
       return false;
@@ -419,17 +419,17 @@ final class DiskMover {
    *
    * @param isUrgent whether writes are refused, or about to be
    */
-  private void shed(DiskWork work, Disk disk, boolean isUrgent) {
-    List<Shedding> ways = DiskBalance.sheddings(work.number, sites(), isUrgent);
+  private void shed(DiskMoveProgress work, Disk disk, boolean isUrgent) {
+    List<TransferOption> options = DiskBalance.transferOptions(work.number, sites(), isUrgent);
     Map<VolumeId, Map<Integer, Long>> known = new HashMap<>();
-    for (Shedding way : ways) {
-      if (shed(work, disk, way, known, sizes -> DiskBalance.toShed(sizes, way.bytes()))
-          || shed(work, disk, way, known, sizes -> DiskBalance.smallest(sizes, way.mostBytes()))) {
+    for (TransferOption option : options) {
+      if (shed(work, disk, option, known, sizes -> DiskBalance.toShed(sizes, option.bytes()))
+          || shed(work, disk, option, known, sizes -> DiskBalance.smallest(sizes, option.mostBytes()))) {
         return;
       }
     }
-    if (!ways.isEmpty()) {
-      work.rest(clock.getAsLong());
+    if (!options.isEmpty()) {
+      work.backOff(clock.getAsLong());
     }
   }
 
@@ -439,9 +439,9 @@ final class DiskMover {
    * @param known keeps the sizes of partitions, which take a walk through the index
    */
   private boolean shed(
-      DiskWork work,
+      DiskMoveProgress work,
       Disk disk,
-      Shedding way,
+      TransferOption option,
       Map<VolumeId, Map<Integer, Long>> known,
       Function<Map<Integer, Long>, List<Integer>> choice) {
     String from = disks.classOf(work.number);
@@ -449,7 +449,7 @@ final class DiskMover {
     ids.removeIf(
         id ->
             copies.spec(id).filter(LineageSpec::isInTrash).isPresent()
-                || !way.terms().allowsClass(pinOf(id), from, disks.classOf(way.to())));
+                || !option.terms().allowsClass(pinOf(id), from, disks.classOf(option.to())));
     Collections.shuffle(ids);
     Map<Integer, Integer> targets = new TreeMap<>();
     for (int i = 0; i < ids.size() && targets.isEmpty(); i++) {
@@ -463,19 +463,19 @@ final class DiskMover {
             }
             choice
                 .apply(requireNonNull(known.get(id)))
-                .forEach(partition -> targets.put(partition, way.to()));
+                .forEach(partition -> targets.put(partition, option.to()));
             move(work, disk, id, targets, () -> true);
           });
     }
     return !targets.isEmpty();
   }
 
-  private Map<Integer, Site> sites() {
+  private Map<Integer, CandidateDisk> sites() {
     return disks.takingCopies().stream()
         .collect(
             Collectors.toMap(
                 Disk::number,
-                disk -> new Site(disks.classOf(disk.number()), disks.fullness(disk))));
+                disk -> new CandidateDisk(disks.classOf(disk.number()), disks.fullness(disk))));
   }
 
   private String pinOf(VolumeId id) {
@@ -484,7 +484,7 @@ final class DiskMover {
 
   /** Relocates partitions. Their source is freed once their replicas have rejoined. */
   private void move(
-      DiskWork work,
+      DiskMoveProgress work,
       Disk from,
       VolumeId id,
       Map<Integer, Integer> targets,
@@ -503,16 +503,16 @@ final class DiskMover {
     PartitionMap before = copies.map(id);
     Disk swept = work.swept;
     work.swept = null;
-    try (Relocation.Arrival arrival = new Relocation.Arrival()) {
+    try (Relocation.TargetWrites arrival = new Relocation.TargetWrites()) {
       try {
-        relocation.move(destinations, arrival, copies.goOn(id, isWanted));
+        relocation.move(destinations, arrival, copies.keepOpenStep(id, isWanted));
       } catch (StoreException | RuntimeException e) {
         targets.values().forEach(to -> work(to).swept = null);
         throw e;
       }
       awaitRejoined(id, before, targets.keySet());
       FaultPoint.reach(copies.self(), "home-rejoined");
-      work.swept = leftovers.sweep(work, from, id, arrival) ? swept : null;
+      work.swept = orphans.sweep(work, from, id, arrival) ? swept : null;
     }
     work.relievedAt = clock.getAsLong();
     measure(Stream.concat(Stream.of(from), destinations.values().stream()).distinct().toList());
@@ -525,11 +525,11 @@ final class DiskMover {
             partitions.stream()
                 .allMatch(
                     p -> MovePolicy.hasRejoined(before.entry(p), now.entry(p), copies.self()));
-    long end = clock.getAsLong() + REJOIN_LIMIT.toNanos();
+    long end = clock.getAsLong() + REJOIN_TIMEOUT.toNanos();
     while (!copies.volumes().mapOf(id).map(haveRejoined::test).orElse(true)
         && clock.getAsLong() - end < 0
         && !isStopping()) {
-      pause.accept(LOOK.toNanos());
+      pause.accept(POLL_INTERVAL.toNanos());
     }
   }
 

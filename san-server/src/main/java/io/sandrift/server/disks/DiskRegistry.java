@@ -53,7 +53,7 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
   private volatile DiskList list;
 
   /** Whether ZooKeeper may have another list. Guarded by this. */
-  private boolean isInDoubt;
+  private boolean mayDiffer;
 
   /**
    * Reads the records. The catalog must have been found current before.
@@ -111,7 +111,7 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
    *
    * @param exists whether the recovered catalog has a lineage
    */
-  public void bringBack(SavedCatalog saved, Predicate<VolumeId> exists) throws IOException {
+  public void restoreFrom(SavedCatalog saved, Predicate<VolumeId> exists) throws IOException {
     SavedZnode disks = saved.znodes().get(ZnodeTree.DISKS.path() + "/" + self);
     if (disks == null) {
       return;
@@ -168,7 +168,7 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
   }
 
   /** Gives a disk a class, unless an administrator was first. Blocks. */
-  synchronized void nameUnlessNamed(int disk, String diskClass) {
+  synchronized void setClassIfAbsent(int disk, String diskClass) {
     if (classOf(disk).isEmpty()) {
       change(known -> known.withClass(disk, diskClass));
     }
@@ -182,18 +182,18 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
   synchronized void change(UnaryOperator<DiskList> change) {
     DiskList changed = change.apply(list);
     saveCatalog.run();
-    isInDoubt = true;
+    mayDiffer = true;
     lists.put(self.value(), changed);
     saveCatalog.run();
     list = changed;
-    isInDoubt = false;
+    mayDiffer = false;
   }
 
   /**
    * Rolls back a change that has failed, so that it can't take effect at the next start. Blocks.
    */
   synchronized void settle() {
-    if (isInDoubt) {
+    if (mayDiffer) {
       change(UnaryOperator.identity());
     }
   }
@@ -220,7 +220,7 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
   }
 
   @Override
-  public boolean isGivenUp(int disk) {
+  public boolean isAbandoned(int disk) {
     return list.find(each -> each.number() == disk && each.use().isGivenUp()).isPresent();
   }
 

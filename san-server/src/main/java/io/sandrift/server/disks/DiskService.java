@@ -45,15 +45,15 @@ import org.slf4j.LoggerFactory;
 public final class DiskService implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskService.class);
-  private static final Duration OPEN_LIMIT = Duration.ofSeconds(15);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration DRIVE_PAUSE = Duration.ofSeconds(10);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
   private final DiskSetup setup;
   private final Disks disks;
   private final DiskRegistry registry;
   private final DiskCounters counters;
-  private final DiskArrivals arrivals;
+  private final DiskAdmissionCheck arrivals;
   private final OnlineVolumes volumes;
   private final Runnable beforeFirstDisk;
   private final NewDisks newDisks;
@@ -61,11 +61,11 @@ public final class DiskService implements AutoCloseable {
   private final DiskUpkeep upkeep;
   private final MovableCopies copies;
   private final DriveWatcher drives;
-  private final DiskReports reports;
-  private final Worker driveLooks;
+  private final DiskStatusReporter reports;
+  private final Worker driveChecks;
 
   /** Null until this server is a member. */
-  private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
+  private volatile @Nullable Function<VolumeId, List<PartitionCopies>> queryCopies;
 
   /** The disks from this number on are being added: listed, but perhaps not open yet. */
   private volatile int firstArriving = Integer.MAX_VALUE;
@@ -83,11 +83,11 @@ public final class DiskService implements AutoCloseable {
       Disks disks,
       DiskRegistry registry,
       DiskCounters counters,
-      DiskArrivals arrivals,
+      DiskAdmissionCheck arrivals,
       Hosting hosting,
       OnlineVolumes volumes,
       Runnable beforeFirstDisk) {
-    this.driveLooks = setup.runtime().deferrableWorker("disk-drives");
+    this.driveChecks = setup.runtime().deferrableWorker("disk-drives");
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;
@@ -100,7 +100,7 @@ public final class DiskService implements AutoCloseable {
     this.upkeep = new DiskUpkeep(setup, disks, registry, arrivals, hosting, volumes, watcher, this);
     this.copies = upkeep.copies;
     this.drives = new DriveWatcher(Drives.OF_THIS_MACHINE, disks, registry, this::devicesOf);
-    this.reports = new DiskReports(setup, copies, registry, watcher, drives, upkeep.mover);
+    this.reports = new DiskStatusReporter(setup, copies, registry, watcher, drives, upkeep.mover);
   }
 
   private List<Path> devicesOf(int disk) {
@@ -116,32 +116,32 @@ public final class DiskService implements AutoCloseable {
     disks.countTrashWith(disk -> volumes.trash().bytesOn(disk.store()::allocatedBytes));
     if (disks.hasAdded()) {
       beforeFirstDisk.run();
-      watcher.lookNow(OPEN_LIMIT);
+      watcher.searchNow(OPEN_TIMEOUT);
     }
   }
 
   /**
    * Begins the background work. Called once this server is a member.
    *
-   * @param survey asks the servers about the copies of a lineage; blocks
+   * @param queryCopies asks the servers about the copies of a lineage; blocks
    * @param isInMaintenance whether this server is; doesn't block
    */
   public void start(
-      Function<VolumeId, List<PartitionCopies>> survey, BooleanSupplier isInMaintenance) {
-    this.survey = survey;
+      Function<VolumeId, List<PartitionCopies>> queryCopies, BooleanSupplier isInMaintenance) {
+    this.queryCopies = queryCopies;
     this.isInMaintenance = isInMaintenance;
-    driveLooks.execute(() -> lookAtDrives(false));
-    driveLooks.every(DRIVE_PAUSE, () -> lookAtDrives(!isInMaintenance()));
-    startMoves(survey);
+    driveChecks.execute(() -> checkDrives(false));
+    driveChecks.every(DRIVE_PAUSE, () -> checkDrives(!isInMaintenance()));
+    startMoves(queryCopies);
   }
 
-  private void lookAtDrives(boolean mayDrain) {
+  private void checkDrives(boolean mayDrain) {
     reports.encrypts = setup.encrypts().getAsBoolean();
-    drives.look(mayDrain);
+    drives.poll(mayDrain);
   }
 
-  private void startMoves(Function<VolumeId, List<PartitionCopies>> survey) {
-    upkeep.start(survey, this::isInMaintenance, () -> mode.get());
+  private void startMoves(Function<VolumeId, List<PartitionCopies>> queryCopies) {
+    upkeep.start(queryCopies, this::isInMaintenance, () -> mode.get());
   }
 
   /** Closes the added disks, after all that writes them has stopped. */
@@ -154,8 +154,8 @@ public final class DiskService implements AutoCloseable {
   /** Stops the background work. */
   @Override
   public void close() {
-    driveLooks.close();
-    upkeep.stop(STOP_LIMIT);
+    driveChecks.close();
+    upkeep.stop(STOP_TIMEOUT);
   }
 
   // ---- Commands.
@@ -181,8 +181,8 @@ public final class DiskService implements AutoCloseable {
         if (!allowsPlain
             && !mayShare
             && setup.encrypts().getAsBoolean()
-            && PlainDisks.hold(mount)) {
-          throw PlainDisks.refusal(mount.toString());
+            && UnencryptedDisks.contains(mount)) {
+          throw UnencryptedDisks.refusal(mount.toString());
         }
         wanted.add(mount);
       }
@@ -203,17 +203,17 @@ public final class DiskService implements AutoCloseable {
                     .allowingPlain(list.nextNumber(), allowsPlain));
         LOG.info("{} is added as a disk", mount);
       }
-      watcher.lookNow(OPEN_LIMIT);
+      watcher.searchNow(OPEN_TIMEOUT);
     } finally {
       firstArriving = Integer.MAX_VALUE;
     }
-    upkeep.nameNvmeDisks();
-    Optional.ofNullable(survey).ifPresent(this::startMoves);
+    upkeep.classifyNvmeDisks();
+    Optional.ofNullable(queryCopies).ifPresent(this::startMoves);
     // Copies are rebuilt on a replacement machine before it gets its disks.
     if (hadOnlySystemDisk && doOthersSpareSystemDisks() && drives.canSpare(Set.of(Disk.FIRST))) {
       drain(DiskList.DATA_DIRECTORY);
     }
-    DiskWatcher.awaitAll(List.of(driveLooks.submit(() -> lookAtDrives(false))), STOP_LIMIT);
+    DiskWatcher.awaitAll(List.of(driveChecks.submit(() -> checkDrives(false))), STOP_TIMEOUT);
   }
 
   private boolean doOthersSpareSystemDisks() {
@@ -259,7 +259,7 @@ public final class DiskService implements AutoCloseable {
         && !entry.allowsPlain()
         && setup.encrypts().getAsBoolean()
         && !Drive.areEncrypted(drives.drivesOf(entry))) {
-      throw PlainDisks.refusal("disk " + setup.server() + ":" + name);
+      throw UnencryptedDisks.refusal("disk " + setup.server() + ":" + name);
     }
     if (entry.use() != DiskList.Use.ACTIVE) {
       use(entry, DiskList.Use.ACTIVE);
@@ -299,7 +299,7 @@ public final class DiskService implements AutoCloseable {
   }
 
   private List<VolumeName> onlyOn(int disk) {
-    Function<VolumeId, List<PartitionCopies>> ask = survey;
+    Function<VolumeId, List<PartitionCopies>> ask = queryCopies;
     if (ask == null) {
       throw new DiskRefusal(setup.server() + " is still starting; try again in a moment");
     }
@@ -343,7 +343,7 @@ public final class DiskService implements AutoCloseable {
 
   private void use(DiskList.Entry entry, DiskList.Use use) {
     registry.change(list -> list.with(entry.number(), use));
-    upkeep.hasten();
+    upkeep.retryNow();
   }
 
   /** Moves partitions off full disks at once, and tells whether a refused write may fit soon. */
@@ -430,16 +430,16 @@ public final class DiskService implements AutoCloseable {
   }
 
   /** What the catalog expects of any server's disks. Blocks. */
-  public DiskNeed.OfServer needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
+  public DiskDependents.OfServer needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
     List<KnownLineage> lineages = copies.lineages();
     Map<VolumeId, Locations> locations = registry.locationsOf(server);
-    return new DiskNeed.OfServer(
+    return new DiskDependents.OfServer(
         setup.cluster(),
         isRunning,
         isRemoved,
         registry.listOf(server).disks().stream()
             .filter(disk -> !disk.use().isGivenUp())
-            .map(disk -> DiskNeed.of(server, disk, locations, lineages))
+            .map(disk -> DiskDependents.of(server, disk, locations, lineages))
             .toList());
   }
 

@@ -47,11 +47,11 @@ final class DiskUpkeep {
 
   private final Disks disks;
   private final DiskRegistry registry;
-  private final DiskArrivals arrivals;
+  private final DiskAdmissionCheck arrivals;
   private final OnlineVolumes volumes;
   private final DiskWatcher watcher;
   private final Object commands;
-  private final SpareCatalogs spares;
+  private final DiskCatalogBackups spares;
   private final Worker moves;
   private final Worker placing;
   private final Set<VolumeId> unplaced = ConcurrentHashMap.newKeySet();
@@ -61,7 +61,7 @@ final class DiskUpkeep {
   private final Map<Integer, CompletableFuture<?>> erasures = new HashMap<>();
 
   /** Guarded by this. */
-  private CompletableFuture<Boolean> makingRoom = CompletableFuture.completedFuture(false);
+  private CompletableFuture<Boolean> freeingSpace = CompletableFuture.completedFuture(false);
 
   private volatile Duration pause = PAUSE;
 
@@ -72,7 +72,7 @@ final class DiskUpkeep {
       DiskSetup setup,
       Disks disks,
       DiskRegistry registry,
-      DiskArrivals arrivals,
+      DiskAdmissionCheck arrivals,
       Hosting hosting,
       OnlineVolumes volumes,
       DiskWatcher watcher,
@@ -87,7 +87,7 @@ final class DiskUpkeep {
     this.watcher = watcher;
     this.commands = commands;
     this.spares =
-        new SpareCatalogs(
+        new DiskCatalogBackups(
             setup.server(), setup.catalogFile(), disks, watcher::mountOf, setup.runtime());
     this.copies = new MovableCopies(setup.server(), disks, hosting, volumes, moves::isClosed);
     this.mover =
@@ -103,37 +103,37 @@ final class DiskUpkeep {
 
   /** Starts the periodic work, once there is an added disk. May be called again. */
   void start(
-      Function<VolumeId, List<PartitionCopies>> survey,
+      Function<VolumeId, List<PartitionCopies>> queryCopies,
       BooleanSupplier isInMaintenance,
       Supplier<BalanceMode> mode) {
-    moves.execute(this::nameNvmeDisks);
+    moves.execute(this::classifyNvmeDisks);
     if (disks.hasAdded() && !isStarted.getAndSet(true)) {
       volumes.known().watch(this::placeSoon);
       disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
       spares.start();
       moves
-          .whileNeeded(() -> pause, () -> runOnce(survey, isInMaintenance.getAsBoolean(), mode.get()))
+          .whileNeeded(() -> pause, () -> runOnce(queryCopies, isInMaintenance.getAsBoolean(), mode.get()))
           .wake();
     }
   }
 
-  void hasten() {
-    moves.execute(mover::hasten);
+  void retryNow() {
+    moves.execute(mover::retryNow);
   }
 
   /** All who ask share one answer, since a long move may hold the thread. */
   synchronized CompletableFuture<Boolean> freeUpSpace() {
-    if (isStarted.get() && makingRoom.isDone()) {
-      makingRoom = moves.submit(mover::freeUpSpace);
+    if (isStarted.get() && freeingSpace.isDone()) {
+      freeingSpace = moves.submit(mover::freeUpSpace);
     }
-    return makingRoom;
+    return freeingSpace;
   }
 
-  void stop(Duration limit) {
+  void stop(Duration timeout) {
     moves.close();
     placing.close();
     freeUpSpace().complete(false);
-    moves.awaitEnd(limit);
+    moves.awaitEnd(timeout);
   }
 
   /** Saves the catalog on the added disks for the last time. */
@@ -144,16 +144,16 @@ final class DiskUpkeep {
   }
 
   private boolean runOnce(
-      Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, BalanceMode mode) {
+      Function<VolumeId, List<PartitionCopies>> queryCopies, boolean isInMaintenance, BalanceMode mode) {
     try {
       registry.settle();
-      nameNvmeDisks();
+      classifyNvmeDisks();
       for (DiskList.Entry entry : registry.list().disks()) {
-        if (entry.use() == DiskList.Use.ABANDONED && isCountedOn(entry.number())) {
+        if (entry.use() == DiskList.Use.ABANDONED && hasInSyncCopies(entry.number())) {
           arrivals.withdraw(entry.number());
         }
       }
-      pause = mover.runOnce(survey, isInMaintenance, mode) ? BUSY_PAUSE : PAUSE;
+      pause = mover.runOnce(queryCopies, isInMaintenance, mode) ? BUSY_PAUSE : PAUSE;
       synchronized (commands) {
         forgetEmptied();
       }
@@ -165,7 +165,7 @@ final class DiskUpkeep {
   }
 
   /** Records the class of the NVMe disks that have none yet. Until then they count as SSDs. */
-  void nameNvmeDisks() {
+  void classifyNvmeDisks() {
     try {
       // Those with data come first, since the empty ones follow them.
       for (Disk disk :
@@ -176,7 +176,7 @@ final class DiskUpkeep {
         List<KnownLineage> lineages = copies.lineages();
         Set<String> inUse = new HashSet<>(registry.namedClasses());
         lineages.forEach(known -> inUse.add(known.spec().diskClass()));
-        registry.nameUnlessNamed(
+        registry.setClassIfAbsent(
             disk.number(), DiskClass.ofNvmeDisk(disks.isUnused(disk.number()), inUse));
       }
     } catch (CatalogException e) {
@@ -185,7 +185,7 @@ final class DiskUpkeep {
   }
 
   /** Whether a disk holds any replica that counts as in sync. */
-  private boolean isCountedOn(int disk) {
+  private boolean hasInSyncCopies(int disk) {
     return copies.lineagesOn(disk).stream()
         .flatMap(
             id ->

@@ -32,14 +32,14 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskWatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatcher.class);
-  private static final Duration JUDGE_PAUSE = Duration.ofMillis(100);
+  private static final Duration HEALTH_CHECK_INTERVAL = Duration.ofMillis(100);
   private static final Duration SEARCH_PAUSE = Duration.ofSeconds(2);
   private static final Duration RETRY = Duration.ofSeconds(30);
-  private static final Duration LABEL_LIMIT = Duration.ofSeconds(2);
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration LABEL_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   /** What must happen between the opening of a disk and its first use. */
-  interface Arrival {
+  interface Preparation {
     void prepare(DiskList.Entry entry, AddedDisk disk) throws IOException;
   }
 
@@ -50,8 +50,8 @@ final class DiskWatcher implements AutoCloseable {
   private final Disks disks;
   private final DiskRegistry registry;
   private final DiskCounters counters;
-  private final Arrival arrival;
-  private final Worker judge;
+  private final Preparation arrival;
+  private final Worker healthChecks;
   private final Worker search;
   private final Map<Integer, AddedDisk> open = new ConcurrentHashMap<>();
   private final Map<Integer, Refusal> refusals = new ConcurrentHashMap<>();
@@ -68,9 +68,9 @@ final class DiskWatcher implements AutoCloseable {
   private boolean isClosed;
 
   DiskWatcher(
-      DiskSetup setup, Disks disks, DiskRegistry registry, DiskCounters counters, Arrival arrival) {
+      DiskSetup setup, Disks disks, DiskRegistry registry, DiskCounters counters, Preparation arrival) {
     this.runtime = setup.runtime();
-    this.judge = runtime.worker("disk-health");
+    this.healthChecks = runtime.worker("disk-health");
     this.search = runtime.worker("disk-search");
     this.setup = setup;
     this.disks = disks;
@@ -80,15 +80,15 @@ final class DiskWatcher implements AutoCloseable {
   }
 
   /** Looks for missing disks now and from now on. Waits a limited time for those that it finds. */
-  void lookNow(Duration limit) {
+  void searchNow(Duration timeout) {
     if (!isStarted.getAndSet(true)) {
-      judge.every(JUDGE_PAUSE, this::judgeAll);
-      search.every(SEARCH_PAUSE, this::look);
+      healthChecks.every(HEALTH_CHECK_INTERVAL, this::checkHealth);
+      search.every(SEARCH_PAUSE, this::searchMissing);
       counters.start();
     }
     refusals.clear();
-    awaitAll(List.of(search.submit(this::look)), limit);
-    awaitAll(openings.values(), limit);
+    awaitAll(List.of(search.submit(this::searchMissing)), timeout);
+    awaitAll(openings.values(), timeout);
   }
 
   Optional<Path> mountOf(int disk) {
@@ -104,9 +104,9 @@ final class DiskWatcher implements AutoCloseable {
     return Optional.ofNullable(refusals.get(disk)).map(Refusal::reason);
   }
 
-  private void judgeAll() {
+  private void checkHealth() {
     for (AddedDisk added : open.values()) {
-      Disk.State state = added.judge();
+      Disk.State state = added.checkState();
       synchronized (this) {
         Disk.State before = added.disk().state();
         if (state == before || before == Disk.State.GONE || !open.containsValue(added)) {
@@ -154,7 +154,7 @@ final class DiskWatcher implements AutoCloseable {
     return closing != null && !closing.isDone();
   }
 
-  private void look() {
+  private void searchMissing() {
     openings.values().removeIf(CompletableFuture::isDone);
     List<DiskList.Entry> missing = registry.list().disks().stream().filter(this::isWanted).toList();
     if (missing.isEmpty()) {
@@ -197,7 +197,7 @@ final class DiskWatcher implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("{} can't be listed: {}", setup.root(), e.toString());
     }
-    awaitAll(readings.values(), LABEL_LIMIT);
+    awaitAll(readings.values(), LABEL_TIMEOUT);
     Map<Path, DiskLabel> labels = new TreeMap<>();
     readings.forEach(
         (mount, reading) ->
@@ -285,7 +285,7 @@ final class DiskWatcher implements AutoCloseable {
 
   @Override
   public void close() {
-    judge.close();
+    healthChecks.close();
     search.close();
     List<CompletableFuture<?>> awaited = new ArrayList<>(openings.values());
     awaited.addAll(closings.values());
@@ -299,7 +299,7 @@ final class DiskWatcher implements AutoCloseable {
         }
       }
     }
-    awaitAll(awaited, CLOSE_LIMIT);
+    awaitAll(awaited, CLOSE_TIMEOUT);
   }
 
   <T> CompletableFuture<T> onOwnThread(Callable<T> work) {
@@ -309,10 +309,10 @@ final class DiskWatcher implements AutoCloseable {
     return result;
   }
 
-  static void awaitAll(Collection<? extends CompletableFuture<?>> futures, Duration limit) {
+  static void awaitAll(Collection<? extends CompletableFuture<?>> futures, Duration timeout) {
     CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
         .exceptionally(failure -> null)
-        .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 }

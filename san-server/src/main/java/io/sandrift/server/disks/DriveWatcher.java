@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the SMART reports of the physical drives beneath this server's disks, and drains a disk whose drive is failing. One thread calls {@link #look}; any thread may call the other methods.
+ * Monitors the SMART reports of the physical drives beneath this server's disks, and drains a disk whose drive is failing. One thread calls {@link #poll}; any thread may call the other methods.
  */
 final class DriveWatcher {
   private static final Logger LOG = LoggerFactory.getLogger(DriveWatcher.class);
@@ -63,7 +63,7 @@ final class DriveWatcher {
   }
 
   /** Whether a disk was seen without dm-crypt beneath it. */
-  boolean isPlain(int disk) {
+  boolean isUnencrypted(int disk) {
     return plain.contains(disk);
   }
 
@@ -131,7 +131,7 @@ final class DriveWatcher {
     return Optional.ofNullable(reports.get(drive.identity()));
   }
 
-  void look(boolean mayDrain) {
+  void poll(boolean mayDrain) {
     identified.retainAll(disks.working());
     for (Disk disk : disks.working()) {
       try {

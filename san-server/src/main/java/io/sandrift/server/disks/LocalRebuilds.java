@@ -17,23 +17,23 @@ import java.util.function.LongSupplier;
 final class LocalRebuilds {
   private final ServerId self;
   private final Function<VolumeId, Optional<PartitionMap>> maps;
-  private final LongSupplier roomBytes;
+  private final LongSupplier freeBytes;
 
   /** The sizes of the admitted copies that aren't in sync yet. */
   private final Map<PartitionId, Long> arriving = new HashMap<>();
 
   LocalRebuilds(
-      ServerId self, Function<VolumeId, Optional<PartitionMap>> maps, LongSupplier roomBytes) {
+      ServerId self, Function<VolumeId, Optional<PartitionMap>> maps, LongSupplier freeBytes) {
     this.self = self;
     this.maps = maps;
-    this.roomBytes = roomBytes;
+    this.freeBytes = freeBytes;
   }
 
   /** Reserves space for all these copies, or for none. */
   synchronized boolean admits(VolumeId id, Set<Integer> partitions, long bytesEach) {
     partitions.forEach(partition -> arriving.remove(new PartitionId(id, partition)));
     if (!partitions.isEmpty()
-        && arrivingBytes() + partitions.size() * bytesEach > roomBytes.getAsLong()) {
+        && arrivingBytes() + partitions.size() * bytesEach > freeBytes.getAsLong()) {
       return false;
     }
     partitions.forEach(partition -> arriving.put(new PartitionId(id, partition), bytesEach));

@@ -106,7 +106,7 @@ record MovableCopies(
   }
 
   /** The step that keeps a lineage open during long work, or throws to end that. */
-  PartitionCopier.Step goOn(VolumeId id, BooleanSupplier isWanted) {
+  PartitionCopier.Step keepOpenStep(VolumeId id, BooleanSupplier isWanted) {
     return () -> {
       if (isStopping.getAsBoolean() || !isWanted.getAsBoolean()) {
         throw new StoreException("the move was stopped");

@@ -66,10 +66,10 @@ public final class MovePolicy {
 
   /**
    * @param mode in {@code full} the planner evens the disks out, and the mover relieves only full ones
-   * @param isResting whether the work for this disk has lately failed, or found nothing to do
+   * @param isBackingOff whether the work for this disk has lately failed, or found nothing to do
    */
-  public static Duty duty(State state, BalanceMode mode, boolean isResting, boolean isInPass) {
-    if (state == State.AWAITED || (isResting && !isInPass)) {
+  public static Duty duty(State state, BalanceMode mode, boolean isBackingOff, boolean isInPass) {
+    if (state == State.AWAITED || (isBackingOff && !isInPass)) {
       return Duty.WAIT;
     }
     Duty shed = mode == BalanceMode.FULL ? Duty.SHED_IF_FULL : Duty.SHED;

@@ -6,7 +6,7 @@ import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionMetadata;
 import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.store.HistoryPart;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionCopier implements AutoCloseable {
   private static final int GRAIN_BYTES = PartitionMetadata.GRAIN_BYTES;
-  private static final long LIMIT_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   /** One read at a time would get next to nothing of a disk with a long queue. */
   private static final int UNITS_AHEAD = 8;
@@ -125,7 +125,7 @@ final class PartitionCopier implements AutoCloseable {
         then ->
             location
                 .extents()
-                .digestViews(unit, numbers, views::get, false, SumKind.COMBINED, then));
+                .digestViews(unit, numbers, views::get, false, ChecksumKind.COMBINED, then));
   }
 
   interface Step {
@@ -140,8 +140,8 @@ final class PartitionCopier implements AutoCloseable {
   }
 
   /** Makes one pass over the grains that were written; false if the time was over first. */
-  boolean copyWritten(Duration limit, ServerRuntime runtime) throws StoreException {
-    long end = runtime.nanoTime() + limit.toNanos();
+  boolean copyWritten(Duration timeout, ServerRuntime runtime) throws StoreException {
+    long end = runtime.nanoTime() + timeout.toNanos();
     GrainSet pass;
     synchronized (written) {
       pass = written.copy();
@@ -212,7 +212,7 @@ final class PartitionCopier implements AutoCloseable {
       marks.forEachRun((first, end) -> to.mark(first, end - first));
       CompletableFuture<Boolean> isDurable = new CompletableFuture<>();
       to.whenDurable(isDurable::complete);
-      if (!isDurable.get(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!isDurable.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         return IoStatus.MEDIUM_ERROR;
       }
     }
@@ -221,7 +221,7 @@ final class PartitionCopier implements AutoCloseable {
     }
     CompletableFuture<IoStatus> saved = new CompletableFuture<>();
     to.save(from.record(), () -> saved.complete(IoStatus.OK));
-    return saved.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+    return saved.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static void require(IoStatus status) throws StoreException {

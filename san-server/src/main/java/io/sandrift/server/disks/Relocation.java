@@ -48,19 +48,19 @@ import org.slf4j.LoggerFactory;
  */
 final class Relocation {
   private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
-  private static final int MOST_PASSES = 6;
+  private static final int MAX_PASSES = 6;
   private static final int SMALL_BACKLOG = 64;
   private static final Duration PASS = Duration.ofMinutes(1);
   private static final Duration FIRST_SUSPENSION = Duration.ofSeconds(1);
   private static final Duration LONGEST_SUSPENSION = Duration.ofSeconds(8);
-  private static final Duration QUIET_LIMIT = Duration.ofSeconds(5);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration QUIET_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final Duration RETRY = Duration.ofMillis(600);
 
   /**
    * Records what is written at a move's targets, and so which blocks of the source stay current.
    */
-  static final class Arrival implements AutoCloseable {
+  static final class TargetWrites implements AutoCloseable {
     private final Map<Integer, LineageStore> targets = new HashMap<>();
     private final ChangedBlocks written = new ChangedBlocks();
 
@@ -115,35 +115,35 @@ final class Relocation {
   /**
    * Moves partitions that are on one disk.
    *
-   * @param goOn runs often, and throws to stop the move
+   * @param checkStop runs often, and throws to stop the move
    * @throws StoreException if they stay where they are
    */
-  void move(Map<Integer, Disk> destinations, Arrival arrival, PartitionCopier.Step goOn)
+  void move(Map<Integer, Disk> destinations, TargetWrites arrival, PartitionCopier.Step checkStop)
       throws StoreException {
     Location source = extents.location(destinations.keySet().iterator().next());
     if (source == null) {
       throw new StoreException("the disk doesn't answer");
     }
-    condemnSealed(source);
+    markSealedAsDamaged(source);
     Map<Integer, Location> targets = new TreeMap<>();
     for (Map.Entry<Integer, Disk> each : destinations.entrySet()) {
-      repairFrom(each.getValue(), each.getKey(), arrival, goOn);
+      repairFrom(each.getValue(), each.getKey(), arrival, checkStop);
       targets.put(each.getKey(), disks.prepare(extents, each.getValue(), List.of(each.getKey())));
     }
     FaultPoint.reach(self, "home-prepared");
     try (PartitionCopier copier = new PartitionCopier(extents.stripes(), source, targets)) {
-      copier.copyAll(goOn);
+      copier.copyAll(checkStop);
       copier.flush();
-      copier.compareAll(() -> volume.gates().snapshotGate().lineage().views(), goOn);
+      copier.compareAll(() -> volume.gates().snapshotGate().lineage().views(), checkStop);
       FaultPoint.reach(self, "home-copied");
-      for (Duration limit = FIRST_SUSPENSION;
-          limit.compareTo(LONGEST_SUSPENSION) <= 0;
-          limit = limit.multipliedBy(2)) {
+      for (Duration timeout = FIRST_SUSPENSION;
+          timeout.compareTo(LONGEST_SUSPENSION) <= 0;
+          timeout = timeout.multipliedBy(2)) {
         // Saving the unchanged locations shows that the suspension won't wait for ZooKeeper.
         do {
-          catchUp(copier, goOn);
+          catchUp(copier, checkStop);
         } while (!tryRecording(Map.of()));
-        if (finish(copier, source, targets, arrival, limit)) {
+        if (finish(copier, source, targets, arrival, timeout)) {
           return;
         }
         LockSupport.parkNanos(RETRY.toNanos());
@@ -153,23 +153,23 @@ final class Relocation {
   }
 
   /** Only the source knows which of its unverified blocks can't have been written. */
-  private void condemnSealed(Location source) throws StoreException {
+  private void markSealedAsDamaged(Location source) throws StoreException {
     StoreDamage damage = source.disk().store().damage();
     VolumeId id = extents.spec().id();
-    for (long unit : source.disk().call(() -> damage.doubtedUnits(id))) {
+    for (long unit : source.disk().call(() -> damage.unverifiedUnits(id))) {
       source
           .disk()
-          .call(() -> damage.doubts(id, unit, volume.gates().snapshotGate().lineage().views()));
+          .call(() -> damage.unverifiedRanges(id, unit, volume.gates().snapshotGate().lineage().views()));
     }
   }
 
-  private void catchUp(PartitionCopier copier, PartitionCopier.Step goOn) throws StoreException {
+  private void catchUp(PartitionCopier copier, PartitionCopier.Step checkStop) throws StoreException {
     copier.flush();
-    for (int pass = 0; pass < MOST_PASSES && copier.backlog() > SMALL_BACKLOG; pass++) {
-      goOn.run();
+    for (int pass = 0; pass < MAX_PASSES && copier.backlog() > SMALL_BACKLOG; pass++) {
+      checkStop.run();
       copier.copyWritten(PASS, runtime);
     }
-    goOn.run();
+    checkStop.run();
     copier.flush();
   }
 
@@ -177,15 +177,15 @@ final class Relocation {
       PartitionCopier copier,
       Location source,
       Map<Integer, Location> targets,
-      Arrival arrival,
-      Duration limit)
+      TargetWrites arrival,
+      Duration timeout)
       throws StoreException {
     Set<Integer> partitions = targets.keySet();
     try {
       suspend(partitions);
       awaitQuiet(partitions);
       FaultPoint.reach(self, "home-suspended");
-      if (!copier.copyWritten(limit, runtime) || copier.backlog() > 0) {
+      if (!copier.copyWritten(timeout, runtime) || copier.backlog() > 0) {
         return false;
       }
       copier.flush();
@@ -218,7 +218,7 @@ final class Relocation {
       throws StoreException {
     try {
       suspend(partitions);
-      volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      volume.refreshBeforeFreeing().orTimeout(QUIET_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
       PartitionMap map = volume.map();
       Map<Integer, Integer> locations =
           partitions.stream()
@@ -240,7 +240,7 @@ final class Relocation {
     try {
       suspend(partitions);
       awaitQuiet(partitions);
-      volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      volume.refreshBeforeFreeing().orTimeout(QUIET_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
       Map<Integer, Integer> locations = disks.foundElsewhere(extents.spec(), volume.map());
       locations.keySet().retainAll(partitions);
       if (!locations.isEmpty()) {
@@ -255,26 +255,26 @@ final class Relocation {
    * Repairs a partition at its location from its orphaned copy on a disk, which may be erased
    * afterwards.
    *
-   * @param goOn runs often, and throws to stop
+   * @param checkStop runs often, and throws to stop
    */
-  void repairFrom(Disk old, int partition, Arrival arrival, PartitionCopier.Step goOn)
+  void repairFrom(Disk old, int partition, TargetWrites arrival, PartitionCopier.Step checkStop)
       throws StoreException {
-    LineageStore leftover = old.store().find(extents.spec().id()).orElse(null);
+    LineageStore orphan = old.store().find(extents.spec().id()).orElse(null);
     boolean isCopy =
         old.ledger().find(extents.spec().id()).stream()
             .noneMatch(ledger -> ledger.move(partition) == LocationChoice.NO_COPY);
-    if (leftover != null && isCopy) {
+    if (orphan != null && isCopy) {
       Location location = extents.location(partition);
       if (location == null) {
         throw new StoreException("the disk doesn't answer");
       }
-      new LeftoverRepair(
+      new OrphanedCopyRepair(
               location,
               old,
-              leftover,
+              orphan,
               () -> volume.gates().snapshotGate().lineage().views(),
               offset -> arrival.recency(partition, offset))
-          .run(extents.stripes(), partition, goOn);
+          .run(extents.stripes(), partition, checkStop);
     }
   }
 
@@ -287,7 +287,7 @@ final class Relocation {
   }
 
   private void awaitQuiet(Collection<Integer> partitions) throws StoreException {
-    long end = runtime.nanoTime() + QUIET_LIMIT.toNanos();
+    long end = runtime.nanoTime() + QUIET_TIMEOUT.toNanos();
     while (!partitions.stream().allMatch(volume.gates()::isIdle)
         || !volume
             .replicas()
@@ -297,7 +297,7 @@ final class Relocation {
       if (runtime.nanoTime() - end > 0) {
         throw new StoreException("its requests don't end");
       }
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 

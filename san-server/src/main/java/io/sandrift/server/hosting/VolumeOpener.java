@@ -12,7 +12,7 @@ import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.DiskRouter;
-import io.sandrift.server.store.DiskWatch;
+import io.sandrift.server.store.DiskHangDetector;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -117,7 +117,7 @@ public final class VolumeOpener {
     DiskRouter replica = disks.open(volume, map);
     LineageGates share = owned.get(volume.id());
     if (share == null) {
-      DiskWatch watch = disks.first().store().health().watch();
+      DiskHangDetector watch = disks.first().store().health().watch();
       share = new LineageGates(self, layout, request -> watch.submit(replica, request), map);
       owned.put(volume.id(), share);
     } else {

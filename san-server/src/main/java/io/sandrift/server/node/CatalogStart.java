@@ -6,7 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskCounters;
 import io.sandrift.server.disks.DiskLosses;
 import io.sandrift.server.disks.DiskRegistry;
-import io.sandrift.server.disks.SpareCatalogs;
+import io.sandrift.server.disks.DiskCatalogBackups;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.SetupException;
@@ -124,7 +124,7 @@ record CatalogStart(
       return;
     }
     Optional<SavedCatalog> spare =
-        SpareCatalogs.newest(Path.of(settings.get(ServerSettings.STORE_DISKS)), directory.dataId())
+        DiskCatalogBackups.newest(Path.of(settings.get(ServerSettings.STORE_DISKS)), directory.dataId())
             .filter(SavedCatalog::hasVolumes);
     if (spare.isPresent()) {
       LOG.warn(
@@ -145,9 +145,9 @@ record CatalogStart(
       throws IOException {
     mirror.start();
     Path root = Path.of(settings.get(ServerSettings.STORE_DISKS));
-    SavedCatalog spare = SpareCatalogs.newest(root, directory.dataId()).orElse(SavedCatalog.NONE);
+    SavedCatalog spare = DiskCatalogBackups.newest(root, directory.dataId()).orElse(SavedCatalog.NONE);
     for (SavedCatalog saved : List.of(own, spare)) {
-      disks.bringBack(saved, lineage -> mirror.map(lineage).isPresent());
+      disks.restoreFrom(saved, lineage -> mirror.map(lineage).isPresent());
     }
   }
 

@@ -37,7 +37,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     BalanceTable table = data.balance();
     try {
       table.start(
-          storage.catalog().check().hasNamedCluster() && volumes.mirror().holders().isEmpty());
+          storage.catalog().check().hasCreatedIdentity() && volumes.mirror().holders().isEmpty());
     } catch (CatalogException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }

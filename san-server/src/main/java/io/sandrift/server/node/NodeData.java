@@ -7,7 +7,7 @@ import io.sandrift.server.hosting.isolation.SplitWatch;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.recovery.CatalogGuard;
-import io.sandrift.server.recovery.LineageFiles;
+import io.sandrift.server.recovery.LegacyLineageMigration;
 import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.settings.NodeSettings;
@@ -49,7 +49,7 @@ record NodeData(
             new CatalogGuard(
                 storage.catalog().check(),
                 mirror,
-                new LineageFiles(
+                new LegacyLineageMigration(
                     storage.directory().lineages(), storage.zookeeper(), catalog, mirror, clock),
                 storage.store()::activity));
     NodeDisks disks = new NodeDisks(settings, storage, cluster, guard::saveChanges, parts);

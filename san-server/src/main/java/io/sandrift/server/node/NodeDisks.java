@@ -1,7 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.disks.DiskArrivals;
+import io.sandrift.server.disks.DiskAdmissionCheck;
 import io.sandrift.server.disks.DiskCounters;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskRefusal;
@@ -20,7 +20,7 @@ import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.server.store.WriteWay;
+import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.placement.PlacementCandidates;
@@ -104,8 +104,8 @@ final class NodeDisks {
     registry.start();
     classes.start();
     storage.reportLoss(registry::mayBeOnFirstDisk);
-    DiskArrivals arrivals =
-        new DiskArrivals(
+    DiskAdmissionCheck arrivals =
+        new DiskAdmissionCheck(
             storage.self(), storage.zookeeper(), storage.mirror(), open, counters, hosting, online);
     service.complete(
         parts.add(
@@ -181,7 +181,7 @@ final class NodeDisks {
               disk ->
                   page.tell(ServerMetrics.DISK_MARK_WAITS, entry.name(), disk.ledger()::markWaits));
     }
-    for (WriteWay way : WriteWay.values()) {
+    for (WritePath way : WritePath.values()) {
       page.tell(
           ServerMetrics.DISK_WRITES, way.name().toLowerCase(Locale.ROOT), () -> open.writes(way));
     }

@@ -138,7 +138,7 @@ final class NodeStatus implements ServerStatus {
   @Override
   public List<String> warnings() {
     return disks.takingCopies().stream()
-            .allMatch(disk -> disks.hasAdded() ? disk.usage().free() > 0 : store.hasRoom())
+            .allMatch(disk -> disks.hasAdded() ? disk.usage().free() > 0 : store.hasFreeSpace())
         ? List.of()
         : List.of(
             "the disk is full except for store.reserve: reads continue, and writes that take space are"

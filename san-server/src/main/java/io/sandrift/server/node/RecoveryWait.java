@@ -9,7 +9,7 @@ import io.sandrift.server.admin.monitoring.SupportResource;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.recovery.CatalogCheck;
 import io.sandrift.server.recovery.rebuild.CatalogRebuild;
-import io.sandrift.server.recovery.rebuild.DiskReport;
+import io.sandrift.server.recovery.rebuild.SavedCatalogReport;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
@@ -50,8 +50,8 @@ final class RecoveryWait {
             + ". No volume is served, and nothing is freed; start all servers, then run 'sandrift cluster recover'";
     try {
       CatalogCheck check = storage.catalog().check();
-      DiskReport own =
-          new DiskReport(storage.self(), found.isAhead(), check.counter(), check.saved());
+      SavedCatalogReport own =
+          new SavedCatalogReport(storage.self(), found.isAhead(), check.counter(), check.saved());
       CatalogRebuild rebuild =
           new CatalogRebuild(
               storage.zookeeper(),

@@ -10,7 +10,7 @@ import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
 import io.sandrift.server.monitoring.diagnosis.WatchedServer;
 import io.sandrift.server.net.zone.Zones;
-import io.sandrift.server.store.DiskTimes;
+import io.sandrift.server.store.RequestLatencies;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -96,7 +96,7 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
   }
 
   @Override
-  public DiskTimes diskTimes() {
+  public RequestLatencies diskTimes() {
     return storage.store().times();
   }
 

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CatalogCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogCheck.class);
-  private static final Duration SAVE_LIMIT = Duration.ofSeconds(10);
+  private static final Duration SAVE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The minimum interval between two reads of changed maps that nobody waits for, over the whole
@@ -53,7 +53,7 @@ public final class CatalogCheck implements AutoCloseable {
   private static final Duration MAP_INTERVAL = Duration.ofMillis(50);
 
   private final CuratorFramework zookeeper;
-  private volatile boolean hasNamedCluster;
+  private volatile boolean hasCreatedIdentity;
   private final ServerId self;
   private final UUID dataId;
   private final Path directory;
@@ -121,7 +121,7 @@ public final class CatalogCheck implements AutoCloseable {
    */
   public Result atStart() {
     ZnodeTrees.sync(zookeeper);
-    Optional<String> told = toldContradiction();
+    Optional<String> told = publishedContradiction();
     Reading reading = readAndCompare();
     CatalogComparison comparison = reading.comparison();
     if (comparison.verdict() == CatalogComparison.Verdict.OTHER_CLUSTER) {
@@ -131,7 +131,7 @@ public final class CatalogCheck implements AutoCloseable {
     if (comparison.verdict() == CatalogComparison.Verdict.OLD_CATALOG) {
       String reason = comparison.reason() + ", says server " + self;
       if (told.isEmpty()) {
-        tell(reason);
+        publishContradiction(reason);
       }
       return new Result.OldCatalog(reason, true);
     }
@@ -202,7 +202,7 @@ public final class CatalogCheck implements AutoCloseable {
     return watch
         .catchUpWith(ZooKeeperVolumeCatalog.mapPath(lineage))
         .thenRun(this::requireAgreement)
-        .orTimeout(SAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(SAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Why the copy is behind, if the disk doesn't take it. */
@@ -305,24 +305,24 @@ public final class CatalogCheck implements AutoCloseable {
   }
 
   /** Whether ZooKeeper knew of no cluster when this server began. */
-  public boolean hasNamedCluster() {
-    return hasNamedCluster;
+  public boolean hasCreatedIdentity() {
+    return hasCreatedIdentity;
   }
 
   private ClusterIdentity findOrCreateIdentity() {
     if (ClusterIdentity.read(zookeeper).equals(ClusterIdentity.NONE)) {
       createIfMissing(CatalogPaths.IDENTITY, new ClusterIdentity(UUID.randomUUID(), 1, 0).encode());
-      hasNamedCluster = true;
+      hasCreatedIdentity = true;
     }
     return ClusterIdentity.read(zookeeper);
   }
 
-  private Optional<String> toldContradiction() {
+  private Optional<String> publishedContradiction() {
     return Znodes.find(zookeeper, CatalogPaths.OUTDATED)
         .map(znode -> new String(znode.getData(), StandardCharsets.UTF_8));
   }
 
-  private void tell(String reason) {
+  private void publishContradiction(String reason) {
     createIfMissing(CatalogPaths.OUTDATED, reason.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -397,7 +397,7 @@ public final class CatalogCheck implements AutoCloseable {
     }
 
     private void requireSameCluster() {
-      toldContradiction().ifPresent(CatalogCheck.this::contradict);
+      publishedContradiction().ifPresent(CatalogCheck.this::contradict);
       if (!ClusterIdentity.read(zookeeper).equals(identity)) {
         contradict("the catalog in ZooKeeper was replaced");
       }

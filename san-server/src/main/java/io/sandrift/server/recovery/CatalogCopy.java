@@ -95,12 +95,12 @@ final class CatalogCopy {
     found.forEach(znode -> gone.remove(znode.getPath()));
     gone.retainAll(zxids.keySet());
     SavedCatalog change = SavedCatalog.of(identity, found, List.copyOf(gone));
-    if (!gone.isEmpty() || change.zxid() > zxid || found.stream().anyMatch(this::isNews)) {
+    if (!gone.isEmpty() || change.zxid() > zxid || found.stream().anyMatch(this::hasChanged)) {
       add(change);
     }
   }
 
-  private boolean isNews(ChildData znode) {
+  private boolean hasChanged(ChildData znode) {
     return znode.getStat().getMzxid() != zxids.getOrDefault(znode.getPath(), 0L);
   }
 

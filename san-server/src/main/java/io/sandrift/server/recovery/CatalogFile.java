@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class CatalogFile {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFile.class);
   private static final int HEADER_BYTES = 8;
-  private static final long LEAST_CHANGES_BYTES = 256 << 10;
+  private static final long MIN_CHANGES_BYTES = 256 << 10;
 
   private final Path path;
   private final SpareFile spare;
@@ -65,9 +65,9 @@ public final class CatalogFile {
 
   /** The length of the part at that position; 0 if there is no valid one. */
   private static int validLength(ByteBuffer bytes, int at) {
-    int room = bytes.limit() - at - HEADER_BYTES;
-    int length = room < ClusterIdentity.BYTES ? 0 : bytes.getInt(at);
-    if (length < ClusterIdentity.BYTES || length > room) {
+    int available = bytes.limit() - at - HEADER_BYTES;
+    int length = available < ClusterIdentity.BYTES ? 0 : bytes.getInt(at);
+    if (length < ClusterIdentity.BYTES || length > available) {
       return 0;
     }
     // Every part begins with a small format number. Looking at it first keeps a search fast.
@@ -88,7 +88,7 @@ public final class CatalogFile {
    * so that the spare file is seldom written.
    */
   private void holdSpare() {
-    spare.hold(4 * Long.highestOneBit(wholeBytes + LEAST_CHANGES_BYTES));
+    spare.hold(4 * Long.highestOneBit(wholeBytes + MIN_CHANGES_BYTES));
   }
 
   private void replace(SavedCatalog whole) throws IOException {
@@ -106,7 +106,7 @@ public final class CatalogFile {
   /** Adds a change to what {@link #write} has written. Durable when it returns. */
   void add(SavedCatalog change) throws IOException {
     changesBytes += append(path, change);
-    if (changesBytes > Math.max(LEAST_CHANGES_BYTES, wholeBytes)) {
+    if (changesBytes > Math.max(MIN_CHANGES_BYTES, wholeBytes)) {
       SavedCatalog whole = read();
       if (whole.equals(SavedCatalog.NONE)) {
         throw new IOException(path + " is damaged");

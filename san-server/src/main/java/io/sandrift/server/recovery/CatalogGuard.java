@@ -43,8 +43,8 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
 
   private final CatalogCheck check;
   private final CatalogMirror mirror;
-  private final LineageFiles earlier;
-  private final CounterRounds rounds;
+  private final LegacyLineageMigration legacyFiles;
+  private final CounterSchedule counterSchedule;
   private final long startedAt = System.nanoTime();
 
   /**
@@ -54,27 +54,27 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   public CatalogGuard(
       CatalogCheck check,
       CatalogMirror mirror,
-      LineageFiles earlier,
+      LegacyLineageMigration legacyFiles,
       Supplier<StoreActivity> store) {
     this.check = check;
     this.mirror = mirror;
-    this.earlier = earlier;
-    this.rounds = new CounterRounds(check, () -> store.get().flushes() + store.get().dirtyBytes());
+    this.legacyFiles = legacyFiles;
+    this.counterSchedule = new CounterSchedule(check, () -> store.get().flushes() + store.get().dirtyBytes());
   }
 
   /**
    * Called once the mirror is loaded.
    *
-   * @param beforeReturn see {@link LineageFiles#takeUp}
+   * @param beforeReturn see {@link LegacyLineageMigration#migrate}
    */
   public void start(Consumer<Volume> beforeReturn) {
-    earlier.takeUp(
+    legacyFiles.migrate(
         beforeReturn,
         () -> {
           saveChanges();
           return check.saveFailure().isEmpty();
         });
-    rounds.start();
+    counterSchedule.start();
   }
 
   /**
@@ -84,7 +84,7 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
    */
   public void beforeOpening(Lineage lineage) {
     await(save(lineage.id()));
-    earlier.requireNoObstacle(lineage.id());
+    legacyFiles.requireNoObstacle(lineage.id());
     Set<ServerId> members = membersOf(lineage.id());
     if (!mayServe(members)) {
       throw new UnconfirmedCatalogException(waitingFor(members));
@@ -125,7 +125,7 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
 
   @Override
   public CompletableFuture<?> raiseCounter() {
-    return rounds.raise();
+    return counterSchedule.raise();
   }
 
   @Override
@@ -169,7 +169,7 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
 
   /** Why volumes can't be opened here, each with what to do. Doesn't block. */
   public List<String> obstacles() {
-    List<String> obstacles = new ArrayList<>(earlier.obstacles());
+    List<String> obstacles = new ArrayList<>(legacyFiles.obstacles());
     if (System.nanoTime() - startedAt > GRACE.toNanos() && !waitingVolumes().isEmpty()) {
       obstacles.add(waitingFor(holders()));
     }
@@ -184,13 +184,13 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
             "the catalog was rebuilt from the servers' disks at "
                 + recovered
                 + "; plans that were running are gone")
-        : earlier.restoredSince(time);
+        : legacyFiles.restoredSince(time);
   }
 
   /** Raises the counter a last time. */
   @Override
   public void close() {
-    rounds.close();
+    counterSchedule.close();
   }
 
   /** Servers that were removed long ago keep their counters, so either majority is enough. */
@@ -203,7 +203,7 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   }
 
   private void requireMayFree(VolumeId lineage, Set<ServerId> members) {
-    earlier.requireNoObstacle(lineage);
+    legacyFiles.requireNoObstacle(lineage);
     if (!unchecked(members).isEmpty()) {
       throw new UnavailableException(waitingFor(members));
     }

@@ -28,7 +28,7 @@ public final class CatalogWitness {
   private ClusterIdentity identity = ClusterIdentity.NONE;
   private Map<ServerId, Long> counters = Map.of();
   private long lastRegistration;
-  private long vouchesUntil;
+  private long confirmsUntil;
 
   public CatalogWitness(CuratorFramework zookeeper, ServerId name, LongSupplier nanoTime) {
     this.zookeeper = zookeeper;
@@ -41,14 +41,14 @@ public final class CatalogWitness {
    *
    * @param isNeeded whether the other running voters have no majority without this one
    */
-  public void round(boolean isNeeded) {
+  public void poll(boolean isNeeded) {
     long session = ZnodeTrees.session(zookeeper);
     ClusterIdentity found = ClusterIdentity.read(zookeeper);
     Stat servers =
         Znodes.find(zookeeper, Membership.SERVERS).map(ChildData::getStat).orElseGet(Stat::new);
     Map<ServerId, Long> foundCounters = ServerCounter.readAll(zookeeper, found).counters();
     long now = nanoTime.getAsLong();
-    if (now - vouchesUntil > 0
+    if (now - confirmsUntil > 0
         || !found.equals(identity)
         || servers.getPzxid() < lastRegistration
         || counters.entrySet().stream()
@@ -66,6 +66,6 @@ public final class CatalogWitness {
     identity = found;
     counters = foundCounters;
     lastRegistration = servers.getPzxid();
-    vouchesUntil = now + (isNeeded ? LONGEST_WAIT : CheckedServers.LONGEST_ABSENCE).toNanos();
+    confirmsUntil = now + (isNeeded ? LONGEST_WAIT : CheckedServers.LONGEST_ABSENCE).toNanos();
   }
 }

@@ -105,25 +105,25 @@ public final class CheckedServers {
   }
 
   /** Takes part as a {@link CatalogWitness}, which has checked nothing itself. */
-  synchronized void witness(boolean isBelieved, long session) {
-    merge(isBelieved, session, Set.of());
+  synchronized void witness(boolean isTrusted, long session) {
+    merge(isTrusted, session, Set.of());
   }
 
-  private void merge(boolean isBelieved, long session, Set<ServerId> more) {
-    while (!ZnodeTrees.asking(() -> tryToMerge(isBelieved, session, more))) {
+  private void merge(boolean isTrusted, long session, Set<ServerId> more) {
+    while (!ZnodeTrees.asking(() -> tryToMerge(isTrusted, session, more))) {
       ZnodeTrees.sync(zookeeper);
     }
   }
 
   /** Returns false if another server wrote first. */
-  private boolean tryToMerge(boolean isBelieved, long session, Set<ServerId> more)
+  private boolean tryToMerge(boolean isTrusted, long session, Set<ServerId> more)
       throws Exception {
     Optional<ChildData> znode = Znodes.find(zookeeper, CatalogPaths.CHECKED);
     Stored found = znode.map(CheckedServers::decode).orElse(Stored.EMPTY);
     boolean isSameProcess = found.knowsProcessOf(session);
     Set<String> servers = names(more);
     List<Long> sessions = new ArrayList<>(isSameProcess ? List.of() : List.of(session));
-    if (isBelieved || isSameProcess) {
+    if (isTrusted || isSameProcess) {
       servers.addAll(known);
       servers.addAll(found.servers());
       sessions.addAll(found.sessions());

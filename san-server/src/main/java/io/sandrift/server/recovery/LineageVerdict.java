@@ -17,8 +17,8 @@ enum LineageVerdict {
   /** ZooKeeper has a lineage that was deleted. */
   DELETED;
 
-  static LineageVerdict of(LineageCopy present, CopyFiles.Kept kept) {
-    if (kept.state() == CopyFiles.State.DELETED) {
+  static LineageVerdict of(LineageCopy present, LegacyLineageFiles.Kept kept) {
+    if (kept.state() == LegacyLineageFiles.State.DELETED) {
       return DELETED;
     }
     LineageCopy own = LineageCopy.decode(kept.copy());
@@ -26,13 +26,13 @@ enum LineageVerdict {
       return own.lacksChangesOf(present) ? DIVERGED : BEHIND;
     }
     // Later changes can wipe out the signs of a divergence, so a dispute ends only on proof.
-    return kept.state() == CopyFiles.State.DISPUTED && !present.hasLastTransactionOf(own)
+    return kept.state() == LegacyLineageFiles.State.DISPUTED && !present.hasLastTransactionOf(own)
         ? DIVERGED
         : CURRENT;
   }
 
   /** Why a server doesn't serve the lineage, and what to do; empty if it does. */
-  String obstacle(LineageCopy present, CopyFiles.Kept kept, Path file) {
+  String obstacle(LineageCopy present, LegacyLineageFiles.Kept kept, Path file) {
     String names = Words.listed(present.volumes().stream().map(Volume::name).toList());
     return switch (this) {
       case CURRENT -> "";

@@ -18,7 +18,7 @@ import org.apache.zookeeper.ZooKeeper;
  * The ZooKeeper requests that restore detection and catalog recovery share, such as listing the children of many znodes. They block, except for {@link #session}.
  */
 public final class ZnodeTrees {
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
   private ZnodeTrees() {}
 
@@ -35,7 +35,7 @@ public final class ZnodeTrees {
           }
           List<String> paths = new ArrayList<>();
           for (CompletableFuture<List<String>> answer : answers) {
-            paths.addAll(answer.get(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+            paths.addAll(answer.get(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
           }
           return paths;
         });
@@ -63,7 +63,7 @@ public final class ZnodeTrees {
   public static void sync(CuratorFramework zookeeper) {
     asking(
         () -> {
-          QuorumSync.await(zookeeper.getZookeeperClient().getZooKeeper(), ANSWER_LIMIT);
+          QuorumSync.await(zookeeper.getZookeeperClient().getZooKeeper(), ANSWER_TIMEOUT);
           return true;
         });
   }

@@ -24,10 +24,10 @@ import io.sandrift.server.replication.protocol.SalvagedRange;
 import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LoggedWrite;
-import io.sandrift.server.store.WriteWay;
+import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -112,22 +112,22 @@ final class DiskReplicaStorage implements ReplicaStorage {
       }
     }
     // On a full disk, the rows of further spans could make needed marks fail.
-    return store.location().disk().store().hadRoom();
+    return store.location().disk().store().hadFreeSpace();
   }
 
   @Override
   public boolean prepareSync(Range range) {
-    int facts = WriteWay.ofLength(range.length());
+    int facts = WritePath.ofLength(range.length());
     if (facts == 0) {
-      facts = (store.extents().prepareLog() ? 0 : WriteWay.NO_LOG) | factsOfDisk();
+      facts = (store.extents().prepareLog() ? 0 : WritePath.NO_LOG) | factsOfDisk();
     }
-    WriteWay way = WriteWay.choose(facts | WriteWay.DURABLE | WriteWay.MAY_SYNC);
+    WritePath way = WritePath.choose(facts | WritePath.DURABLE | WritePath.MAY_SYNC);
     return way.isSynced() && (!way.reliesOnMarks() || markOverwrite(range));
   }
 
   private int factsOfDisk() {
-    return (store.watch().isSyncing() ? WriteWay.DISK_SYNCS : 0)
-        | (store.location().disk().store().log().isShortOfAccesses() ? WriteWay.DISK_IS_SHORT : 0);
+    return (store.watch().isSyncing() ? WritePath.DISK_SYNCS : 0)
+        | (store.location().disk().store().log().isIopsLimited() ? WritePath.DISK_IS_IOPS_LIMITED : 0);
   }
 
   /** Marks what is likely an overwrite. Returns whether it is one, and its marks are durable. */
@@ -138,7 +138,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
         && mark(range, Writer.CACHED);
   }
 
-  private void count(WriteWay way) {
+  private void count(WritePath way) {
     store.location().disk().store().writes(way).increment();
   }
 
@@ -150,15 +150,15 @@ final class DiskReplicaStorage implements ReplicaStorage {
         || isHeldBack.getAsBoolean()) {
       return content;
     }
-    int facts = payload.isZeros() ? WriteWay.LARGE : WriteWay.ofLength(range.length());
+    int facts = payload.isZeros() ? WritePath.LARGE : WritePath.ofLength(range.length());
     boolean wantsDurability = durability != Durability.BY_LATER_FLUSH;
-    facts |= wantsDurability ? WriteWay.DURABLE | factsOfDisk() : 0;
-    facts |= durability == Durability.BY_SYNC ? WriteWay.MAY_SYNC : 0;
-    WriteWay way = WriteWay.choose(facts);
+    facts |= wantsDurability ? WritePath.DURABLE | factsOfDisk() : 0;
+    facts |= durability == Durability.BY_SYNC ? WritePath.MAY_SYNC : 0;
+    WritePath way = WritePath.choose(facts);
     if (way.reliesOnMarks()
         && !(wantsDurability ? markOverwrite(range) : mark(range, Writer.CACHED))) {
-      facts |= WriteWay.UNMARKED;
-      way = WriteWay.choose(facts);
+      facts |= WritePath.UNMARKED;
+      way = WritePath.choose(facts);
     }
     if (way.isLogged()) {
       // The marks come first, so that a checkpoint that finds the record saves them.
@@ -171,7 +171,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
         loop.afterTurn(write::commit);
         return new LoggedPayload(payload, write);
       }
-      way = WriteWay.choose(facts | WriteWay.NO_LOG);
+      way = WritePath.choose(facts | WritePath.NO_LOG);
     }
     count(way);
     if (!way.reliesOnMarks()) {
@@ -294,7 +294,7 @@ final class DiskReplicaStorage implements ReplicaStorage {
       Range range,
       List<Long> numbers,
       boolean readsData,
-      SumKind sums,
+      ChecksumKind sums,
       Consumer<@Nullable Digest> then) {
     if (!isPossible(range) || range.length() != layout.unitBytes()) {
       then.accept(null);

@@ -8,7 +8,7 @@ import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.LineageMetadata;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.store.DiskWaits;
-import io.sandrift.server.store.DiskWatch;
+import io.sandrift.server.store.DiskHangDetector;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.function.Consumer;
@@ -34,7 +34,7 @@ record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
     return location.ledger();
   }
 
-  DiskWatch watch() {
+  DiskHangDetector watch() {
     return location.disk().store().health().watch();
   }
 
@@ -43,7 +43,7 @@ record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
   }
 
   boolean hasFreeSpace() {
-    return location.disk().store().hasRoom();
+    return location.disk().store().hasFreeSpace();
   }
 
   /**

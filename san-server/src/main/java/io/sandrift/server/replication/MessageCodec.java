@@ -11,7 +11,7 @@ import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.store.GrainHistory;
 import io.sandrift.server.store.HistoryPart;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 import java.util.stream.Stream;
@@ -132,7 +132,7 @@ final class MessageCodec {
   }
 
   private static int kindOf(Message.AskViewDigest ask) {
-    if (ask.sums() == SumKind.COMBINED) {
+    if (ask.sums() == ChecksumKind.COMBINED) {
       return ask.readsData() ? ASK_COMBINED_DATA_DIGEST : ASK_COMBINED_DIGEST;
     }
     return ask.readsData() ? ASK_DATA_DIGEST : ASK_CHECKSUM_DIGEST;
@@ -244,8 +244,8 @@ final class MessageCodec {
               WireFields.list(in, ByteBuf::readLong),
               kind == ASK_DATA_DIGEST || kind == ASK_COMBINED_DATA_DIGEST,
               kind == ASK_COMBINED_DIGEST || kind == ASK_COMBINED_DATA_DIGEST
-                  ? SumKind.COMBINED
-                  : SumKind.CRC32C);
+                  ? ChecksumKind.COMBINED
+                  : ChecksumKind.CRC32C);
       case ASK_COMPARISON, ASK_EQUALIZING ->
           new Message.AskComparison(partition, WireFields.range(in), kind == ASK_EQUALIZING);
       case SETTLE -> new Message.Settle(partition, WireFields.entry(in));

@@ -73,7 +73,7 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
 
   @Override
   public SalvagedRange acceptUnverified() {
-    return new SalvagedSectors(view, sectors.believed());
+    return new SalvagedSectors(view, sectors.withUnverifiedAccepted());
   }
 
   @Override

@@ -17,7 +17,7 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.ReplicaEnvironment;
 import io.sandrift.server.store.HistoryPart;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -80,10 +80,10 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
-  public SumKind checksumsKnownTo(List<ServerId> others) {
+  public ChecksumKind checksumsKnownTo(List<ServerId> others) {
     return others.stream().allMatch(server -> hasFeature.test(server, Feature.COMBINED_CHECKSUMS))
-        ? SumKind.COMBINED
-        : SumKind.CRC32C;
+        ? ChecksumKind.COMBINED
+        : ChecksumKind.CRC32C;
   }
 
   @Override
@@ -230,7 +230,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   public int longestRun(PartitionId partition, ServerId to) {
     return slowCopies.isEitherSlow(partition, to) || resyncs.hasLowRate(partition, to)
         ? 1
-        : HistoryPart.MOST_GRAINS;
+        : HistoryPart.MAX_GRAINS;
   }
 
   @Override

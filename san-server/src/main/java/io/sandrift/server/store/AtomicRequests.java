@@ -14,11 +14,11 @@ import java.util.function.Function;
 final class AtomicRequests {
 
   private final UnitIo io;
-  private final IoDispatcher gate;
+  private final IoDispatcher dispatcher;
 
-  AtomicRequests(UnitIo io, IoDispatcher gate) {
+  AtomicRequests(UnitIo io, IoDispatcher dispatcher) {
     this.io = io;
-    this.gate = gate;
+    this.dispatcher = dispatcher;
   }
 
   IoStatus compareAndWrite(BlockRequest request) {
@@ -56,7 +56,7 @@ final class AtomicRequests {
     long stamp = lock.writeLock();
     try {
       IoStatus status =
-          io.readLocked(gate, request.view(), request.unit(), request.offset(), current);
+          io.readLocked(dispatcher, request.view(), request.unit(), request.offset(), current);
       return status == IoStatus.OK ? change.apply(current.flip()) : status;
     } finally {
       lock.unlockWrite(stamp);
@@ -65,6 +65,6 @@ final class AtomicRequests {
   }
 
   private IoStatus write(BlockRequest request, ByteBuffer source) {
-    return io.writeLocked(gate, request.view(), request.unit(), request.offset(), source);
+    return io.writeLocked(dispatcher, request.view(), request.unit(), request.offset(), source);
   }
 }

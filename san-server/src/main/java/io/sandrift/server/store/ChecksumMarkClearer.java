@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.slot.SlotPool;
@@ -25,16 +25,16 @@ final class ChecksumMarkClearer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChecksumMarkClearer.class);
 
   /** Minimum time between runs, so that one sync records many damaged blocks. */
-  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The kernel has written most pages back by then, so that the syncs cost little. */
   private static final long CLEARING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final Supplier<List<SlotPool>> families;
+  private final Supplier<List<SlotPool>> pools;
   private final Syncer syncer;
-  private final BooleanSupplier tendVolumes;
+  private final BooleanSupplier maintainVolumes;
   private final Thread thread = new Thread(this::run, "store-marks");
-  private final Map<CheckedFile, Long> savedFinds = new HashMap<>();
+  private final Map<ChecksummedFile, Long> savedFinds = new HashMap<>();
   private volatile boolean isClosed;
 
   /** Whether a clearing is planned. */
@@ -44,12 +44,12 @@ final class ChecksumMarkClearer implements AutoCloseable {
   private volatile boolean isUrgent;
 
   /**
-   * @param tendVolumes returns whether it is to be called again
+   * @param maintainVolumes returns whether it is to be called again
    */
   ChecksumMarkClearer(
-      Supplier<List<SlotPool>> families, Syncer syncer, BooleanSupplier tendVolumes) {
-    this.tendVolumes = tendVolumes;
-    this.families = families;
+      Supplier<List<SlotPool>> pools, Syncer syncer, BooleanSupplier maintainVolumes) {
+    this.maintainVolumes = maintainVolumes;
+    this.pools = pools;
     this.syncer = syncer;
     thread.setDaemon(true);
   }
@@ -79,10 +79,10 @@ final class ChecksumMarkClearer implements AutoCloseable {
 
   private void run() {
     long lastClearing = System.nanoTime();
-    long lastRound = lastClearing;
+    long lastRun = lastClearing;
     while (!isClosed && !syncer.isFailed()) {
       long now = System.nanoTime();
-      long due = isUrgent ? lastRound + REST_NANOS : lastClearing + CLEARING_NANOS;
+      long due = isUrgent ? lastRun + MIN_INTERVAL_NANOS : lastClearing + CLEARING_NANOS;
       if (!hasWork && !isUrgent) {
         LockSupport.park();
         lastClearing = System.nanoTime();
@@ -92,8 +92,8 @@ final class ChecksumMarkClearer implements AutoCloseable {
         boolean clears = now - lastClearing >= CLEARING_NANOS;
         isUrgent = false;
         runOnce(clears);
-        lastRound = System.nanoTime();
-        lastClearing = clears ? lastRound : lastClearing;
+        lastRun = System.nanoTime();
+        lastClearing = clears ? lastRun : lastClearing;
       }
     }
   }
@@ -101,7 +101,7 @@ final class ChecksumMarkClearer implements AutoCloseable {
   synchronized void runOnce(boolean clears) {
     if (clears) {
       hasWork = false;
-      if (tendVolumes.getAsBoolean()) {
+      if (maintainVolumes.getAsBoolean()) {
         wake();
       }
       try {
@@ -110,8 +110,8 @@ final class ChecksumMarkClearer implements AutoCloseable {
         return; // the syncer has logged it
       }
     }
-    for (SlotPool family : families.get()) {
-      family
+    for (SlotPool pool : pools.get()) {
+      pool
           .openFiles()
           .forEach(
               (index, file) -> {
@@ -123,13 +123,13 @@ final class ChecksumMarkClearer implements AutoCloseable {
                   }
                   if (clears && !isClosed) {
                     file.upkeep()
-                        .clearIdleMarks(() -> syncer.syncFiles(Map.of(family, Set.of(index))));
+                        .clearIdleMarks(() -> syncer.syncFiles(Map.of(pool, Set.of(index))));
                   }
                 } catch (IOException | RuntimeException e) {
                   FaultHandler.reportIfBug("Making checksums durable", e);
                   LOG.error(
                       "the checksums of {} can't be made durable; check the disk",
-                      family.path(index),
+                      pool.path(index),
                       e);
                   if (file.upkeep().hasSyncFailed()) {
                     syncer.failed(e);

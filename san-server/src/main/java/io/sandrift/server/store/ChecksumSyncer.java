@@ -3,7 +3,7 @@ package io.sandrift.server.store;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
@@ -26,21 +26,21 @@ public final class ChecksumSyncer {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** The least time between two syncs, so that a trickle of writes doesn't pay for one each. */
-  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The delay before sealing is retried. It is long, since the search for unverified blocks reads the index. */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   private final ExtentStore store;
   private final Worker thread = new Worker("store-sums");
-  private final OnDemandTask looks = thread.whileNeeded(() -> this.pause, this::look);
+  private final OnDemandTask polls = thread.whileNeeded(() -> this.pause, this::poll);
   private final Set<LineageStore> toSeal = ConcurrentHashMap.newKeySet();
   private volatile Duration pause = PAUSE;
   private volatile boolean isStarted;
   private volatile boolean isWritten;
 
   /** Owned by the thread. */
-  private long syncedNanos = System.nanoTime() - REST_NANOS;
+  private long syncedNanos = System.nanoTime() - MIN_INTERVAL_NANOS;
 
   ChecksumSyncer(ExtentStore store) {
     this.store = store;
@@ -54,7 +54,7 @@ public final class ChecksumSyncer {
   void wrote() {
     if (!isWritten && isStarted) {
       isWritten = true;
-      looks.wake();
+      polls.wake();
     }
   }
 
@@ -64,7 +64,7 @@ public final class ChecksumSyncer {
           () -> {
             Duration rest = RETRY;
             try {
-              if (isFreeOfDoubts(lineage)) {
+              if (hasNoUnverifiedBlocks(lineage)) {
                 lineage.records().seal().raise(number, () -> prepareSeal(lineage));
                 rest = Duration.ZERO;
               }
@@ -78,26 +78,26 @@ public final class ChecksumSyncer {
   }
 
   /** An unverified block may be good, so it must not be sealed: it would then count as damaged. */
-  private boolean isFreeOfDoubts(LineageStore lineage) throws StoreException {
+  private boolean hasNoUnverifiedBlocks(LineageStore lineage) throws StoreException {
     StoreDamage damage = store.damage();
-    return damage.doubtedBlocks() == 0
-        || (!damage.hasUnchecked() && damage.doubtedUnits(lineage.id()).isEmpty());
+    return damage.unverifiedBlocks() == 0
+        || (!damage.hasUnchecked() && damage.unverifiedUnits(lineage.id()).isEmpty());
   }
 
   private boolean prepareSeal(LineageStore lineage) {
-    return store.hadRoom()
+    return store.hadFreeSpace()
         && store.isCacheTrusted()
         && lineage.flushAndWait() == IoStatus.OK
         && sync();
   }
 
-  private boolean look() {
-    if (isWritten || System.nanoTime() - syncedNanos < REST_NANOS) {
+  private boolean poll() {
+    if (isWritten || System.nanoTime() - syncedNanos < MIN_INTERVAL_NANOS) {
       isWritten = false;
       return true;
     }
     long began = System.nanoTime();
-    if (store.hadRoom()) {
+    if (store.hadFreeSpace()) {
       sync();
     }
     syncedNanos = System.nanoTime();
@@ -108,15 +108,15 @@ public final class ChecksumSyncer {
   /** On a slow disk, writes also stop while their hosts wait for it. That is no pause. */
   static Duration pauseAfter(Duration sync) {
     return Duration.ofNanos(
-        Math.max(PAUSE.toNanos(), Math.min(2 * sync.toNanos(), REST_NANOS / 2)));
+        Math.max(PAUSE.toNanos(), Math.min(2 * sync.toNanos(), MIN_INTERVAL_NANOS / 2)));
   }
 
   private boolean sync() {
     try {
-      for (SlotPool family : store.families()) {
-        for (CheckedFile file : family.openFiles().values()) {
+      for (SlotPool pool : store.slotPools()) {
+        for (ChecksummedFile file : pool.openFiles().values()) {
           if (!store.syncer().isFailed()) {
-            file.upkeep().syncChangedSums();
+            file.upkeep().syncChangedChecksums();
           }
         }
       }

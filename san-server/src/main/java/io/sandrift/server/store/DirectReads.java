@@ -23,7 +23,7 @@ final class DirectReads {
     void readThroughCache();
   }
 
-  private final TurnBatches<Read> batches;
+  private final EventLoopBatches<Read> batches;
 
   private volatile boolean isCold;
 
@@ -36,7 +36,7 @@ final class DirectReads {
 
   DirectReads(InlineIo inline) {
     this.batches =
-        new TurnBatches<>(inline, this::begin, rest -> rest.forEach(Read::readThroughCache));
+        new EventLoopBatches<>(inline, this::begin, rest -> rest.forEach(Read::readThroughCache));
   }
 
   /** Learns whether a read found its data in the cache. */

@@ -5,7 +5,7 @@ package io.sandrift.server.store;
  */
 final class DiskFailureDetector {
 
-  private static final int TOO_MANY = 3;
+  private static final int MAX_FAILURES = 3;
 
   private volatile int failures;
 
@@ -21,12 +21,12 @@ final class DiskFailureDetector {
 
   synchronized void failed(long unit) {
     if (failures == 0 || unit != lastUnit) {
-      failures = Math.min(TOO_MANY, failures + 1);
+      failures = Math.min(MAX_FAILURES, failures + 1);
     }
     lastUnit = unit;
   }
 
-  boolean isTooLong() {
-    return failures == TOO_MANY;
+  boolean hasFailed() {
+    return failures == MAX_FAILURES;
   }
 }

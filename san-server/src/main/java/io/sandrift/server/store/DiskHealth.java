@@ -14,26 +14,26 @@ public final class DiskHealth {
   /** A shorter stall must not cost any sessions or logins. */
   static final Duration LONG_HANG = Duration.ofMillis(800);
 
-  private final DiskWatch watch = new DiskWatch();
+  private final DiskHangDetector watch = new DiskHangDetector();
   private final BooleanSupplier hasFailed;
   private final LongSupplier nanoTime;
-  private final IntSupplier stretch;
+  private final IntSupplier timeoutFactor;
 
   // Guarded by this.
   private boolean isHung;
   private long hungSinceNanos;
 
   /**
-   * @param stretch the factor for timeouts while I/O waits for a processor rather than for the disk
+   * @param timeoutFactor the factor for timeouts while I/O waits for a processor rather than for the disk
    */
-  DiskHealth(BooleanSupplier hasFailed, LongSupplier nanoTime, IntSupplier stretch) {
-    this.stretch = stretch;
+  DiskHealth(BooleanSupplier hasFailed, LongSupplier nanoTime, IntSupplier timeoutFactor) {
+    this.timeoutFactor = timeoutFactor;
     this.hasFailed = hasFailed;
     this.nanoTime = nanoTime;
   }
 
   /** Counts I/O in progress. A hang is noticed only in I/O that goes through it. */
-  public DiskWatch watch() {
+  public DiskHangDetector watch() {
     return watch;
   }
 
@@ -53,7 +53,7 @@ public final class DiskHealth {
     if (!isHung) {
       hungSinceNanos = now;
     }
-    isHung = !watch.isWell(now, stretch.getAsInt());
+    isHung = !watch.isMakingProgress(now, timeoutFactor.getAsInt());
     return isHung;
   }
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records each wait for one disk in the right counters. A caller says what kind of wait it has, and this class alone decides how that counts for the {@link DiskWatch}, which detects hangs, and for the {@link DiskMeter}, which measures how busy the disk is. Safe for all threads.
+ * Records each wait for one disk in the right counters. A caller says what kind of wait it has, and this class alone decides how that counts for the {@link DiskHangDetector}, which detects hangs, and for the {@link DiskMeter}, which measures how busy the disk is. Safe for all threads.
  */
 public final class DiskWaits {
 
@@ -32,7 +32,7 @@ public final class DiskWaits {
   /** A sync that the store or the ledger makes. */
   public final Wait sync;
 
-  DiskWaits(DiskWatch watch, DiskWatch.Progress misses, DiskMeter meter, Runnable wakeProbe) {
+  DiskWaits(DiskHangDetector watch, DiskHangDetector.Progress misses, DiskMeter meter, Runnable wakeProbe) {
     Runnable nothing = () -> {};
     miss = new Wait(misses, meter, Kind.READ, nothing);
     write = new Wait(watch.writes, meter, null, nothing);
@@ -47,13 +47,13 @@ public final class DiskWaits {
   public static final class Wait {
     public static final Wait UNCOUNTED = new Wait(null, new DiskMeter(), null, () -> {});
 
-    private final DiskWatch.@Nullable Progress watched;
+    private final DiskHangDetector.@Nullable Progress watched;
     private final DiskMeter meter;
     private final @Nullable Kind timed;
     private final Runnable onBegin;
 
     private Wait(
-        DiskWatch.@Nullable Progress watched,
+        DiskHangDetector.@Nullable Progress watched,
         DiskMeter meter,
         @Nullable Kind timed,
         Runnable onBegin) {

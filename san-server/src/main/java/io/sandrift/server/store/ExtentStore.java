@@ -4,8 +4,8 @@ import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.cache.StoreCache;
-import io.sandrift.server.store.checksum.CheckedFile;
-import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.checksum.ChecksummedFile;
+import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileSystemProbe;
@@ -65,17 +65,17 @@ public final class ExtentStore implements AutoCloseable {
   private final Writeback writeback;
   private final Thread writebackThread;
   private final IoThreads ioThreads;
-  private final IoDispatcher gate;
+  private final IoDispatcher dispatcher;
   private final InlineIo inline;
   private final MissedReads misses;
   private final DirectReads directReads;
-  private final DiskWatch.Progress unwatchedMisses = DiskWatch.Progress.unwatched();
-  private final DiskTimes times = new DiskTimes();
+  private final DiskHangDetector.Progress unwatchedMisses = DiskHangDetector.Progress.unwatched();
+  private final RequestLatencies times = new RequestLatencies();
   private final DiskFailureDetector failures = new DiskFailureDetector();
   private final StoreSpace space;
   private final SpaceCounter counter;
   private final StoreLayers layers;
-  private final CheckedFiles checkedFiles;
+  private final ChecksummedFileOpener fileOpener;
   private final StoreDamage damage = new StoreDamage(this);
   private final ChecksumMarkClearer clearer;
   private final ChecksumSyncer checksumSyncer = new ChecksumSyncer(this);
@@ -83,7 +83,7 @@ public final class ExtentStore implements AutoCloseable {
   private final StoreLog log;
   private final WriteProbe probe;
   private final DiskWaits waits;
-  private volatile Map<WriteWay, LongAdder> writes = new EnumMap<>(WriteWay.class);
+  private volatile Map<WritePath, LongAdder> writes = new EnumMap<>(WritePath.class);
 
   private final LongAdder unflushedBytes = new LongAdder();
 
@@ -97,14 +97,14 @@ public final class ExtentStore implements AutoCloseable {
   private final Map<VolumeId, LineageStore> volumes = new HashMap<>();
 
   /** By slot size. Guarded by this. */
-  private final Map<Integer, SlotPool> families = new HashMap<>();
+  private final Map<Integer, SlotPool> slotPools = new HashMap<>();
 
   private boolean isClosed;
   private volatile boolean hasLastSyncFailed;
   private volatile boolean hasFileSystemFailed;
   private final DiskHealth health =
       new DiskHealth(
-          () -> !isHealthy() || failures.isTooLong() || hasFileSystemFailed,
+          () -> !isHealthy() || failures.hasFailed() || hasFileSystemFailed,
           RunningClock.SYSTEM,
           ProcessorLag.SYSTEM::stretch);
 
@@ -121,7 +121,7 @@ public final class ExtentStore implements AutoCloseable {
       boolean hasLostPower) {
     this.directory = directory;
     this.options = options;
-    this.gate = new IoDispatcher(options.isIsolated());
+    this.dispatcher = new IoDispatcher(options.isIsolated());
     this.inline = new InlineIo(options.isIsolated());
     this.layer = layer;
     this.lock = lock;
@@ -133,19 +133,19 @@ public final class ExtentStore implements AutoCloseable {
     this.waits = new DiskWaits(health.watch(), waitingReads(), meter, probe::wake);
     this.syncer = new Syncer(index, waits.sync);
     this.log = new StoreLog(this, layer, directory, options);
-    this.reclaimer = new SlotReclaimer(syncer, new Pace(meter));
+    this.reclaimer = new SlotReclaimer(syncer, new BackgroundThrottle(meter));
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
     writebackThread.setDaemon(true);
     this.space = new StoreSpace(layer, directory, options);
     this.counter = new SpaceCounter(this, layer, directory.resolve("used"), this::allVolumes);
-    this.clearer = new ChecksumMarkClearer(this::families, syncer, this::tendVolumes);
-    this.checkedFiles =
-        new CheckedFiles(
+    this.clearer = new ChecksumMarkClearer(this::slotPools, syncer, this::maintainVolumes);
+    this.fileOpener =
+        new ChecksummedFileOpener(
             layer,
             hasLostPower,
-            index::areSumsKept,
-            space.disk()::hadRoom,
+            index::areChecksumsValid,
+            space.disk()::hadFreeSpace,
             syncer::isFailed,
             syncer::failed,
             () -> {
@@ -153,12 +153,12 @@ public final class ExtentStore implements AutoCloseable {
               damage.mayHaveGrown();
             });
     this.scrubber =
-        new Scrubber(this::families, layer, directory.resolve("scrub"), InstantSource.system());
+        new Scrubber(this::slotPools, layer, directory.resolve("scrub"), InstantSource.system());
     this.ioThreads = new IoThreads(options.ioThreads());
     this.misses = new MissedReads(inline, ioThreads, ioThreads::executeAtOnce, System::nanoTime);
     this.directReads = new DirectReads(inline);
-    for (WriteWay way : WriteWay.values()) {
-      writes.put(way, new LongAdder());
+    for (WritePath writePath : WritePath.values()) {
+      writes.put(writePath, new LongAdder());
     }
   }
 
@@ -201,7 +201,7 @@ public final class ExtentStore implements AutoCloseable {
       try {
         return meanwhile != null
             ? meanwhile
-            : enter(index.addVolume(id, unitBytes), FlushGenerations.NONE);
+            : register(index.addVolume(id, unitBytes), FlushGenerations.NONE);
       } catch (RocksDBException e) {
         throw new StoreException(
             "volume " + id + " can't be entered into the extent index: " + e.getMessage(), e);
@@ -301,13 +301,13 @@ public final class ExtentStore implements AutoCloseable {
   /**
    * Whether there is space beyond the reserve. If not, reads and overwrites still work, and only writes that need new space are refused.
    */
-  public boolean hasRoom() {
-    return space.disk().hasRoom(System.nanoTime());
+  public boolean hasFreeSpace() {
+    return space.disk().hasFreeSpace(System.nanoTime());
   }
 
-  /** The last result of {@link #hasRoom}. Doesn't ask the disk. */
-  public boolean hadRoom() {
-    return space.disk().hadRoom();
+  /** The last result of {@link #hasFreeSpace}. Doesn't ask the disk. */
+  public boolean hadFreeSpace() {
+    return space.disk().hadFreeSpace();
   }
 
   /** Whether a write has found no space within that time. Doesn't ask the disk. */
@@ -407,13 +407,13 @@ public final class ExtentStore implements AutoCloseable {
     return failures;
   }
 
-  public DiskTimes times() {
+  public RequestLatencies times() {
     return times;
   }
 
   /** Whether reads miss the page cache, and some wait for the disk now. */
   public boolean hasWaitingReads() {
-    return gate.expectsMisses() && waitingReads().isBusy();
+    return dispatcher.expectsMisses() && waitingReads().isBusy();
   }
 
   /** See {@link LineageStore#isCacheTrusted}. */
@@ -425,7 +425,7 @@ public final class ExtentStore implements AutoCloseable {
     return directReads;
   }
 
-  private DiskWatch.Progress waitingReads() {
+  private DiskHangDetector.Progress waitingReads() {
     return options.isIsolated() ? health.watch().misses : unwatchedMisses;
   }
 
@@ -434,8 +434,8 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** The counter of the writes that have taken this path since the start. */
-  public LongAdder writes(WriteWay way) {
-    return Objects.requireNonNull(writes.get(way));
+  public LongAdder writes(WritePath writePath) {
+    return Objects.requireNonNull(writes.get(writePath));
   }
 
   /** Shares the counters of another store, so that a server has one set. */
@@ -447,8 +447,8 @@ public final class ExtentStore implements AutoCloseable {
     return meter;
   }
 
-  public DiskExercise exercise() {
-    return new DiskExercise(layer, directory);
+  public DiskBenchmark benchmark() {
+    return new DiskBenchmark(layer, directory);
   }
 
   MissedReads misses() {
@@ -459,8 +459,8 @@ public final class ExtentStore implements AutoCloseable {
     return inline;
   }
 
-  IoDispatcher gate() {
-    return gate;
+  IoDispatcher dispatcher() {
+    return dispatcher;
   }
 
   ExtentIndex index() {
@@ -487,16 +487,16 @@ public final class ExtentStore implements AutoCloseable {
     return syncer;
   }
 
-  CheckedFiles checkedFiles() {
-    return checkedFiles;
+  ChecksummedFileOpener fileOpener() {
+    return fileOpener;
   }
 
   ChecksumMarkClearer clearer() {
     return clearer;
   }
 
-  synchronized List<SlotPool> families() {
-    return List.copyOf(families.values());
+  synchronized List<SlotPool> slotPools() {
+    return List.copyOf(slotPools.values());
   }
 
   IoThreads ioThreads() {
@@ -504,7 +504,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** To be called when the index has no entry for the slot any more, or never had. */
-  void giveBack(SlotPool slots, long slot) {
+  void freeSlot(SlotPool slots, long slot) {
     slots.free(slot);
     reclaimer.wake();
     log.noteFreed();
@@ -526,7 +526,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** Flushes pending layers. Returns whether there may be more to do later. */
-  private boolean tendVolumes() {
+  private boolean maintainVolumes() {
     index.holdSpare();
     counter.save();
     boolean hasWork = false;
@@ -545,19 +545,19 @@ public final class ExtentStore implements AutoCloseable {
 
   // ---- Opening and closing.
 
-  synchronized SlotPool family(int slotBytes) {
-    return families.computeIfAbsent(
+  synchronized SlotPool slotPool(int slotBytes) {
+    return slotPools.computeIfAbsent(
         slotBytes,
         bytes -> {
-          SlotPool family = new SlotPool(checkedFiles, writeback, directory, bytes);
-          reclaimer.add(family);
-          space.add(family);
-          return family;
+          SlotPool slotPool = new SlotPool(fileOpener, writeback, directory, bytes);
+          reclaimer.add(slotPool);
+          space.add(slotPool);
+          return slotPool;
         });
   }
 
   /** Registers a volume that is in the index. */
-  synchronized LineageStore enter(VolumeSummary summary, long syncedGeneration) {
+  synchronized LineageStore register(VolumeSummary summary, long syncedGeneration) {
     LineageStore volume = new LineageStore(this, summary, syncedGeneration);
     volumes.put(summary.id(), volume);
     return volume;
@@ -571,13 +571,13 @@ public final class ExtentStore implements AutoCloseable {
    */
   void start(Map<SlotPool, BitSet> used, @Nullable LogReplay replay)
       throws IOException, RocksDBException {
-    for (SlotPool family : families.values()) {
-      syncer.inherit(family, family.begin(used.getOrDefault(family, new BitSet())));
+    for (SlotPool slotPool : slotPools.values()) {
+      syncer.inherit(slotPool, slotPool.begin(used.getOrDefault(slotPool, new BitSet())));
       if (replay != null && hasLostPower) {
-        family.dropSumsBehindSlots();
+        slotPool.dropChecksumsAfterLastSlot();
       }
     }
-    index.noteSumsKept();
+    index.noteChecksumsValid();
     counter.begin(used);
     syncer.start(this::noteEnd);
     try {
@@ -599,8 +599,8 @@ public final class ExtentStore implements AutoCloseable {
   private void abortStart(Exception failure) {
     syncer.close();
     try {
-      for (SlotPool family : families()) {
-        family.close();
+      for (SlotPool slotPool : slotPools()) {
+        slotPool.close();
       }
       layers.lowerFormat();
     } catch (IOException | RocksDBException e) {
@@ -636,14 +636,14 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   private synchronized void closeFiles() {
-    for (SlotPool family : families.values()) {
-      try (family) {
+    for (SlotPool slotPool : slotPools.values()) {
+      try (slotPool) {
         syncer.syncInherited();
-        for (Map.Entry<String, Long> file : family.syncAll().entrySet()) {
+        for (Map.Entry<String, Long> file : slotPool.syncAll().entrySet()) {
           index.putFile(file.getKey(), file.getValue());
         }
         if (!syncer.isFailed()) {
-          for (CheckedFile file : family.openFiles().values()) {
+          for (ChecksummedFile file : slotPool.openFiles().values()) {
             file.upkeep().finish();
           }
         }

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param firstGrain its number within the stripe unit
  * @param doubts the blocks that a power cut has left unverified; they are never sent to another server
  */
-public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Doubt> doubts) {
+public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<UnverifiedBlock> doubts) {
 
   /**
    * @param offset in the unit
    * @param sum the block's {@link BlockChecksum}
    */
-  public record Doubt(LayerKey layer, int offset, long sum) {}
+  public record UnverifiedBlock(LayerKey layer, int offset, long sum) {}
 
   /** No part has more grains (1 MiB). */
-  public static final int MOST_GRAINS = 16;
+  public static final int MAX_GRAINS = 16;
 
   /** Where a part begins. */
   public record Place(int grain, GrainHistory.Cursor cursor) {
@@ -33,9 +33,9 @@ public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Doubt>
   }
 
   public HistoryPart {
-    if (grains.isEmpty() || grains.size() > MOST_GRAINS) {
+    if (grains.isEmpty() || grains.size() > MAX_GRAINS) {
       throw new IllegalArgumentException(
-          "a part has 1 to " + MOST_GRAINS + " grains, not " + grains.size());
+          "a part has 1 to " + MAX_GRAINS + " grains, not " + grains.size());
     }
   }
 

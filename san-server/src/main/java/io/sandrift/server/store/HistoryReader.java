@@ -35,7 +35,7 @@ final class HistoryReader {
   private final int end;
   private final ReadSource source;
   private @Nullable HistoryPart part;
-  private final List<HistoryPart.Doubt> doubts = new ArrayList<>();
+  private final List<HistoryPart.UnverifiedBlock> doubts = new ArrayList<>();
 
   /**
    * @param end the grain before which the part ends at the latest
@@ -47,7 +47,7 @@ final class HistoryReader {
     this.records = records;
     this.unit = unit;
     this.from = from;
-    this.end = Math.min(end, from.grain() + HistoryPart.MOST_GRAINS);
+    this.end = Math.min(end, from.grain() + HistoryPart.MAX_GRAINS);
   }
 
   /** Null if it can't be read; else the caller releases it. */
@@ -182,8 +182,8 @@ final class HistoryReader {
     for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
       ByteBuffer block = out.nioBuffer(start + at, BlockMasks.BYTES);
       boolean isFlawed = sums != null && BlockChecksum.isFlawed(sums[at / BlockMasks.BYTES]);
-      if (sums != null && BlockChecksum.isDoubted(sums[at / BlockMasks.BYTES])) {
-        doubts.add(new HistoryPart.Doubt(key, run.offset() + at, sums[at / BlockMasks.BYTES]));
+      if (sums != null && BlockChecksum.isUnverified(sums[at / BlockMasks.BYTES])) {
+        doubts.add(new HistoryPart.UnverifiedBlock(key, run.offset() + at, sums[at / BlockMasks.BYTES]));
       }
       if (sums != null && BlockChecksum.isDamaged(sums[at / BlockMasks.BYTES])) {
         damage.put(BlockMasks.at(run.offset() + at), sums[at / BlockMasks.BYTES]);

@@ -85,7 +85,7 @@ final class HistoryRestorer {
   }
 
   IoStatus restore(Supplier<IoStatus> flush) {
-    IoStatus status = io.alone(unit, "restored", this::begin);
+    IoStatus status = io.exclusive(unit, "restored", this::begin);
     if (status == IoStatus.OK && differences.stream().anyMatch(layer -> layer.wrong != 0)) {
       status = after(rewritesHiddenBlocks() ? flush.get() : IoStatus.OK, this::rewrite);
     }
@@ -94,7 +94,7 @@ final class HistoryRestorer {
           after(flush.get(), (edit, layer) -> edit.drop(layer.key, layer.grain, layer.surplus));
     }
     if (status == IoStatus.OK && !part.doubts().isEmpty()) {
-      status = io.alone(unit, "restored", this::doubt);
+      status = io.exclusive(unit, "restored", this::markUnverified);
     }
     if (isPinned && (status != IoStatus.OK || !part.isUnfinished())) {
       records.merges().unpin(unit);
@@ -103,15 +103,15 @@ final class HistoryRestorer {
   }
 
   /** A block that is unverified at the source is unverified here. */
-  private void doubt() throws IOException, RocksDBException {
+  private void markUnverified() throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
-    for (HistoryPart.Doubt doubt : part.doubts()) {
+    for (HistoryPart.UnverifiedBlock markUnverified : part.doubts()) {
       Patch patch =
           layers
-              .patches(BlockMasks.grainOf(doubt.offset()))
-              .getOrDefault(doubt.layer(), Patch.NONE);
-      if ((patch.held() & BlockMasks.at(doubt.offset())) != 0) {
-        records.slots().doubt(records.mainExtent(unit), patch.slot(), doubt.offset(), doubt.sum());
+              .patches(BlockMasks.grainOf(markUnverified.offset()))
+              .getOrDefault(markUnverified.layer(), Patch.NONE);
+      if ((patch.held() & BlockMasks.at(markUnverified.offset())) != 0) {
+        records.slots().markUnverified(records.mainExtent(unit), patch.slot(), markUnverified.offset(), markUnverified.sum());
       }
     }
   }
@@ -226,11 +226,11 @@ final class HistoryRestorer {
             damaged == null || !BlockChecksum.isDamaged(damaged[at / BlockMasks.BYTES]);
         ByteBuffer block = found.nioBuffer(at, BlockMasks.BYTES);
         int offset = run.offset() + at;
-        boolean endsDoubt =
+        boolean verifiesBlock =
             damaged != null
-                && BlockChecksum.isDoubted(damaged[at / BlockMasks.BYTES])
+                && BlockChecksum.isUnverified(damaged[at / BlockMasks.BYTES])
                 && (content.damaged() & BlockMasks.at(offset)) == 0;
-        if (!isGood || endsDoubt || !isWanted(block, offset, content)) {
+        if (!isGood || verifiesBlock || !isWanted(block, offset, content)) {
           unequal |= BlockMasks.at(offset);
         } else if (!isCacheTrusted && (content.damaged() & BlockMasks.at(offset)) != 0) {
           // The only good copy may be in the page cache alone.
@@ -301,7 +301,7 @@ final class HistoryRestorer {
   private IoStatus after(IoStatus flushed, Step step) {
     return flushed != IoStatus.OK
         ? flushed
-        : io.alone(unit, "restored", () -> apply(records.layers(unit), step));
+        : io.exclusive(unit, "restored", () -> apply(records.layers(unit), step));
   }
 
   private void apply(UnitLayers layers, Step step) throws IOException, RocksDBException {

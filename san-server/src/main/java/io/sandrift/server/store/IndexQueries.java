@@ -5,7 +5,7 @@ import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.LiveViews;
-import io.sandrift.server.store.layer.NumberFilter;
+import io.sandrift.server.store.layer.LayerNumberFilter;
 import io.sandrift.server.store.layer.UnitDiff;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.server.store.layer.UnitSpace;
@@ -47,7 +47,7 @@ final class IndexQueries {
         end,
         since == null
             ? units
-            : records.layered().withAny(NumberFilter.between(since, to)).and(units),
+            : records.layered().withAny(LayerNumberFilter.between(since, to)).and(units),
         plain -> {
           if (since == null) {
             ranges.add(plain * unitBytes, unitBytes, false);
@@ -86,17 +86,17 @@ final class IndexQueries {
     Map<Long, View> ordered = new TreeMap<>(views);
     UnitSpace space = new UnitSpace(new LiveViews(ordered.values()));
     // Of a large volume's plain units, a sample stands for the rest.
-    long plainUnitsPerLook = 1 + records.slots().space().slotBytes() / EXACT_BYTES;
+    long plainUnitsPerSample = 1 + records.slots().space().slotBytes() / EXACT_BYTES;
     SplittableRandom gaps = new SplittableRandom(0);
-    long[] untilLook = {0};
+    long[] untilSample = {0};
     long[] lastBytes = {0};
     walk(
         0,
         Long.MAX_VALUE,
         units,
         plain -> {
-          if (untilLook[0]-- == 0) {
-            untilLook[0] = gaps.nextLong(2 * plainUnitsPerLook - 1);
+          if (untilSample[0]-- == 0) {
+            untilSample[0] = gaps.nextLong(2 * plainUnitsPerSample - 1);
             lastBytes[0] = (long) mainBlocks(plain).cardinality() * BlockMasks.BYTES;
           }
           space.addPlain(lastBytes[0]);

@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
 final class InlineIo {
   private static final Logger LOG = LoggerFactory.getLogger(InlineIo.class);
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final boolean isIsolated;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger leftBehind = new AtomicInteger();
   private volatile boolean isClosed;
 
@@ -93,13 +93,13 @@ final class InlineIo {
   }
 
   /** Lets no more work begin, and waits for the work in flight. Returns false if some hasn't ended. */
-  boolean close(long limitSeconds) {
+  boolean close(long timeoutSeconds) {
     isClosed = true;
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds);
-    while (underWay.get() > 0 && end - System.nanoTime() > 0) {
-      LockSupport.parkNanos(LOOK_NANOS);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+    while (inFlight.get() > 0 && end - System.nanoTime() > 0) {
+      LockSupport.parkNanos(POLL_NANOS);
     }
-    return underWay.get() == 0;
+    return inFlight.get() == 0;
   }
 
   private final class Call implements LoopDiskCalls.Call {
@@ -115,11 +115,11 @@ final class InlineIo {
 
     @Override
     public void run() {
-      underWay.incrementAndGet();
+      inFlight.incrementAndGet();
       if (!isClosed && leftBehind.get() <= 0) {
         status = work.get();
       }
-      underWay.decrementAndGet();
+      inFlight.decrementAndGet();
     }
 
     @Override

@@ -147,7 +147,7 @@ final class LayeredIo {
     }
     int start = at - at % BlockMasks.BYTES;
     ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
-    records.condemnIfSealed(mainExtent, map, start);
+    records.markDamagedIfSealed(mainExtent, map, start);
     long[] damaged = slots.salvage(mainExtent, map.slotAt(start), start, block);
     if (damaged != null) {
       // The sectors that aren't written stay lost in the new layer.

@@ -57,7 +57,7 @@ final class LineageLog {
   private long wantedFlush;
 
   private long completedFlush;
-  private int zerosUnderWay;
+  private int zerosInFlight;
 
   LineageLog(LineageStore lineage, StoreLog log, Syncer syncer) {
     this.lineage = lineage;
@@ -203,7 +203,7 @@ final class LineageLog {
 
   /** Has flushes cover a ZERO before it completes: a second ZERO may find the stripe unit already freed, and then flush. */
   synchronized void beginZero(BlockRequest zero) {
-    zerosUnderWay++;
+    zerosInFlight++;
     outdate(zero.unit(), zero.offset(), zero.length());
     zero.onEnd(
         (same, status) -> {
@@ -213,7 +213,7 @@ final class LineageLog {
   }
 
   private synchronized void endZero() {
-    zerosUnderWay--;
+    zerosInFlight--;
   }
 
   /** Gives the next flush work. */
@@ -254,7 +254,7 @@ final class LineageLog {
     boolean hasWork;
     List<LoggedWrite> toRevoke;
     synchronized (this) {
-      if (isChanged || zerosUnderWay > 0) {
+      if (isChanged || zerosInFlight > 0) {
         isChanged = false;
         wantedFlush++;
       }

@@ -8,7 +8,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.BlockMasks;
@@ -53,7 +53,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private static final Logger LOG = LoggerFactory.getLogger(LineageStore.class);
 
-  private static final long FLUSH_LIMIT_SECONDS = 120;
+  private static final long FLUSH_TIMEOUT_SECONDS = 120;
 
   private final ExtentStore store;
   private final VolumeId id;
@@ -66,7 +66,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   private volatile @Nullable WriteListener writeListener;
 
   /** Made on first use. Guarded by this. */
-  private @Nullable LayerCollector collector;
+  private @Nullable LayerGarbageCollector collector;
 
   LineageStore(ExtentStore store, VolumeSummary summary, long syncedGeneration) {
     this.store = store;
@@ -74,7 +74,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     this.records = new UnitRecords(store, summary, syncedGeneration);
     this.io = new UnitIo(id, records, store.layers(), store.failures());
     this.reads = new StoreReads(store, id, io, heat);
-    this.atomic = new AtomicRequests(io, store.gate());
+    this.atomic = new AtomicRequests(io, store.dispatcher());
     this.log = new LineageLog(this, store.log(), store.syncer());
   }
 
@@ -156,13 +156,13 @@ public final class LineageStore implements Stage, ExtentUsage {
   public void submit(BlockRequest request) {
     if (request.operation() == BlockRequest.Operation.WRITE) {
       int facts =
-          WriteWay.ofLength(request.length()) | (request.wantsDurability() ? WriteWay.DURABLE : 0);
-      WriteWay way = WriteWay.choose(facts);
-      if (way.isLogged() && !logAndWrite(request)) {
-        way = WriteWay.choose(facts | WriteWay.NO_LOG);
+          WritePath.ofLength(request.length()) | (request.wantsDurability() ? WritePath.DURABLE : 0);
+      WritePath path = WritePath.choose(facts);
+      if (path.isLogged() && !logAndWrite(request)) {
+        path = WritePath.choose(facts | WritePath.NO_LOG);
       }
-      store.writes(way).increment();
-      if (way.isLogged()) {
+      store.writes(path).increment();
+      if (path.isLogged()) {
         return;
       }
     }
@@ -171,7 +171,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** For a replica, which has chosen the path of its write itself. */
   public void submitUnlogged(BlockRequest request) {
-    store.times().follow(id, request);
+    store.times().time(id, request);
     switch (request.operation()) {
       case READ -> reads.read(request);
       case WRITE -> write(request, null);
@@ -254,7 +254,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   /** Has a unit's map read from the index, unless memory has it. Doesn't block. */
   void prefetchMap(long unit) {
     if (records.knownMainExtent(unit) == UnitMap.UNKNOWN) {
-      later(store.ioThreads(), () -> io.shared(unit, () -> records.mainExtent(unit)), status -> {});
+      runAsync(store.ioThreads(), () -> io.shared(unit, () -> records.mainExtent(unit)), status -> {});
     }
   }
 
@@ -264,7 +264,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   void writeLogged(BlockRequest request, LoggedWrite logged) {
     store.waits().write.until(request);
-    store.times().follow(id, request, logged.waitedNanos());
+    store.times().time(id, request, logged.waitedNanos());
     write(request, logged);
   }
 
@@ -274,7 +274,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     if (store.writeback().isBehind()) {
       store.waits().slowWrite.until(request);
       store.writeback().hold(request.length(), () -> writePooled(request, logged));
-    } else if (!store.gate().isInline()) {
+    } else if (!store.dispatcher().isInline()) {
       store.waits().slowWrite.until(request);
       writePooled(request, logged);
     } else if (logged != null) {
@@ -292,8 +292,8 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private @Nullable IoStatus writeAtOnce(BlockRequest request, @Nullable LoggedWrite logged) {
     IoStatus status =
-        store.gate().isInline() // the writes that were queued before it may have been slow
-            ? io.writeAtOnce(store.gate(), request, data(request), logged)
+        store.dispatcher().isInline() // the writes that were queued before it may have been slow
+            ? io.writeAtOnce(store.dispatcher(), request, data(request), logged)
             : null;
     return status == null || isWorthWaiting(status) ? null : status;
   }
@@ -310,7 +310,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   private void writePooled(BlockRequest request, @Nullable LoggedWrite logged) {
-    later(
+    runAsync(
         store.ioThreads(),
         () -> withFreedSpace(() -> writeWatched(request, logged)),
         status -> wrote(request, logged, status));
@@ -320,7 +320,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   private IoStatus writeWatched(BlockRequest request, @Nullable LoggedWrite logged) {
     store.waits().write.begin();
     try {
-      return io.prepareAndWrite(store.gate(), request, data(request), logged);
+      return io.prepareAndWrite(store.dispatcher(), request, data(request), logged);
     } finally {
       store.waits().write.end();
     }
@@ -383,7 +383,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     log.outdateAll();
     log.flush(status -> flushed.complete(unlessRetired(status)));
     return flushed
-        .completeOnTimeout(IoStatus.UNAVAILABLE, FLUSH_LIMIT_SECONDS, TimeUnit.SECONDS)
+        .completeOnTimeout(IoStatus.UNAVAILABLE, FLUSH_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .join();
   }
 
@@ -434,12 +434,12 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   private IoStatus eraseLayers(long unit) {
-    return io.alone(unit, "freed", () -> records.erase(unit));
+    return io.exclusive(unit, "freed", () -> records.erase(unit));
   }
 
   /** The same without blocking. */
   public void eraseLater(long unit, IoCompletion completion) {
-    later(
+    runAsync(
         store.layers().copyThreads(),
         () -> eraseLayers(unit),
         status -> written(unit, 0, records.unitBytes(), status, completion));
@@ -459,7 +459,7 @@ public final class LineageStore implements Stage, ExtentUsage {
       ReadSource source,
       Consumer<@Nullable HistoryPart> then) {
     @Nullable HistoryPart[] part = new HistoryPart[1];
-    later(
+    runAsync(
         store.layers().copyThreads(),
         () -> {
           part[0] = new HistoryReader(records, unit, from, end, source).read(io);
@@ -467,13 +467,13 @@ public final class LineageStore implements Stage, ExtentUsage {
         },
         store
             .times()
-            .followCopy(
+            .timeCopy(
                 () -> part[0] == null ? 0 : part[0].lengthBytes(), status -> then.accept(part[0])));
   }
 
   /** Has the disk fetch the beginning of a unit that is soon to be copied. Doesn't block. */
   public void prefetch(long unit) {
-    later(
+    runAsync(
         store.layers().copyThreads(),
         () -> io.shared(unit, () -> records.prefetch(unit, 0)),
         status -> {});
@@ -500,7 +500,7 @@ public final class LineageStore implements Stage, ExtentUsage {
       List<Long> numbers,
       LongFunction<@Nullable View> views,
       boolean readsData,
-      SumKind sums,
+      ChecksumKind sums,
       Consumer<@Nullable List<Long>> then) {
     digest(
         unit, () -> new UnitDigests(records, unit).ofViews(numbers, views, readsData, sums), then);
@@ -512,7 +512,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private void digest(long unit, Digesting work, Consumer<@Nullable List<Long>> then) {
     AtomicReference<@Nullable List<Long>> words = new AtomicReference<>();
-    later(
+    runAsync(
         store.layers().copyThreads(),
         () -> io.shared(unit, () -> words.set(work.run())),
         status -> then.accept(words.get()));
@@ -544,8 +544,8 @@ public final class LineageStore implements Stage, ExtentUsage {
     }
     int offset = grain * BlockMasks.GRAIN_BYTES;
     int length = part.grains().size() * BlockMasks.GRAIN_BYTES;
-    IoCompletion timed = store.times().followCopy(part::lengthBytes, completion);
-    later(
+    IoCompletion timed = store.times().timeCopy(part::lengthBytes, completion);
+    runAsync(
         store.layers().copyThreads(),
         () -> restore(unit, restoring, isInSync),
         status -> written(unit, offset, length, status, timed));
@@ -573,7 +573,7 @@ public final class LineageStore implements Stage, ExtentUsage {
       int length,
       Consumer<@Nullable ReadableSectors> then) {
     ReadableSectors found = ReadableSectors.lost(length);
-    later(
+    runAsync(
         store.ioThreads(),
         () ->
             io.shared(unit, () -> new UnitDamage(records, unit).salvage(view.get(), offset, found)),
@@ -592,10 +592,10 @@ public final class LineageStore implements Stage, ExtentUsage {
       int offset,
       ReadableSectors good,
       IoCompletion completion) {
-    later(
+    runAsync(
         store.ioThreads(),
         () ->
-            io.alone(
+            io.exclusive(
                 unit,
                 "repaired",
                 () -> new UnitDamage(records, unit).repair(view.get(), offset, good)),
@@ -634,27 +634,27 @@ public final class LineageStore implements Stage, ExtentUsage {
    *
    * @param live all views of the lineage; if there are none, nothing is done
    * @param number the lineage's, as of those views; units with newer layers are skipped
-   * @param goOn asked before each unit, with no unit locked, so it may sleep
+   * @param shouldContinue asked before each unit, with no unit locked, so it may sleep
    * @return whether nothing is left to do
    */
-  public boolean collect(Collection<View> live, long number, BooleanSupplier goOn) {
+  public boolean collect(Collection<View> live, long number, BooleanSupplier shouldContinue) {
     return live.isEmpty()
-        || records.scan(() -> collector().collect(new LiveViews(live), number, goOn));
+        || records.scan(() -> collector().collect(new LiveViews(live), number, shouldContinue));
   }
 
-  /** See {@link LayerCollector#isFreeOf}. */
+  /** See {@link LayerGarbageCollector#isFreeOf}. */
   public boolean isFreeOf(Set<Long> branches, boolean isFinal) {
     return records.scan(() -> collector().isFreeOf(branches, isFinal));
   }
 
-  /** See {@link LayerCollector#mayHaveLayerOf}. */
+  /** See {@link LayerGarbageCollector#mayHaveLayerOf}. */
   public boolean mayHaveLayerOf(LongPredicate branches) {
     return records.scan(() -> collector().mayHaveLayerOf(branches));
   }
 
-  private synchronized LayerCollector collector() {
+  private synchronized LayerGarbageCollector collector() {
     if (collector == null) {
-      collector = new LayerCollector(records, io, this::flushAndWait, new Pace(store.meter()));
+      collector = new LayerGarbageCollector(records, io, this::flushAndWait, new BackgroundThrottle(store.meter()));
     }
     return collector;
   }
@@ -718,10 +718,10 @@ public final class LineageStore implements Stage, ExtentUsage {
   // ---- On other threads.
 
   private void pooled(BlockRequest request, Supplier<IoStatus> work) {
-    later(store.ioThreads(), work, status -> end(request, status));
+    runAsync(store.ioThreads(), work, status -> end(request, status));
   }
 
-  private void later(Executor threads, Supplier<IoStatus> work, IoCompletion completion) {
+  private void runAsync(Executor threads, Supplier<IoStatus> work, IoCompletion completion) {
     try {
       threads.execute(() -> completion.done(Objects.requireNonNull(InlineIo.guarded(id, work))));
     } catch (RejectedExecutionException e) {

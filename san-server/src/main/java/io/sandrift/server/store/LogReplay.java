@@ -36,7 +36,7 @@ enum LogReplay {
   void run(ExtentStore store, LogReader reader, BadSectors badSectors) throws IOException {
     Set<LineageStore> written = new HashSet<>();
     store.space().setUnlimited(true); // these writes were acknowledged
-    store.checkedFiles().writeSingly(this == CAREFUL ? badSectors : null);
+    store.fileOpener().writeSingly(this == CAREFUL ? badSectors : null);
     reader.replay(
         (record, data) -> {
           LineageStore lineage = store.find(record.lineage()).orElse(null);
@@ -64,7 +64,7 @@ enum LogReplay {
         }
       }
     }
-    store.checkedFiles().writeSingly(null);
+    store.fileOpener().writeSingly(null);
     store.space().setUnlimited(false);
     require(StoreLog.syncAll(written).join());
     reader.noteReplayed();
@@ -81,7 +81,7 @@ enum LogReplay {
 
   private static void require(IoStatus status) throws IOException {
     if (status == IoStatus.NO_SPACE) {
-      throw new DiskSpace.Lacking(
+      throw new DiskSpace.OutOfSpaceException(
           "there is no space left to replay the write log. Nothing is lost; free 100 MiB on its disk, and start again");
     }
     if (status != IoStatus.OK) {

@@ -93,7 +93,7 @@ public final class LoggedWrite extends LogEntry {
   @Override
   protected void prefetch() {
     lineage.prefetchMap(record().unit());
-    lineage.records().prefetchSums(record().unit(), record().view(), record().offset());
+    lineage.records().prefetchChecksums(record().unit(), record().view(), record().offset());
   }
 
   @Override

@@ -32,7 +32,7 @@ final class MissedReads {
     void refuse();
   }
 
-  private final TurnBatches<Read> batches;
+  private final EventLoopBatches<Read> batches;
   private final Executor threads;
   private final Executor atOnce;
   private final LongSupplier nanoTime;
@@ -44,7 +44,7 @@ final class MissedReads {
    *     read twice.
    */
   MissedReads(InlineIo inline, Executor threads, Executor atOnce, LongSupplier nanoTime) {
-    this.batches = new TurnBatches<>(inline, batch -> {}, this::handOver);
+    this.batches = new EventLoopBatches<>(inline, batch -> {}, this::handOver);
     this.threads = threads;
     this.atOnce = atOnce;
     this.nanoTime = nanoTime;

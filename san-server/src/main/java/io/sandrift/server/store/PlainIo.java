@@ -45,7 +45,7 @@ final class PlainIo {
     try {
       // The data first: should they not fit on the disk, then no entry for the slot has been made.
       slots.write(mainExtent, Patch.MAIN, offset, source, now);
-      records.enterMainExtent(unit, mainExtent);
+      records.addMainExtent(unit, mainExtent);
     } catch (IOException | RocksDBException e) {
       slots.freeMainExtent(mainExtent);
       throw e;

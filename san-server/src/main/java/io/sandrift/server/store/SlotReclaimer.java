@@ -31,7 +31,7 @@ final class SlotReclaimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SlotReclaimer.class);
 
   /** Maximum zeros written for one sync, to keep the sync short. Holes don't count. */
-  private static final int MOST_ZEROS_BYTES = 8 << 20;
+  private static final int MAX_ZEROS_BYTES = 8 << 20;
 
   /** The delay after a failed attempt. */
   private static final long RETRY_MILLIS = 1000;
@@ -44,15 +44,15 @@ final class SlotReclaimer implements AutoCloseable {
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Syncer syncer;
-  private final Pace pace;
-  private final List<SlotPool> families = new CopyOnWriteArrayList<>();
+  private final BackgroundThrottle throttle;
+  private final List<SlotPool> pools = new CopyOnWriteArrayList<>();
   private final Semaphore work = new Semaphore(0);
   private final Thread thread = new Thread(this::run, "store-reclaim");
   private volatile boolean isClosed;
 
   @SuppressWarnings("ThreadPriorityCheck") // a hint to the scheduler; nothing depends on it
-  SlotReclaimer(Syncer syncer, Pace pace) {
-    this.pace = pace;
+  SlotReclaimer(Syncer syncer, BackgroundThrottle throttle) {
+    this.throttle = throttle;
     this.syncer = syncer;
     thread.setDaemon(true);
     thread.setPriority(Thread.MIN_PRIORITY);
@@ -64,7 +64,7 @@ final class SlotReclaimer implements AutoCloseable {
 
   /** Starts reclaiming a pool's freed slots. */
   void add(SlotPool slots) {
-    families.add(slots);
+    pools.add(slots);
     wake();
   }
 
@@ -80,7 +80,7 @@ final class SlotReclaimer implements AutoCloseable {
       while (!isClosed) {
         work.acquire();
         work.drainPermits();
-        for (SlotPool slots : families) {
+        for (SlotPool slots : pools) {
           reclaim(slots);
         }
       }
@@ -133,16 +133,16 @@ final class SlotReclaimer implements AutoCloseable {
   /** Clears as many slots as one sync may serve; on a busy disk in small steps, with pauses. */
   private void clear(SlotPool slots, BitSet freed, BitSet cleared) throws IOException {
     int slotBytes = slots.slotBytes();
-    int most = Math.max(1, MOST_ZEROS_BYTES / slotBytes);
+    int most = Math.max(1, MAX_ZEROS_BYTES / slotBytes);
     int overwritten = 0;
     for (int slot = freed.nextSetBit(0); slot >= 0 && !isClosed; slot = freed.nextSetBit(slot)) {
       long began = System.nanoTime();
       int perHole =
-          Math.max(1, (pace.isDiskBusy(began) ? BUSY_HOLE_BYTES : HOLE_BYTES) / slotBytes);
+          Math.max(1, (throttle.isDiskBusy(began) ? BUSY_HOLE_BYTES : HOLE_BYTES) / slotBytes);
       int end = Math.min(slot + perHole, freed.nextClearBit(slot));
       long length = (long) (end - slot) * slotBytes;
       if (slots.isPunched(slot, length) || slots.punch(slot, 0, length)) {
-        pace.worked(began);
+        throttle.pauseAfterStep(began);
       } else if (overwritten < most) {
         end = slot + 1;
         overwrite(slots, slot);
@@ -159,7 +159,7 @@ final class SlotReclaimer implements AutoCloseable {
     for (int at = 0; at < slots.slotBytes(); at += ZEROS_BYTES) {
       long began = System.nanoTime();
       slots.overwrite(slot, at, Math.min(ZEROS_BYTES, slots.slotBytes() - at));
-      pace.worked(began);
+      throttle.pauseAfterStep(began);
     }
   }
 

@@ -36,7 +36,7 @@ final class SpaceCounter {
   private static final int FORMAT = 1;
   private static final int HEADER_BYTES = 3 * Integer.BYTES;
   private static final int VOLUME_BYTES = 4 * Long.BYTES;
-  private static final int MOST_FILE_BYTES = 64 << 20;
+  private static final int MAX_FILE_BYTES = 64 << 20;
 
   /** What a start can rely on. */
   private enum Trusted {
@@ -66,7 +66,7 @@ final class SpaceCounter {
   private final Supplier<List<LineageStore>> volumes;
   private final Thread thread = new Thread(this::count, "store-count");
   private volatile Trusted state = Trusted.NOTHING;
-  private volatile boolean areSumsRight;
+  private volatile boolean areTotalsExact;
   private volatile boolean isClosed;
 
   SpaceCounter(
@@ -100,9 +100,9 @@ final class SpaceCounter {
     state = isOutdated || found == Trusted.NOTHING ? Trusted.NOTHING : Trusted.BITS;
     if (found == Trusted.BITS_AND_SUMS && !isOutdated) {
       for (LineageStore volume : volumes.get()) {
-        space(volume).know(saved.getOrDefault(volume.id(), new Saved(0, 0)).writtenBytes());
+        space(volume).setExact(saved.getOrDefault(volume.id(), new Saved(0, 0)).writtenBytes());
       }
-      areSumsRight = true;
+      areTotalsExact = true;
     } else {
       owned.forEach(SlotPool::setUncounted);
       store.space().setEstimated(true);
@@ -112,16 +112,16 @@ final class SpaceCounter {
 
   /** Counts what has to be counted. */
   void start() {
-    if (!areSumsRight && slotBytes() <= SMALL_BYTES) {
+    if (!areTotalsExact && slotBytes() <= SMALL_BYTES) {
       count();
-    } else if (!areSumsRight) {
+    } else if (!areTotalsExact) {
       thread.start();
     }
   }
 
   /** The part of the slots that earlier versions count as used. */
   private double formerFill() {
-    long trimmed = store.families().stream().mapToLong(SlotPool::formerlyTrimmedBytes).sum();
+    long trimmed = store.slotPools().stream().mapToLong(SlotPool::formerlyTrimmedBytes).sum();
     return Math.max(0, 1 - (double) trimmed / Math.max(1, slotBytes()));
   }
 
@@ -132,7 +132,7 @@ final class SpaceCounter {
   private void count() {
     try {
       if (state == Trusted.NOTHING) {
-        for (SlotPool pool : store.families()) {
+        for (SlotPool pool : store.slotPools()) {
           for (int file = 0; file < pool.fileLimit() && !isClosed; file++) {
             pool.measure(file);
           }
@@ -145,7 +145,7 @@ final class SpaceCounter {
           count(volume);
         }
       }
-      areSumsRight = !isClosed;
+      areTotalsExact = !isClosed;
     } catch (IOException | UncheckedIOException | RocksDBException | IllegalArgumentException e) {
       LOG.warn(
           "the space in {} is only estimated until a restart; check the disk", path.getParent(), e);
@@ -191,9 +191,9 @@ final class SpaceCounter {
   void close() {
     isClosed = true;
     Threads.join(thread);
-    Trusted end = state == Trusted.BITS && areSumsRight ? Trusted.BITS_AND_SUMS : state;
+    Trusted end = state == Trusted.BITS && areTotalsExact ? Trusted.BITS_AND_SUMS : state;
     try {
-      for (SlotPool pool : store.families()) {
+      for (SlotPool pool : store.slotPools()) {
         pool.syncWrittenBlocks();
       }
     } catch (IOException e) {
@@ -204,7 +204,7 @@ final class SpaceCounter {
   }
 
   private Trusted trusted(Trusted ifBitsAreRight) {
-    return store.families().stream().anyMatch(SlotPool::hasLostWrittenBlocks)
+    return store.slotPools().stream().anyMatch(SlotPool::hasLostWrittenBlocks)
         ? Trusted.NOTHING
         : ifBitsAreRight;
   }
@@ -233,7 +233,7 @@ final class SpaceCounter {
   private Trusted load(Map<VolumeId, Saved> saved) {
     ByteBuffer bytes;
     try (ExtentFile file = layer.open(path)) {
-      bytes = ByteBuffer.allocate((int) Math.min(MOST_FILE_BYTES, file.size()) + HEADER_BYTES);
+      bytes = ByteBuffer.allocate((int) Math.min(MAX_FILE_BYTES, file.size()) + HEADER_BYTES);
       file.read(bytes, 0);
     } catch (IOException e) {
       LOG.debug("{} can't be read", path, e);

@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.DamagedBlocks;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.layer.UnitLayers;
@@ -41,7 +41,7 @@ public final class StoreDamage {
 
   /** How many blocks were found damaged since the start. */
   public long foundBlocks() {
-    return sum(CheckedFile::foundBlocks);
+    return sum(ChecksummedFile::foundBlocks);
   }
 
   /** How many are damaged now, with those that no volume shows. */
@@ -56,12 +56,12 @@ public final class StoreDamage {
 
   /** The units of a lineage that have damaged slots. Blocks, and may read all its records. */
   public SortedSet<Long> units(VolumeId lineage) throws StoreException {
-    return units(lineage, CheckedFile::damage, SlotPool::isDamaged);
+    return units(lineage, ChecksummedFile::damage, SlotPool::isDamaged);
   }
 
   /** How many blocks a power cut has left unverified. */
-  public long doubtedBlocks() {
-    return sum(file -> file.doubts().count());
+  public long unverifiedBlocks() {
+    return sum(file -> file.unverified().count());
   }
 
   /** Whether the scrubber has yet to read regions that a power cut has left unverified. */
@@ -70,12 +70,12 @@ public final class StoreDamage {
   }
 
   /** As {@link #units}, for unverified blocks. */
-  public SortedSet<Long> doubtedUnits(VolumeId lineage) throws StoreException {
-    return units(lineage, CheckedFile::doubts, SlotPool::isDoubted);
+  public SortedSet<Long> unverifiedUnits(VolumeId lineage) throws StoreException {
+    return units(lineage, ChecksummedFile::unverified, SlotPool::isUnverified);
   }
 
-  /** See {@link UnitDamage#doubts}. Blocks; empty if the unit can't be read. */
-  public Optional<List<DamagedRange>> doubts(VolumeId lineage, long unit, Map<Long, View> views) {
+  /** See {@link UnitDamage#unverifiedRanges}. Blocks; empty if the unit can't be read. */
+  public Optional<List<DamagedRange>> unverifiedRanges(VolumeId lineage, long unit, Map<Long, View> views) {
     List<DamagedRange> ranges = new ArrayList<>();
     return store
         .find(lineage)
@@ -83,24 +83,24 @@ public final class StoreDamage {
             its ->
                 its.shared(
                         unit,
-                        () -> ranges.addAll(new UnitDamage(its.records(), unit).doubts(views)))
+                        () -> ranges.addAll(new UnitDamage(its.records(), unit).unverifiedRanges(views)))
                     == IoStatus.OK)
         .map(its -> ranges);
   }
 
   /** Accepts the unverified blocks of a stripe unit as good. Blocks. */
-  public void believe(VolumeId lineage, long unit) {
+  public void acceptUnverified(VolumeId lineage, long unit) {
     store
         .find(lineage)
-        .ifPresent(its -> its.shared(unit, () -> new UnitDamage(its.records(), unit).believeAll()));
+        .ifPresent(its -> its.shared(unit, () -> new UnitDamage(its.records(), unit).acceptAllUnverified()));
   }
 
   private interface SlotTest {
-    boolean test(SlotPool family, long slot, int offset, int length);
+    boolean test(SlotPool pool, long slot, int offset, int length);
   }
 
   private SortedSet<Long> units(
-      VolumeId lineage, Function<CheckedFile, DamagedBlocks> blocks, SlotTest isAffected)
+      VolumeId lineage, Function<ChecksummedFile, DamagedBlocks> blocks, SlotTest isAffected)
       throws StoreException {
     SortedSet<Long> units = new TreeSet<>();
     LineageStore volume = store.find(lineage).orElse(null);
@@ -151,13 +151,13 @@ public final class StoreDamage {
     return volume == null ? List.of() : volume.damage(unit, views);
   }
 
-  private static boolean hasAny(SlotPool slots, Function<CheckedFile, DamagedBlocks> blocks) {
+  private static boolean hasAny(SlotPool slots, Function<ChecksummedFile, DamagedBlocks> blocks) {
     return slots.openFiles().values().stream().anyMatch(file -> blocks.apply(file).count() > 0);
   }
 
-  private long sum(ToLongFunction<CheckedFile> number) {
-    return store.families().stream()
-        .flatMap(family -> family.openFiles().values().stream())
+  private long sum(ToLongFunction<ChecksummedFile> number) {
+    return store.slotPools().stream()
+        .flatMap(pool -> pool.openFiles().values().stream())
         .mapToLong(number)
         .sum();
   }

@@ -36,10 +36,10 @@ public final class StoreLog {
 
   private static final Duration CHECKPOINT_PAUSE = Duration.ofSeconds(5);
   private static final Duration OPEN_AGAIN = Duration.ofSeconds(10);
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   /** A disk gets a log only if its free space is at least this many times the log's size. */
-  private static final int ROOM_IN_LOGS = 8;
+  private static final int MIN_FREE_SPACE_FACTOR = 8;
 
   /** The resync marks of logged writes. Until they are saved, the records stand for them. */
   public interface Marks {
@@ -56,7 +56,7 @@ public final class StoreLog {
   private final Path path;
   private final StoreOptions options;
   private final Worker thread = new Worker("store-checkpoint");
-  private final OnDemandTask timely = thread.whileNeeded(CHECKPOINT_PAUSE, this::tend);
+  private final OnDemandTask periodic = thread.whileNeeded(CHECKPOINT_PAUSE, this::maintain);
   private final AtomicBoolean isOpening = new AtomicBoolean();
   private final AtomicBoolean isHurried = new AtomicBoolean();
   private final CheckpointStalls stalls = new CheckpointStalls(System.nanoTime());
@@ -126,8 +126,8 @@ public final class StoreLog {
   }
 
   /** See {@link CheckpointStalls}. */
-  public boolean isShortOfAccesses() {
-    return stalls.isShortOfAccesses(System.nanoTime());
+  public boolean isIopsLimited() {
+    return stalls.isIopsLimited(System.nanoTime());
   }
 
   /** Returns whether the log is open. If not, has it opened for later writes. */
@@ -140,7 +140,7 @@ public final class StoreLog {
 
   private void open() {
     try {
-      if (hasRoom() && store.isHealthy() && saveMarks()) {
+      if (hasFreeSpace() && store.isHealthy() && saveMarks()) {
         if (isFormatRaised) {
           setFormat(false); // the last run's records are about to be overwritten
         }
@@ -154,10 +154,10 @@ public final class StoreLog {
     thread.after(OPEN_AGAIN, () -> isOpening.set(false));
   }
 
-  private boolean hasRoom() throws IOException {
+  private boolean hasFreeSpace() throws IOException {
     return layer.length(path) > options.logBytes()
         || layer.usableBytes(directory) - options.reserveBytes()
-            >= (long) ROOM_IN_LOGS * options.logBytes();
+            >= (long) MIN_FREE_SPACE_FACTOR * options.logBytes();
   }
 
   /** Null on a file system where an overwrite takes space: a revocation must never lack it. */
@@ -234,7 +234,7 @@ public final class StoreLog {
   /** A slot was given back, so the store may be empty. */
   void noteFreed() {
     if (log != null) {
-      timely.wake();
+      periodic.wake();
     }
   }
 
@@ -246,7 +246,7 @@ public final class StoreLog {
   }
 
   /** Returns whether there is more to do later. */
-  synchronized boolean tend() {
+  synchronized boolean maintain() {
     boolean hasRecords = checkpoint();
     WriteLog<LoggedWrite> open = log;
     if (open != null && store.isHealthy() && (hasDeletedData || store.isEmpty())) {
@@ -255,7 +255,7 @@ public final class StoreLog {
       }
       log = null;
       try {
-        open.close(CLOSE_LIMIT);
+        open.close(CLOSE_TIMEOUT);
         setFormat(false);
         emptyFile();
       } catch (IOException e) {
@@ -325,11 +325,11 @@ public final class StoreLog {
   /** Takes no more writes, and ends the threads. */
   void stop() {
     thread.close();
-    thread.awaitEnd(CLOSE_LIMIT);
+    thread.awaitEnd(CLOSE_TIMEOUT);
     WriteLog<LoggedWrite> open = log;
     try {
       if (open != null) {
-        open.close(CLOSE_LIMIT);
+        open.close(CLOSE_TIMEOUT);
       }
     } catch (IOException e) {
       LOG.warn("{} could not be closed", path, e);
@@ -354,7 +354,7 @@ public final class StoreLog {
     public void wrote(long nanos) {
       store.syncer().count(nanos);
       stalls.logWrote(nanos);
-      timely.wake();
+      periodic.wake();
       WriteLog<LoggedWrite> open = log;
       if (open != null
           && open.usedBytes() > options.logBytes() / 2

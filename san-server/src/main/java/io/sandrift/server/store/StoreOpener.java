@@ -1,6 +1,6 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Journal;
@@ -34,7 +34,7 @@ import org.rocksdb.RocksDBException;
 public final class StoreOpener {
 
   /** A second source that may know of a failed sync in the last run. It is asked once the directory is locked. */
-  public interface Witness {
+  public interface FailedSyncSource {
     boolean hasNotedFailedSync(String storeId) throws IOException;
   }
 
@@ -78,7 +78,7 @@ public final class StoreOpener {
   }
 
   /** As {@link ExtentStore#open(Path, StoreOptions)}, for a store that has a ledger. */
-  public ExtentStore open(Witness ledger) throws StoreException {
+  public ExtentStore open(FailedSyncSource ledger) throws StoreException {
     try {
       return open(ledger, LogReplay.QUICK);
     } catch (StoreException e) {
@@ -89,7 +89,7 @@ public final class StoreOpener {
     }
   }
 
-  private ExtentStore open(Witness ledger, LogReplay logReplay) throws StoreException {
+  private ExtentStore open(FailedSyncSource ledger, LogReplay logReplay) throws StoreException {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
@@ -136,7 +136,7 @@ public final class StoreOpener {
       ExtentStore store =
           new ExtentStore(directory, options, layer, lock, index, run, hasLostPower);
       for (VolumeSummary volume : index.summary().volumes()) {
-        store.enter(volume, generations.getOrDefault(volume.id(), FlushGenerations.NONE));
+        store.register(volume, generations.getOrDefault(volume.id(), FlushGenerations.NONE));
       }
       begin(store, index, hasLog ? logReplay : null);
       return store;
@@ -171,7 +171,7 @@ public final class StoreOpener {
     return hasIndex;
   }
 
-  private boolean hasLostPower(RunRecord run, Witness ledger, Path superblock)
+  private boolean hasLostPower(RunRecord run, FailedSyncSource ledger, Path superblock)
       throws StoreException {
     try {
       run.collectEarlierErrors();
@@ -286,16 +286,16 @@ public final class StoreOpener {
       throws StoreException {
     Map<SlotPool, BitSet> used = new HashMap<>();
     store
-        .families()
-        .forEach(family -> used.put(family, index.summary().slots(family.slotBytes()).toBitSet()));
+        .slotPools()
+        .forEach(pool -> used.put(pool, index.summary().slots(pool.slotBytes()).toBitSet()));
     Map<String, Long> lengths = new HashMap<>();
     used.forEach(
-        (family, slots) -> {
-          long fileBytes = FileLayer.FILE_BYTES / family.slotBytes() * family.slotBytes();
-          long bytes = (long) slots.length() * family.slotBytes();
+        (pool, slots) -> {
+          long fileBytes = FileLayer.FILE_BYTES / pool.slotBytes() * pool.slotBytes();
+          long bytes = (long) slots.length() * pool.slotBytes();
           for (int file = 0; bytes > 0; file++) {
             lengths.put(
-                String.valueOf(family.path(file).getFileName()), Math.min(bytes, fileBytes));
+                String.valueOf(pool.path(file).getFileName()), Math.min(bytes, fileBytes));
             bytes -= fileBytes;
           }
         });
@@ -309,7 +309,7 @@ public final class StoreOpener {
       for (Path file : files(EXTENT_FILE)) {
         // Also empty the files that the index no longer lists.
         if (!lengths.containsKey(String.valueOf(file.getFileName()))) {
-          CheckedFiles.empty(layer, file);
+          ChecksummedFileOpener.empty(layer, file);
         }
       }
       store.start(used, replay);

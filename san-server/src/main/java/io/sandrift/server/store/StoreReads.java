@@ -34,7 +34,7 @@ final class StoreReads {
   void read(BlockRequest request) {
     if (store.directReads().wantsNext() && suitsDirectRead(request)) {
       store.directReads().read(id, new Waiting(request, false));
-    } else if (store.gate().isInline()) {
+    } else if (store.dispatcher().isInline()) {
       store.inline().attempt(id, () -> attempt(request), status -> attempted(request, status));
     } else {
       store.misses().readAlone(new Waiting(request, false));
@@ -48,17 +48,17 @@ final class StoreReads {
         && request.length() <= AioQueue.MAX_BYTES
         && (request.offset() | request.length()) % BlockMasks.BYTES == 0
         && store.misses().isDiskQuick()
-        && store.gate().isInline()
+        && store.dispatcher().isInline()
         && store.isCacheTrusted();
   }
 
   /** Asks the dispatcher again, since the reads that were queued before this one may have been slow. */
   private @Nullable IoStatus attempt(BlockRequest request) {
-    return store.gate().isInline() ? readAtOnce(store.gate(), request) : null;
+    return store.dispatcher().isInline() ? readAtOnce(store.dispatcher(), request) : null;
   }
 
   private void attempted(BlockRequest request, @Nullable IoStatus status) {
-    if (store.gate().expectsMisses()) {
+    if (store.dispatcher().expectsMisses()) {
       store.directReads().tried(status != null);
     }
     if (status != null) {
@@ -68,12 +68,12 @@ final class StoreReads {
     }
   }
 
-  private @Nullable IoStatus readAtOnce(IoDispatcher gate, BlockRequest request) {
-    return io.readAtOnce(gate, request, LineageStore.data(request));
+  private @Nullable IoStatus readAtOnce(IoDispatcher dispatcher, BlockRequest request) {
+    return io.readAtOnce(dispatcher, request, LineageStore.data(request));
   }
 
-  private boolean isAtHand(BlockRequest request) {
-    return io.isAtHand(request.unit(), request.view());
+  private boolean isMapCached(BlockRequest request) {
+    return io.isMapCached(request.unit(), request.view());
   }
 
   /** A read that is left to the store's threads. */
@@ -103,10 +103,10 @@ final class StoreReads {
       endWith(
           () ->
               io.read(
-                  store.gate(),
+                  store.dispatcher(),
                   request,
                   LineageStore.data(request),
-                  wasTried && isAtHand(request)));
+                  wasTried && isMapCached(request)));
     }
 
     @Override

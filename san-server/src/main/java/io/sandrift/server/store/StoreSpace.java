@@ -24,7 +24,7 @@ final class StoreSpace {
   /** Well below the second after which a disk counts as hung. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final FileLayer layer;
   private final Path directory;
@@ -93,17 +93,17 @@ final class StoreSpace {
 
   /** Whether there is no space for another slot of a pool. */
   boolean isFull(SlotPool pool) {
-    return !isBelowCapacity(pool.slotBytes()) || !disk.hasRoom(System.nanoTime());
+    return !isBelowCapacity(pool.slotBytes()) || !disk.hasFreeSpace(System.nanoTime());
   }
 
   /** The same, without asking the disk. */
   boolean wasFull(SlotPool pool) {
-    return !isBelowCapacity(pool.slotBytes()) || !disk.hadRoom();
+    return !isBelowCapacity(pool.slotBytes()) || !disk.hadFreeSpace();
   }
 
   /** A slot that reads as zeros, or -1 when the store or the disk is full. */
   long takeSlot(SlotPool pool, long now) {
-    boolean isDiskFull = !hasRoom(now);
+    boolean isDiskFull = !hasFreeSpace(now);
     if (!isBelowCapacity(pool.slotBytes()) || (isDiskFull && pool.hasHoles())) {
       return -1;
     }
@@ -119,7 +119,7 @@ final class StoreSpace {
         return false;
       }
     }
-    return hasRoom(now)
+    return hasFreeSpace(now)
         || pool.isSolid(slot, offset, length)
         || (!pool.hasHoles() && disk.hasHalfTheReserve(now));
   }
@@ -142,7 +142,7 @@ final class StoreSpace {
   void awaitFreed(SlotPool pool) {
     long end = System.nanoTime() + LONGEST_WAIT_NANOS;
     do {
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
       if (System.nanoTime() - end > 0) {
         stalledBytes = reclaimingBytes();
         return;
@@ -151,20 +151,20 @@ final class StoreSpace {
   }
 
   /** Space that the file system has only preallocated for the store's files counts as free. */
-  private boolean hasRoom(long now) {
-    if (disk.hasRoom(now) || isUnlimited) {
+  private boolean hasFreeSpace(long now) {
+    if (disk.hasFreeSpace(now) || isUnlimited) {
       return true;
     }
     for (SlotPool pool : pools) {
       try {
         if (pool.releasePreallocation()) {
-          disk.look(now);
+          disk.refresh(now);
         }
       } catch (IOException e) {
         LOG.debug("Space behind an extent file can't be given back", e);
       }
     }
-    return disk.hadRoom();
+    return disk.hadFreeSpace();
   }
 
   private long reclaimingBytes() {

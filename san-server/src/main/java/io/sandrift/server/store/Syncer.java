@@ -112,9 +112,9 @@ final class Syncer implements AutoCloseable {
   }
 
   /** Called before the start. */
-  void inherit(SlotPool family, Set<Integer> files) {
+  void inherit(SlotPool pool, Set<Integer> files) {
     if (!files.isEmpty()) {
-      inherited.put(family, files);
+      inherited.put(pool, files);
     }
   }
 
@@ -165,7 +165,7 @@ final class Syncer implements AutoCloseable {
     boolean isDurable =
         inherited.isEmpty()
             && !volume.records().generations().hasPending()
-            && !(withSums && volume.dirty().hasSums())
+            && !(withSums && volume.dirty().hasChecksums())
             && volume.dirty().isDurable();
     if (isClosed) {
       completion.done(IoStatus.UNAVAILABLE);
@@ -200,7 +200,7 @@ final class Syncer implements AutoCloseable {
   private void run() {
     try {
       while (!isClosed || !requests.isEmpty()) {
-        serveRound(requests.take());
+        serveBatch(requests.take());
         if (index.hasUnrecordedSync() && !isFailed) {
           serveFor(RECORD_NANOS);
           recordSync();
@@ -216,7 +216,7 @@ final class Syncer implements AutoCloseable {
     for (long left = nanos; left > 0 && !isClosed; left = end - System.nanoTime()) {
       Runnable request = requests.poll(left, TimeUnit.NANOSECONDS);
       if (request != null) {
-        serveRound(request);
+        serveBatch(request);
       }
     }
   }
@@ -230,7 +230,7 @@ final class Syncer implements AutoCloseable {
     }
   }
 
-  private void serveRound(Runnable first) {
+  private void serveBatch(Runnable first) {
     for (Runnable request = first; request != null; request = requests.poll()) {
       request.run();
     }
@@ -287,8 +287,8 @@ final class Syncer implements AutoCloseable {
       files.merge(records.slots().mainExtents(), flush.volume.dirty().takeFiles(), Written::and);
       files.merge(records.slots().grains(), flush.volume.dirty().takeGrainFiles(), Written::and);
       if (flush.withSums || generation != FlushGenerations.NONE) {
-        sums.merge(records.slots().mainExtents(), flush.volume.dirty().takeSums(), Written::and);
-        sums.merge(records.slots().grains(), flush.volume.dirty().takeGrainSums(), Written::and);
+        sums.merge(records.slots().mainExtents(), flush.volume.dirty().takeChecksums(), Written::and);
+        sums.merge(records.slots().grains(), flush.volume.dirty().takeGrainChecksums(), Written::and);
       }
       foreignBytes = flush.volume.dirty().bytesOfStore();
       if (flush.volume.dirty().takeMap() || generation != FlushGenerations.NONE) {
@@ -302,7 +302,7 @@ final class Syncer implements AutoCloseable {
       files.forEach((slots, written) -> all.addAll(syncsOf(slots, written, sparesOthers)));
       sums.forEach(
           (slots, written) ->
-              written.files().stream().forEach(file -> all.add(syncOfSums(slots, file))));
+              written.files().stream().forEach(file -> all.add(syncOfChecksums(slots, file))));
       if (mapped.isEmpty() && !hasNewLengths) {
         syncTogether(all);
       } else if (mayLogOvertake(all, ended.values())) {
@@ -375,9 +375,9 @@ final class Syncer implements AutoCloseable {
     }
   }
 
-  private static FileSync syncOfSums(SlotPool slots, int file) {
+  private static FileSync syncOfChecksums(SlotPool slots, int file) {
     return new FileSync(
-        new DataFile(slots, file, true), () -> slots.file(file).upkeep().syncUnmarkedSums());
+        new DataFile(slots, file, true), () -> slots.file(file).upkeep().syncUnmarkedChecksums());
   }
 
   private FileSync syncOf(SlotPool slots, int file) {

@@ -47,43 +47,43 @@ final class UnitDamage {
   }
 
   /** The blocks that remain unverified, after those of sealed snapshots have been marked as damaged. */
-  List<DamagedRange> doubts(Map<Long, View> views) throws IOException, RocksDBException {
+  List<DamagedRange> unverifiedRanges(Map<Long, View> views) throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     for (View view : views.values()) {
-      condemnSealed(ResolvedUnit.of(layers, view), 0, records.unitBytes());
+      markSealedAsDamaged(ResolvedUnit.of(layers, view), 0, records.unitBytes());
     }
-    return ranges(views, place -> slots.isDoubted(mainExtent, place.slot, place.offset));
+    return ranges(views, place -> slots.isUnverified(mainExtent, place.slot, place.offset));
   }
 
-  private void condemnSealed(ResolvedUnit map, int offset, int length)
+  private void markSealedAsDamaged(ResolvedUnit map, int offset, int length)
       throws IOException, RocksDBException {
     for (int at = offset - offset % BlockMasks.BYTES;
         at < offset + length;
         at += BlockMasks.BYTES) {
-      records.condemnIfSealed(mainExtent, map, at);
+      records.markDamagedIfSealed(mainExtent, map, at);
     }
   }
 
   /** Resolves a range's unverified blocks without another copy: those of sealed snapshots are damaged, and the others are accepted. */
-  void decideAlone(View view, int offset, int length) throws IOException, RocksDBException {
+  void resolveUnverifiedLocally(View view, int offset, int length) throws IOException, RocksDBException {
     ResolvedUnit map = records.resolve(unit, view, false);
-    condemnSealed(map, offset, length);
+    markSealedAsDamaged(map, offset, length);
     for (int at = offset - offset % BlockMasks.BYTES;
         at < offset + length;
         at += BlockMasks.BYTES) {
       if (map.slotAt(at) != Patch.NO_SLOT) {
-        slots.believe(mainExtent, map.slotAt(at), at, BlockMasks.BYTES);
+        slots.acceptUnverified(mainExtent, map.slotAt(at), at, BlockMasks.BYTES);
       }
     }
   }
 
   /** Accepts all unverified blocks in the unit's slots, also those that no view shows. */
-  void believeAll() throws IOException, RocksDBException {
+  void acceptAllUnverified() throws IOException, RocksDBException {
     if (mainExtent != UnitMap.NONE) {
-      slots.believe(mainExtent, Patch.MAIN, 0, records.unitBytes());
+      slots.acceptUnverified(mainExtent, Patch.MAIN, 0, records.unitBytes());
     }
     for (int slot : records.layers(unit).ownSlots().toArray()) {
-      slots.believe(mainExtent, slot, 0, BlockMasks.GRAIN_BYTES);
+      slots.acceptUnverified(mainExtent, slot, 0, BlockMasks.GRAIN_BYTES);
     }
   }
 
@@ -107,9 +107,9 @@ final class UnitDamage {
     List<DamagedRange> ranges = new ArrayList<>();
     readers.forEach(
         (place, numbers) -> {
-          boolean goesOn =
+          boolean extendsRange =
               numbers.equals(readers.get(new Place(place.slot, place.offset - BlockMasks.BYTES)));
-          int start = goesOn ? ranges.remove(ranges.size() - 1).offset() : place.offset;
+          int start = extendsRange ? ranges.remove(ranges.size() - 1).offset() : place.offset;
           ranges.add(
               new DamagedRange(unit, start, place.offset + BlockMasks.BYTES - start, numbers));
         });
@@ -125,7 +125,7 @@ final class UnitDamage {
       return;
     }
     ResolvedUnit map = records.resolve(unit, view, false);
-    condemnSealed(map, offset, into.bytes().capacity());
+    markSealedAsDamaged(map, offset, into.bytes().capacity());
     ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
     int lost = 0;
     long sum = BlockChecksum.NONE;
@@ -139,10 +139,10 @@ final class UnitDamage {
           lost = BlockChecksum.lostSectors(sum, BlockChecksum.crc(block, 0));
         } catch (IOException e) {
           Zeros.fill(block.clear());
-          sum = sumOfUnreadable(map.slotAt(at), at - within);
+          sum = checksumOfUnreadable(map.slotAt(at), at - within);
           lost = BlockChecksum.ALL_SECTORS; // a disk replaces a bad sector when it is written
         }
-        if ((lost != 0 || BlockChecksum.isDoubted(sum))
+        if ((lost != 0 || BlockChecksum.isUnverified(sum))
             && within == 0
             && at + BlockMasks.BYTES <= offset + into.bytes().capacity()) {
           into.flaws()
@@ -151,11 +151,11 @@ final class UnitDamage {
       }
       into.bytes().put(sector * ReadableSectors.BYTES, block, within, ReadableSectors.BYTES);
       into.lost().set(sector, (lost & (1 << (within / ReadableSectors.BYTES))) != 0);
-      into.doubted().set(sector, lost == 0 && BlockChecksum.isDoubted(sum));
+      into.doubted().set(sector, lost == 0 && BlockChecksum.isUnverified(sum));
     }
   }
 
-  private long sumOfUnreadable(int slot, int offset) {
+  private long checksumOfUnreadable(int slot, int offset) {
     try {
       return slots.checksum(mainExtent, slot, offset);
     } catch (IOException e) {
@@ -180,10 +180,10 @@ final class UnitDamage {
           && useless.get(first, first + BlockMasks.BYTES / ReadableSectors.BYTES).isEmpty()) {
         int at = offset + first * ReadableSectors.BYTES;
         if (here.block(first).equals(good.block(first))) {
-          slots.believe(mainExtent, map.slotAt(at), at, BlockMasks.BYTES);
+          slots.acceptUnverified(mainExtent, map.slotAt(at), at, BlockMasks.BYTES);
         } else {
           records.merges().cancel(unit);
-          slots.replaceDoubted(mainExtent, map.slotAt(at), at, good.block(first));
+          slots.replaceUnverified(mainExtent, map.slotAt(at), at, good.block(first));
         }
       }
     }

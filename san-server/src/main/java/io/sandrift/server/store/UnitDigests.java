@@ -2,7 +2,7 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ReadSource;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Patch;
@@ -32,7 +32,7 @@ final class UnitDigests {
   private static final int BLOCKS_PER_GRAIN = BlockMasks.GRAIN_BYTES / BlockMasks.BYTES;
 
   /** Hosts' writes wait while a unit is read, so the data of only so many views are. */
-  private static final int MOST_VIEWS_READ = 16;
+  private static final int MAX_VIEWS_READ = 16;
 
   private final UnitRecords records;
   private final long unit;
@@ -79,7 +79,7 @@ final class UnitDigests {
    * @return null if a view isn't known
    */
   @Nullable List<Long> ofViews(
-      List<Long> numbers, LongFunction<@Nullable View> views, boolean readsData, SumKind sums)
+      List<Long> numbers, LongFunction<@Nullable View> views, boolean readsData, ChecksumKind sums)
       throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     List<ResolvedUnit> maps = new ArrayList<>();
@@ -93,7 +93,7 @@ final class UnitDigests {
     Set<ResolvedUnit> read =
         maps.stream()
             .sorted(Comparator.comparingLong(map -> -map.view().to()))
-            .limit(readsData ? MOST_VIEWS_READ : 0)
+            .limit(readsData ? MAX_VIEWS_READ : 0)
             .collect(Collectors.toSet());
     List<Long> words = new ArrayList<>();
     try (UnitReader reader = new UnitReader(records, unit, ReadSource.DISK, records.unitBytes())) {
@@ -105,7 +105,7 @@ final class UnitDigests {
   }
 
   private long ofGrain(
-      UnitReader reader, int grain, List<ResolvedUnit> maps, Set<ResolvedUnit> read, SumKind sums)
+      UnitReader reader, int grain, List<ResolvedUnit> maps, Set<ResolvedUnit> read, ChecksumKind sums)
       throws IOException {
     Map<Integer, SlotGrain> slots = new HashMap<>();
     MessageDigest all = Hashes.sha256();
@@ -141,7 +141,7 @@ final class UnitDigests {
       this.grain = grain;
     }
 
-    byte @Nullable [] checksumOf(int block, SumKind kind) throws IOException {
+    byte @Nullable [] checksumOf(int block, ChecksumKind kind) throws IOException {
       if (stored == null) {
         stored = records.slots().storedChecksums(records.mainExtent(unit), slot, grain);
       }

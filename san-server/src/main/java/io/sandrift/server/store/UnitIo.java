@@ -87,7 +87,7 @@ final class UnitIo {
   }
 
   /** Whether a read needs no lookup in the index, unless a map is evicted before it. */
-  boolean isAtHand(long unit, View view) {
+  boolean isMapCached(long unit, View view) {
     return records.knownMainExtent(unit) != UnitMap.UNKNOWN
         && (records.isKnownPlain(unit) || records.known(unit, view) != null);
   }
@@ -97,7 +97,7 @@ final class UnitIo {
    * before it takes the unit's lock, which an event loop may want.
    */
   IoStatus prepareAndWrite(
-      IoDispatcher gate, BlockRequest write, ByteBuffer source, @Nullable LoggedWrite record) {
+      IoDispatcher dispatcher, BlockRequest write, ByteBuffer source, @Nullable LoggedWrite record) {
     Paths paths = paths(record != null, write.offset(), write.length());
     long unit = write.unit();
     try {
@@ -112,7 +112,7 @@ final class UnitIo {
     }
     long stamp = locks.of(unit).writeLock();
     try {
-      IoStatus status = writeLocked(gate, paths, write.view(), unit, write.offset(), source);
+      IoStatus status = writeLocked(dispatcher, paths, write.view(), unit, write.offset(), source);
       noteStored(record, status);
       return status;
     } finally {
@@ -137,7 +137,7 @@ final class UnitIo {
   }
 
   /** Null if it would have to wait for the unit's lock, or is found to need the disk. */
-  @Nullable IoStatus readAtOnce(IoDispatcher gate, BlockRequest request, ByteBuffer destination) {
+  @Nullable IoStatus readAtOnce(IoDispatcher dispatcher, BlockRequest request, ByteBuffer destination) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.tryReadLock();
     if (stamp == 0) {
@@ -153,9 +153,9 @@ final class UnitIo {
       }
       return isRetired
           ? IoStatus.UNAVAILABLE
-          : fetch(gate, mainExtent, map, request.offset(), destination, true);
+          : fetch(dispatcher, mainExtent, map, request.offset(), destination, true);
     } catch (IOException | UncheckedIOException e) {
-      return isDoubt(e) ? null : failed(request.unit(), "read", e);
+      return isUnverified(e) ? null : failed(request.unit(), "read", e);
     } finally {
       lock.unlockRead(stamp);
     }
@@ -212,12 +212,12 @@ final class UnitIo {
   /**
    * @param wasTried by {@link #readAtOnce}; then the cache isn't asked again
    */
-  IoStatus read(IoDispatcher gate, BlockRequest request, ByteBuffer destination, boolean wasTried) {
+  IoStatus read(IoDispatcher dispatcher, BlockRequest request, ByteBuffer destination, boolean wasTried) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.readLock();
     try {
       return readLocked(
-          gate,
+          dispatcher,
           request.view(),
           request.unit(),
           request.offset(),
@@ -230,15 +230,15 @@ final class UnitIo {
   }
 
   /**
-   * @param gate is told how long an event loop would have been blocked
+   * @param dispatcher is told how long an event loop would have been blocked
    */
-  IoStatus readLocked(IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination) {
-    return readLocked(gate, view, unit, offset, destination, false, false);
+  IoStatus readLocked(IoDispatcher dispatcher, View view, long unit, int offset, ByteBuffer destination) {
+    return readLocked(dispatcher, view, unit, offset, destination, false, false);
   }
 
   /** A first attempt is what an event loop would do, and is timed; the second one waits. */
   private IoStatus readLocked(
-      IoDispatcher gate,
+      IoDispatcher dispatcher,
       View view,
       long unit,
       int offset,
@@ -255,15 +255,15 @@ final class UnitIo {
       for (boolean isFirst = !wasTried, isDecided = reportsDoubts; ; isFirst = false) {
         try {
           IoStatus status =
-              fetch(gate, mainExtent, map, offset, destination.position(start), isFirst);
+              fetch(dispatcher, mainExtent, map, offset, destination.position(start), isFirst);
           if (status != null) {
             return status;
           }
         } catch (ChecksumException e) {
-          if (isDecided || !e.isDoubt()) {
+          if (isDecided || !e.isUnverified()) {
             throw e;
           }
-          new UnitDamage(records, unit).decideAlone(view, offset, destination.limit() - start);
+          new UnitDamage(records, unit).resolveUnverifiedLocally(view, offset, destination.limit() - start);
           isDecided = true;
         }
       }
@@ -272,15 +272,15 @@ final class UnitIo {
     }
   }
 
-  private static boolean isDoubt(Exception e) {
-    return e instanceof ChecksumException mismatch && mismatch.isDoubt();
+  private static boolean isUnverified(Exception e) {
+    return e instanceof ChecksumException mismatch && mismatch.isUnverified();
   }
 
   /**
    * @param map null for a plain unit
    */
   private @Nullable IoStatus fetch(
-      IoDispatcher gate,
+      IoDispatcher dispatcher,
       long mainExtent,
       @Nullable ResolvedUnit map,
       int offset,
@@ -291,7 +291,7 @@ final class UnitIo {
     if (map != null && !isFirst) {
       usual.layered.prefetch(mainExtent, map, offset, offset + length);
     }
-    boolean mayWait = !isFirst || !gate.asksFirst();
+    boolean mayWait = !isFirst || !dispatcher.asksFirst();
     ReadResult fetch = ReadResult.FROM_FILE;
     long began = System.nanoTime();
     try {
@@ -301,9 +301,9 @@ final class UnitIo {
               : usual.layered.read(mainExtent, map, offset, destination, mayWait);
     } finally {
       if (fetch == ReadResult.WOULD_WAIT) {
-        gate.recordMiss(System.nanoTime() - began);
+        dispatcher.recordMiss(System.nanoTime() - began);
       } else if (fetch == ReadResult.FROM_FILE && isFirst) {
-        gate.recordRead(System.nanoTime() - began, length);
+        dispatcher.recordRead(System.nanoTime() - began, length);
       }
     }
     if (fetch == ReadResult.FROM_FILE) {
@@ -317,7 +317,7 @@ final class UnitIo {
    * may hold across the disk.
    */
   @Nullable IoStatus writeAtOnce(
-      IoDispatcher gate, BlockRequest request, ByteBuffer source, @Nullable LoggedWrite record) {
+      IoDispatcher dispatcher, BlockRequest request, ByteBuffer source, @Nullable LoggedWrite record) {
     long stamp = locks.of(request.unit()).tryWriteLock();
     if (stamp == 0) {
       return null;
@@ -325,7 +325,7 @@ final class UnitIo {
     try {
       Paths paths = paths(record != null, request.offset(), request.length());
       IoStatus status =
-          isRetired ? IoStatus.UNAVAILABLE : writeIfKnown(gate, paths, request, source);
+          isRetired ? IoStatus.UNAVAILABLE : writeIfKnown(dispatcher, paths, request, source);
       noteStored(record, status);
       return status;
     } finally {
@@ -334,7 +334,7 @@ final class UnitIo {
   }
 
   private @Nullable IoStatus writeIfKnown(
-      IoDispatcher gate, Paths paths, BlockRequest write, ByteBuffer source) {
+      IoDispatcher dispatcher, Paths paths, BlockRequest write, ByteBuffer source) {
     long unit = write.unit();
     View view = write.view();
     long mainExtent = records.knownMainExtent(unit);
@@ -352,15 +352,15 @@ final class UnitIo {
       }
     }
     return paths.slots.isPrepared(mainExtent, likelySlot(write, mainExtent, !isPlain, map))
-        ? write(gate, paths, unit, mainExtent, map, write.offset(), source, System.nanoTime())
+        ? write(dispatcher, paths, unit, mainExtent, map, write.offset(), source, System.nanoTime())
         : null;
   }
 
   /**
-   * @param gate learns how long it took, the index included
+   * @param dispatcher learns how long it took, the index included
    */
-  IoStatus writeLocked(IoDispatcher gate, View view, long unit, int offset, ByteBuffer source) {
-    return writeLocked(gate, usual, view, unit, offset, source);
+  IoStatus writeLocked(IoDispatcher dispatcher, View view, long unit, int offset, ByteBuffer source) {
+    return writeLocked(dispatcher, usual, view, unit, offset, source);
   }
 
   /** Writes a record again, before anything else uses the store. */
@@ -375,14 +375,14 @@ final class UnitIo {
   }
 
   private IoStatus writeLocked(
-      IoDispatcher gate, Paths paths, View view, long unit, int offset, ByteBuffer source) {
+      IoDispatcher dispatcher, Paths paths, View view, long unit, int offset, ByteBuffer source) {
     if (isRetired) {
       return IoStatus.UNAVAILABLE;
     }
     long began = System.nanoTime();
     try {
       ResolvedUnit map = staysPlain(unit, view) ? null : records.resolve(unit, view, true);
-      return write(gate, paths, unit, records.mainExtent(unit), map, offset, source, began);
+      return write(dispatcher, paths, unit, records.mainExtent(unit), map, offset, source, began);
     } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "written", e);
     }
@@ -392,7 +392,7 @@ final class UnitIo {
    * @param map null for a unit that stays plain
    */
   private IoStatus write(
-      IoDispatcher gate,
+      IoDispatcher dispatcher,
       Paths paths,
       long unit,
       long mainExtent,
@@ -412,13 +412,13 @@ final class UnitIo {
     } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "written", e);
     } finally {
-      gate.recordWrite(System.nanoTime() - began, length);
+      dispatcher.recordWrite(System.nanoTime() - began, length);
     }
   }
 
   IoStatus zero(BlockRequest request) {
     long unit = request.unit();
-    return alone(
+    return exclusive(
         unit,
         "zeroed",
         () -> {
@@ -442,7 +442,7 @@ final class UnitIo {
    *
    * @param done the participle for the log message "unit can't be ..."
    */
-  IoStatus alone(long unit, String done, Work work) {
+  IoStatus exclusive(long unit, String done, Work work) {
     return holding(locks.of(unit).writeLock(), unit, done, work);
   }
 
@@ -497,7 +497,7 @@ final class UnitIo {
     if (e instanceof RocksDBException index && IndexDatabase.isNoSpace(index)) {
       return IoStatus.NO_SPACE; // the index has already logged this
     }
-    if (DiskSpace.isLacking(e)) {
+    if (DiskSpace.isOutOfSpace(e)) {
       LOG.warn(
           "volume {}: no space for unit {} in {}: {}", id, unit, place(unit, e), e.getMessage());
       return IoStatus.NO_SPACE;

@@ -3,7 +3,7 @@ package io.sandrift.server.store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.sandrift.server.store.checksum.BlockChecksum;
-import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Patch;
@@ -38,7 +38,7 @@ final class UnitReader implements AutoCloseable {
     this.end = end;
   }
 
-  /** Reads whole blocks of one grain; see {@link CheckedFile#rescue}. */
+  /** Reads whole blocks of one grain; see {@link ChecksummedFile#rescue}. */
   long @Nullable [] read(int slot, int offset, ByteBuffer destination) throws IOException {
     long mainExtent = records.mainExtent(unit);
     if (slot != Patch.MAIN || source == ReadSource.CACHE) {

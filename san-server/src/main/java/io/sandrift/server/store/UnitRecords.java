@@ -131,12 +131,12 @@ final class UnitRecords {
    * Marks an unverified block as damaged if it belongs to a sealed snapshot, and so can't have been written. Goes by the map's own view, since a
    * cached map may be from before the newest snapshot.
    */
-  void condemnIfSealed(long mainExtent, ResolvedUnit map, int offset)
+  void markDamagedIfSealed(long mainExtent, ResolvedUnit map, int offset)
       throws IOException, RocksDBException {
-    if (slots.isDoubted(mainExtent, map.slotAt(offset), offset)
+    if (slots.isUnverified(mainExtent, map.slotAt(offset), offset)
         && map.isFrozenAt(offset)
         && seal.covers(map.view())) {
-      slots.condemn(mainExtent, map.slotAt(offset), offset);
+      slots.markDamaged(mainExtent, map.slotAt(offset), offset);
     }
   }
 
@@ -203,7 +203,7 @@ final class UnitRecords {
   }
 
   /** Makes a unit that had nothing a plain one. */
-  void enterMainExtent(long unit, long mainExtent) throws RocksDBException {
+  void addMainExtent(long unit, long mainExtent) throws RocksDBException {
     store.index().put(summary.id(), unit, mainExtent);
     mainExtents.put(unit, mainExtent);
     // A unit that has lost its last record is plain once its page is loaded again.
@@ -337,16 +337,16 @@ final class UnitRecords {
   }
 
   /** Has the disk fetch the checksum that a write is going to replace, if memory tells where. */
-  void prefetchSums(long unit, View view, int offset) {
+  void prefetchChecksums(long unit, View view, int offset) {
     long mainExtent = knownMainExtent(unit);
     ResolvedUnit map = isKnownPlain(unit) ? null : known(unit, view);
     if (mainExtent >= 0 && map == null && view.from() == 0) {
-      slots.prefetchSum(mainExtent, Patch.MAIN, offset);
+      slots.prefetchChecksum(mainExtent, Patch.MAIN, offset);
     } else if (mainExtent >= 0
         && map != null
         && !map.isFrozenAt(offset)
         && map.slotAt(offset) != Patch.NO_SLOT) {
-      slots.prefetchSum(mainExtent, map.slotAt(offset), offset);
+      slots.prefetchChecksum(mainExtent, map.slotAt(offset), offset);
     }
   }
 

@@ -16,8 +16,8 @@ final class UnsyncedFiles {
 
   private final FileMarks files = new FileMarks();
   private final FileMarks grainFiles = new FileMarks();
-  private final FileMarks sums = new FileMarks();
-  private final FileMarks grainSums = new FileMarks();
+  private final FileMarks checksums = new FileMarks();
+  private final FileMarks grainChecksums = new FileMarks();
   private final AtomicBoolean isMapDirty = new AtomicBoolean();
   private final LongAdder bytes = new LongAdder();
   private final LongAdder bytesOfStore;
@@ -45,20 +45,20 @@ final class UnsyncedFiles {
   }
 
   /** A file in which a logged write has changed checksums. */
-  void markSums(boolean isOfGrains, int index) {
-    (isOfGrains ? grainSums : sums).mark(index, 0);
+  void markChecksums(boolean isOfGrains, int index) {
+    (isOfGrains ? grainChecksums : checksums).mark(index, 0);
   }
 
-  boolean hasSums() {
-    return !sums.isEmpty() || !grainSums.isEmpty();
+  boolean hasChecksums() {
+    return !checksums.isEmpty() || !grainChecksums.isEmpty();
   }
 
-  Written takeSums() {
-    return sums.take();
+  Written takeChecksums() {
+    return checksums.take();
   }
 
-  Written takeGrainSums() {
-    return grainSums.take();
+  Written takeGrainChecksums() {
+    return grainChecksums.take();
   }
 
   /** Counts bytes that were written; says nothing of which file they are in. */

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.BlockChecksum;
-import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.server.store.file.Zeros;
@@ -36,8 +36,8 @@ final class VolumeSlots {
 
   VolumeSlots(ExtentStore store, VolumeSummary volume) {
     this.store = store;
-    this.mainExtents = store.family(volume.unitBytes());
-    this.grains = store.family(BlockMasks.GRAIN_BYTES);
+    this.mainExtents = store.slotPool(volume.unitBytes());
+    this.grains = store.slotPool(BlockMasks.GRAIN_BYTES);
     this.dirty = new UnsyncedFiles(store.unflushedBytes());
     this.space = new VolumeSpace(store.space(), volume.totals().bytes());
     this.isLogged = false;
@@ -74,10 +74,10 @@ final class VolumeSlots {
   }
 
   /** Adds one of its slots to its space, unless that is done. Needs no lock. */
-  void count(SlotPool family, long slot) {
-    int bytes = family.count(slot);
+  void count(SlotPool pool, long slot) {
+    int bytes = pool.count(slot);
     if (bytes >= 0) {
-      space.count(family.slotBytes(), bytes);
+      space.count(pool.slotBytes(), bytes);
     }
   }
 
@@ -89,13 +89,13 @@ final class VolumeSlots {
     return (int) take(grains);
   }
 
-  private long take(SlotPool family) throws IoStatusException {
-    long slot = store.space().takeSlot(family, System.nanoTime());
+  private long take(SlotPool pool) throws IoStatusException {
+    long slot = store.space().takeSlot(pool, System.nanoTime());
     if (slot < 0) {
       throw new IoStatusException(IoStatus.NO_SPACE);
     }
-    family.countAsEmpty(slot);
-    space.add(family.slotBytes(), 0);
+    pool.countAsEmpty(slot);
+    space.add(pool.slotBytes(), 0);
     return slot;
   }
 
@@ -113,12 +113,12 @@ final class VolumeSlots {
     free(grains, slot);
   }
 
-  private void free(SlotPool family, long slot) {
-    count(family, slot);
-    int bytes = family.writtenBytes(slot);
-    space.add(-family.slotBytes(), -bytes);
-    family.addFreedData(bytes);
-    store.giveBack(family, slot);
+  private void free(SlotPool pool, long slot) {
+    count(pool, slot);
+    int bytes = pool.writtenBytes(slot);
+    space.add(-pool.slotBytes(), -bytes);
+    pool.addFreedData(bytes);
+    store.freeSlot(pool, slot);
   }
 
   /** For a volume that was deleted. */
@@ -143,15 +143,15 @@ final class VolumeSlots {
       return ReadResult.ZEROS;
     }
     if (mayWait) {
-      family(slot).read(number(mainExtent, slot), within(slot, offset), destination);
+      pool(slot).read(number(mainExtent, slot), within(slot, offset), destination);
       return ReadResult.FROM_FILE;
     }
-    return family(slot).readCached(number(mainExtent, slot), within(slot, offset), destination)
+    return pool(slot).readCached(number(mainExtent, slot), within(slot, offset), destination)
         ? ReadResult.FROM_FILE
         : ReadResult.WOULD_WAIT;
   }
 
-  /** See {@link CheckedFile#readDirectly}. */
+  /** See {@link ChecksummedFile#readDirectly}. */
   boolean readDirectly(
       AioQueue queue,
       long mainExtent,
@@ -161,7 +161,7 @@ final class VolumeSlots {
       Consumer<@Nullable ByteBuffer> then)
       throws IOException {
     return slot != Patch.NO_SLOT
-        && family(slot)
+        && pool(slot)
             .readDirectly(queue, number(mainExtent, slot), within(slot, offset), length, then);
   }
 
@@ -174,74 +174,74 @@ final class VolumeSlots {
 
   void prefetch(long mainExtent, int slot, BlockMasks.Run run) throws IOException {
     if (slot != Patch.NO_SLOT) {
-      family(slot).prefetch(number(mainExtent, slot), within(slot, run.offset()), run.length());
+      pool(slot).prefetch(number(mainExtent, slot), within(slot, run.offset()), run.length());
     }
   }
 
-  /** Reads whole blocks, damaged or not; see {@link CheckedFile#salvage}. */
+  /** Reads whole blocks, damaged or not; see {@link ChecksummedFile#salvage}. */
   long @Nullable [] salvage(long mainExtent, int slot, int offset, ByteBuffer destination)
       throws IOException {
     if (slot == Patch.NO_SLOT) {
       Zeros.fill(destination);
       return null;
     }
-    return family(slot).salvage(number(mainExtent, slot), within(slot, offset), destination);
+    return pool(slot).salvage(number(mainExtent, slot), within(slot, offset), destination);
   }
 
-  /** The same for a copy to another store; see {@link CheckedFile#rescue}. */
+  /** The same for a copy to another store; see {@link ChecksummedFile#rescue}. */
   long @Nullable [] rescue(
       long mainExtent, int slot, int offset, ByteBuffer destination, ReadSource source)
       throws IOException {
     return slot == Patch.NO_SLOT
         ? salvage(mainExtent, slot, offset, destination)
-        : family(slot).rescue(number(mainExtent, slot), within(slot, offset), destination, source);
+        : pool(slot).rescue(number(mainExtent, slot), within(slot, offset), destination, source);
   }
 
-  /** The stored checksums of a grain's blocks; see {@link CheckedFile#storedChecksums}. */
+  /** The stored checksums of a grain's blocks; see {@link ChecksummedFile#storedChecksums}. */
   long[] storedChecksums(long mainExtent, int slot, int grain) throws IOException {
     int offset = grain * BlockMasks.GRAIN_BYTES;
     return slot == Patch.NO_SLOT
         ? LongStream.generate(() -> BlockChecksum.OF_ZEROS).limit(BlockMasks.PER_GRAIN).toArray()
-        : family(slot)
+        : pool(slot)
             .storedChecksums(number(mainExtent, slot), within(slot, offset), BlockMasks.PER_GRAIN);
   }
 
-  /** See {@link CheckedFile#checksum}. */
+  /** See {@link ChecksummedFile#checksum}. */
   long checksum(long mainExtent, int slot, int offset) throws IOException {
     return slot == Patch.NO_SLOT
         ? BlockChecksum.OF_ZEROS
-        : family(slot).checksum(number(mainExtent, slot), within(slot, offset));
+        : pool(slot).checksum(number(mainExtent, slot), within(slot, offset));
   }
 
   boolean isDamaged(long mainExtent, int slot, int offset, int length) {
     return slot != Patch.NO_SLOT
-        && family(slot).isDamaged(number(mainExtent, slot), within(slot, offset), length);
+        && pool(slot).isDamaged(number(mainExtent, slot), within(slot, offset), length);
   }
 
-  boolean isDoubted(long mainExtent, int slot, int offset) {
+  boolean isUnverified(long mainExtent, int slot, int offset) {
     return slot != Patch.NO_SLOT
-        && family(slot).isDoubted(number(mainExtent, slot), within(slot, offset), BlockMasks.BYTES);
+        && pool(slot).isUnverified(number(mainExtent, slot), within(slot, offset), BlockMasks.BYTES);
   }
 
-  /** See {@link SlotPool#believe}. */
-  void believe(long mainExtent, int slot, int offset, int length) throws IOException {
-    family(slot).believe(number(mainExtent, slot), within(slot, offset), length);
+  /** See {@link SlotPool#acceptUnverified}. */
+  void acceptUnverified(long mainExtent, int slot, int offset, int length) throws IOException {
+    pool(slot).acceptUnverified(number(mainExtent, slot), within(slot, offset), length);
   }
 
-  /** See {@link CheckedFile#doubt}. */
-  void doubt(long mainExtent, int slot, int offset, long sum) throws IOException {
-    family(slot).doubt(number(mainExtent, slot), within(slot, offset), sum);
+  /** See {@link ChecksummedFile#markUnverified}. */
+  void markUnverified(long mainExtent, int slot, int offset, long sum) throws IOException {
+    pool(slot).markUnverified(number(mainExtent, slot), within(slot, offset), sum);
   }
 
-  /** See {@link CheckedFile#condemn}. */
-  void condemn(long mainExtent, int slot, int offset) throws IOException {
-    family(slot).condemn(number(mainExtent, slot), within(slot, offset));
+  /** See {@link ChecksummedFile#markDamaged}. */
+  void markDamaged(long mainExtent, int slot, int offset) throws IOException {
+    pool(slot).markDamaged(number(mainExtent, slot), within(slot, offset));
   }
 
-  /** See {@link CheckedFile#replaceDoubted}. */
-  void replaceDoubted(long mainExtent, int slot, int offset, ByteBuffer block) throws IOException {
+  /** See {@link ChecksummedFile#replaceUnverified}. */
+  void replaceUnverified(long mainExtent, int slot, int offset, ByteBuffer block) throws IOException {
     space.add(
-        0, family(slot).replaceDoubted(number(mainExtent, slot), within(slot, offset), block));
+        0, pool(slot).replaceUnverified(number(mainExtent, slot), within(slot, offset), block));
   }
 
   /**
@@ -251,22 +251,22 @@ final class VolumeSlots {
    */
   boolean isPrepared(long mainExtent, int slot) {
     long number = numberOrNext(mainExtent, slot);
-    return isLogged ? family(slot).isPreparedIfLogged(number) : family(slot).isPrepared(number);
+    return isLogged ? pool(slot).isPreparedIfLogged(number) : pool(slot).isPrepared(number);
   }
 
   void prepare(long mainExtent, int slot) throws IOException {
     if (!isLogged) {
-      family(slot).prepare(numberOrNext(mainExtent, slot));
+      pool(slot).prepare(numberOrNext(mainExtent, slot));
     }
   }
 
-  void prefetchSum(long mainExtent, int slot, int offset) {
-    family(slot).prefetchSum(number(mainExtent, slot), within(slot, offset));
+  void prefetchChecksum(long mainExtent, int slot, int offset) {
+    pool(slot).prefetchChecksum(number(mainExtent, slot), within(slot, offset));
   }
 
   private long numberOrNext(long mainExtent, int slot) {
     return mainExtent == UnitMap.NONE || slot == Patch.NO_SLOT
-        ? family(slot).next()
+        ? pool(slot).next()
         : number(mainExtent, slot);
   }
 
@@ -281,7 +281,7 @@ final class VolumeSlots {
   void write(
       long mainExtent, int slot, int offset, ByteBuffer source, long @Nullable [] damaged, long now)
       throws IOException {
-    requireRoom(mainExtent, slot, offset, source.remaining(), now);
+    requireSpace(mainExtent, slot, offset, source.remaining(), now);
     put(mainExtent, slot, offset, source, damaged);
   }
 
@@ -292,7 +292,7 @@ final class VolumeSlots {
       return;
     }
     if (!store.space().hasHalfTheReserve()) {
-      requireRoom(mainExtent, to, run.offset(), run.length(), System.nanoTime());
+      requireSpace(mainExtent, to, run.offset(), run.length(), System.nanoTime());
     }
     ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer(run.length());
     try {
@@ -305,7 +305,7 @@ final class VolumeSlots {
 
   void zero(long mainExtent, int slot, int offset, int length) throws IOException {
     try {
-      space.add(0, family(slot).zero(number(mainExtent, slot), within(slot, offset), length));
+      space.add(0, pool(slot).zero(number(mainExtent, slot), within(slot, offset), length));
     } finally {
       mark(mainExtent, slot);
     }
@@ -320,11 +320,11 @@ final class VolumeSlots {
     }
   }
 
-  private void requireRoom(long mainExtent, int slot, int offset, int length, long now)
+  private void requireSpace(long mainExtent, int slot, int offset, int length, long now)
       throws IOException {
     if (!store
         .space()
-        .mayWrite(family(slot), number(mainExtent, slot), within(slot, offset), length, now)) {
+        .mayWrite(pool(slot), number(mainExtent, slot), within(slot, offset), length, now)) {
       throw new IoStatusException(IoStatus.NO_SPACE);
     }
   }
@@ -338,8 +338,8 @@ final class VolumeSlots {
       space.add(
           0,
           damaged == null
-              ? family(slot).write(number, within(slot, offset), source, isLogged)
-              : family(slot).writeSalvaged(number, within(slot, offset), source, damaged));
+              ? pool(slot).write(number, within(slot, offset), source, isLogged)
+              : pool(slot).writeSalvaged(number, within(slot, offset), source, damaged));
     } finally {
       // After the write, so that a flush that takes the mark syncs the data as well.
       mark(mainExtent, slot);
@@ -353,7 +353,7 @@ final class VolumeSlots {
   /** Has the next sync cover a slot. */
   void mark(long mainExtent, int slot) {
     if (isLogged) {
-      dirty.markSums(slot != Patch.MAIN, family(slot).fileIndexOf(number(mainExtent, slot)));
+      dirty.markChecksums(slot != Patch.MAIN, pool(slot).fileIndexOf(number(mainExtent, slot)));
     }
     if (slot == Patch.MAIN) {
       dirty.markFile(mainExtents.fileIndexOf(mainExtent), mainExtent);
@@ -362,7 +362,7 @@ final class VolumeSlots {
     }
   }
 
-  private SlotPool family(int slot) {
+  private SlotPool pool(int slot) {
     return slot == Patch.MAIN ? mainExtents : grains;
   }
 

@@ -8,7 +8,7 @@ import io.sandrift.server.store.checksum.BlockChecksum;
 final class VolumeSpace {
 
   /** A block's checksum takes this part of its size, also if the block is a hole. */
-  private static final int BYTES_PER_SUM_BYTE = BlockChecksum.BLOCK_BYTES / Long.BYTES;
+  private static final int BYTES_PER_CHECKSUM_BYTE = BlockChecksum.BLOCK_BYTES / Long.BYTES;
 
   /** Checksums count only as far as they exceed this part of the data, as a thin volume's do. */
   private static final int NEGLIGIBLE = 64;
@@ -50,7 +50,7 @@ final class VolumeSpace {
   }
 
   /** Says at the start that so much is written. */
-  synchronized void know(long bytes) {
+  synchronized void setExact(long bytes) {
     writtenBytes = bytes;
     uncountedSlotBytes = 0;
     update();
@@ -87,7 +87,7 @@ final class VolumeSpace {
   private void update() {
     slotBytes = isDeleted ? 0 : slotBytes;
     long data = writtenBytes();
-    long sums = Math.max(0, slotBytes / BYTES_PER_SUM_BYTE - data / NEGLIGIBLE);
+    long sums = Math.max(0, slotBytes / BYTES_PER_CHECKSUM_BYTE - data / NEGLIGIBLE);
     long used = Math.min(slotBytes, Math.max(BlockChecksum.BLOCK_BYTES, data + sums));
     store.countUsed(used - usedBytes);
     usedBytes = used;

@@ -19,11 +19,11 @@ public final class WriteProbe implements AutoCloseable {
 
   private final FileLayer layer;
   private final Path path;
-  private final DiskWatch watch;
+  private final DiskHangDetector watch;
   private final Worker thread = new Worker("store-probe");
   private final OnDemandTask probes = thread.whileNeeded(Duration.ofMillis(250), this::probe);
 
-  WriteProbe(FileLayer layer, Path path, DiskWatch watch) {
+  WriteProbe(FileLayer layer, Path path, DiskHangDetector watch) {
     this.layer = layer;
     this.path = path;
     this.watch = watch;

@@ -3,8 +3,8 @@ package io.sandrift.server.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.sandrift.server.disks.DiskBalance.Shedding;
-import io.sandrift.server.disks.DiskBalance.Site;
+import io.sandrift.server.disks.DiskBalance.TransferOption;
+import io.sandrift.server.disks.DiskBalance.CandidateDisk;
 import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.Fullness;
 import java.util.Map;
@@ -14,29 +14,29 @@ import org.junit.jupiter.api.Test;
 
 @Tag("S12")
 class DiskBalanceTest {
-  private static Site ssd(long bytes, long capacity) {
-    return new Site("ssd", new Fullness(capacity, bytes));
+  private static CandidateDisk ssd(long bytes, long capacity) {
+    return new CandidateDisk("ssd", new Fullness(capacity, bytes));
   }
 
-  private static Site hdd(long bytes, long capacity) {
-    return new Site("hdd", new Fullness(capacity, bytes));
+  private static CandidateDisk hdd(long bytes, long capacity) {
+    return new CandidateDisk("hdd", new Fullness(capacity, bytes));
   }
 
-  private static Site mostlyTrash() {
-    return new Site("ssd", new Fullness(1000, 880, 800));
+  private static CandidateDisk mostlyTrash() {
+    return new CandidateDisk("ssd", new Fullness(1000, 880, 800));
   }
 
-  private static Shedding first(int from, Map<Integer, Site> disks) {
-    return DiskBalance.sheddings(from, disks, false).get(0);
+  private static TransferOption first(int from, Map<Integer, CandidateDisk> disks) {
+    return DiskBalance.transferOptions(from, disks, false).get(0);
   }
 
-  private static Map<Integer, Integer> drain(long bytes, Map<Integer, Site> disks) {
+  private static Map<Integer, Integer> drain(long bytes, Map<Integer, CandidateDisk> disks) {
     return DiskBalance.toDrain(Map.of(0, bytes), disks, "ssd", new Random(1));
   }
 
   @Test
   void aDrainLeavesTheWantedClassOnlyWhenThatIsFull() {
-    Map<Integer, Site> disks = Map.of(1, ssd(0, 100), 2, hdd(0, 100_000));
+    Map<Integer, CandidateDisk> disks = Map.of(1, ssd(0, 100), 2, hdd(0, 100_000));
 
     assertThat(drain(97, disks)).containsEntry(0, 1);
     assertThat(drain(500, disks)).containsEntry(0, 2);
@@ -44,7 +44,7 @@ class DiskBalanceTest {
 
   @Test
   void aDrainTakesTheSpaceOfTheTrashOnlyIfItMust() {
-    Map<Integer, Site> disks = Map.of(1, mostlyTrash(), 2, ssd(800, 1000));
+    Map<Integer, CandidateDisk> disks = Map.of(1, mostlyTrash(), 2, ssd(800, 1000));
 
     assertThat(drain(100, disks)).containsEntry(0, 2);
     assertThat(drain(500, disks)).containsEntry(0, 1);
@@ -52,7 +52,7 @@ class DiskBalanceTest {
 
   @Test
   void aFillingDiskShedsUntilBothAreEquallyFull() {
-    Shedding shedding = first(1, Map.of(1, ssd(900, 1000), 2, ssd(1500, 3000)));
+    TransferOption shedding = first(1, Map.of(1, ssd(900, 1000), 2, ssd(1500, 3000)));
 
     assertThat(shedding.to()).isEqualTo(2);
     assertThat(shedding.bytes()).isBetween(299L, 300L);
@@ -60,28 +60,28 @@ class DiskBalanceTest {
 
   @Test
   void aDiskThatIsNotFillingKeepsItsCopies() {
-    assertThat(DiskBalance.sheddings(1, Map.of(1, ssd(850, 1000), 2, ssd(0, 1000)), true))
+    assertThat(DiskBalance.transferOptions(1, Map.of(1, ssd(850, 1000), 2, ssd(0, 1000)), true))
         .isEmpty();
   }
 
   @Test
   void copiesStayInTheirClassWhileWritesFit() {
-    assertThat(DiskBalance.sheddings(1, Map.of(1, ssd(960, 1000), 2, hdd(0, 1000)), false))
+    assertThat(DiskBalance.transferOptions(1, Map.of(1, ssd(960, 1000), 2, hdd(0, 1000)), false))
         .isEmpty();
   }
 
   @Test
   void aFullDiskTriesItsClassFirstAndThenUnpinnedVolumesAndGivesAwayLittle() {
-    Map<Integer, Site> disks = Map.of(1, ssd(1000, 1000), 2, hdd(0, 9000), 3, ssd(880, 1000));
+    Map<Integer, CandidateDisk> disks = Map.of(1, ssd(1000, 1000), 2, hdd(0, 9000), 3, ssd(880, 1000));
 
-    assertThat(DiskBalance.sheddings(1, disks, true))
-        .extracting(Shedding::to, Shedding::terms)
+    assertThat(DiskBalance.transferOptions(1, disks, true))
+        .extracting(TransferOption::to, TransferOption::terms)
         .containsExactly(
             tuple(3, Admission.RELIEF),
             tuple(3, Admission.NEED),
             tuple(2, Admission.RELIEF),
             tuple(2, Admission.NEED));
-    assertThat(DiskBalance.sheddings(1, disks, true).get(3).bytes()).isEqualTo(100);
+    assertThat(DiskBalance.transferOptions(1, disks, true).get(3).bytes()).isEqualTo(100);
   }
 
   @Test
@@ -104,7 +104,7 @@ class DiskBalanceTest {
 
   @Test
   void aDiskShedsAlthoughAnotherIsFullerAndPrefersRoomToEmptiness() {
-    Map<Integer, Site> disks =
+    Map<Integer, CandidateDisk> disks =
         Map.of(1, ssd(1000, 1000), 2, ssd(950, 1000), 3, ssd(0, 100), 4, ssd(2000, 4000));
 
     assertThat(first(2, disks).to()).isEqualTo(4);

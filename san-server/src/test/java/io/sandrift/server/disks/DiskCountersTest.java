@@ -119,7 +119,7 @@ class DiskCountersTest {
   }
 
   @Test
-  void aDiskThatNobodyCanVouchForIsOld() throws Exception {
+  void aDiskThatNobodyCanConfirmIsOld() throws Exception {
     zookeeper.delete().deletingChildrenIfNeeded().forPath(ZnodeTree.DISK_COUNTERS.path());
     Files.delete(data.resolve("disk-counters.json"));
     try (DiskRegistry registry = new DiskRegistry(zookeeper, SELF, () -> {})) {

@@ -64,7 +64,7 @@ class DiskRegistryTest {
     SavedCatalog own = savedWith(Locations.of(List.of(2, Locations.NONE), 2));
     registry.save(ID, Locations.of(List.of(1, 1), 0));
 
-    registry.bringBack(own, any -> true);
+    registry.restoreFrom(own, any -> true);
 
     assertThat(registry.find(ID).orElseThrow().toList()).containsExactly(2, 1);
   }
@@ -74,7 +74,7 @@ class DiskRegistryTest {
     SavedCatalog own = savedWith(Locations.of(List.of(2, Locations.NONE), 2));
     registry.delete(ID);
 
-    registry.bringBack(own, any -> true);
+    registry.restoreFrom(own, any -> true);
 
     assertThat(registry.find(ID).orElseThrow().toList()).containsExactly(2, Disk.FIRST);
   }
@@ -84,7 +84,7 @@ class DiskRegistryTest {
     SavedCatalog own = savedWith(Locations.of(List.of(1, 1), 1));
     registry.save(ID, Locations.of(List.of(2, 2), 2));
 
-    registry.bringBack(own, any -> true);
+    registry.restoreFrom(own, any -> true);
 
     assertThat(registry.find(ID).orElseThrow().toList()).containsExactly(2, 2);
   }

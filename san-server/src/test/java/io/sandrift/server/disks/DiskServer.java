@@ -57,7 +57,7 @@ final class DiskServer implements AutoCloseable {
   final DiskRegistry registry;
   final Disks disks;
   final HostingServer hosting;
-  final DiskArrivals arrivals;
+  final DiskAdmissionCheck arrivals;
   final DiskService service;
 
   private final Path root;
@@ -86,7 +86,7 @@ final class DiskServer implements AutoCloseable {
     hosting = new HostingServer(id, disks, zookeeper, mirror, cluster, () -> false);
     DiskCounters counters = new DiskCounters(zookeeper, id, data);
     arrivals =
-        new DiskArrivals(id, zookeeper, mirror, disks, counters, hosting.hosting, hosting.online);
+        new DiskAdmissionCheck(id, zookeeper, mirror, disks, counters, hosting.hosting, hosting.online);
     service =
         new DiskService(
             new DiskSetup(

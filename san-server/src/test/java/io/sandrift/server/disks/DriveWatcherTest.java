@@ -100,14 +100,14 @@ class DriveWatcherTest {
   void anUndrainHolds() throws IOException {
     reportFailing("sd1");
     registry.change(list -> list.with(1, DiskList.Use.ACTIVE));
-    watcher.look(true);
+    watcher.poll(true);
 
     assertThat(disks.takingCopies()).hasSize(2);
   }
 
   @Test
   void theSerialNumberIsKnownAfterARestartWithoutTheDrive() {
-    watcher.look(true);
+    watcher.poll(true);
 
     try (DiskRegistry reopened = new DiskRegistry(ENSEMBLE.client(), SELF, () -> {})) {
       assertThat(reopened.list().disks().get(2).drives())
@@ -204,6 +204,6 @@ class DriveWatcherTest {
       Files.writeString(
           Files.createDirectories(top.resolve("sandrift-smart")).resolve(drive + ".json"), json);
     }
-    watcher.look(true);
+    watcher.poll(true);
   }
 }

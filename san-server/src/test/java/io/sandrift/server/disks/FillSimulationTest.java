@@ -301,16 +301,16 @@ class FillSimulationTest {
     }
 
     private boolean shed(int from) {
-      Map<Integer, DiskBalance.Site> sites = new TreeMap<>();
+      Map<Integer, DiskBalance.CandidateDisk> sites = new TreeMap<>();
       disks.forEach(
           (disk, its) ->
               sites.put(
                   disk,
-                  new DiskBalance.Site("ssd", new Fullness(its.capacity(), its.allocated()))));
-      return DiskBalance.sheddings(from, sites, true).stream().anyMatch(way -> shed(from, way));
+                  new DiskBalance.CandidateDisk("ssd", new Fullness(its.capacity(), its.allocated()))));
+      return DiskBalance.transferOptions(from, sites, true).stream().anyMatch(way -> shed(from, way));
     }
 
-    private boolean shed(int from, DiskBalance.Shedding shedding) {
+    private boolean shed(int from, DiskBalance.TransferOption shedding) {
       Map<Integer, Long> sizes = new TreeMap<>();
       IntStream.range(0, copies.size())
           .filter(i -> copies.get(i).disk == from)

@@ -171,7 +171,7 @@ class PartitionCopierTest {
   }
 
   private void repairFromLeftover() throws Exception {
-    new LeftoverRepair(
+    new OrphanedCopyRepair(
             target, source.disk(), source.extents(), () -> Map.of(0L, View.PLAIN), at -> recency)
         .run(LAYOUT, 0, () -> {});
   }

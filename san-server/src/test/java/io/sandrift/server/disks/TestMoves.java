@@ -36,7 +36,7 @@ public final class TestMoves {
             disks.opened(volume.spec().id()).orElseThrow(),
             isStopping,
             new ServerRuntime());
-    try (Relocation.Arrival arrival = new Relocation.Arrival()) {
+    try (Relocation.TargetWrites arrival = new Relocation.TargetWrites()) {
       move.move(Map.of(partition, to), arrival, beforeEachStep::run);
       PartitionEntry entry = volume.refresh().join().entry(partition);
       if (disks.judge(volume.spec(), partition, entry, from) == Verdict.ERASE) {

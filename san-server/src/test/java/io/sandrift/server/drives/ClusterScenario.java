@@ -40,7 +40,7 @@ final class ClusterScenario implements Scenario {
   private static final Duration LONGEST_STORM = Duration.ofSeconds(6);
   private static final Duration CALM_LIMIT = Duration.ofMinutes(3);
 
-  private final Site site;
+  private final SimulatedSite site;
   private final Random random;
   private final Host host;
   private final Lineages lineages;
@@ -53,11 +53,11 @@ final class ClusterScenario implements Scenario {
   private ServerProcess server;
   private InternalDisks.Disk session;
 
-  ClusterScenario(Site site, Random random) {
+  ClusterScenario(SimulatedSite site, Random random) {
     this.site = site;
     this.random = random;
     this.host = new Host(site.story, site::excuse);
-    this.failing = Mix.pick(random, site.holders());
+    this.failing = FaultMix.pick(random, site.holders());
     this.lineages = new Lineages(site.zookeeper, Clock.systemUTC());
   }
 
@@ -68,7 +68,7 @@ final class ClusterScenario implements Scenario {
       host.run(List.of(new Command(Kind.WRITE, 0, Host.SECTORS, true)));
     }
     int rot = random.nextInt();
-    for (int round = 1; calm() && round <= ROUNDS; round++) {
+    for (int round = 1; recoverAndCheck() && round <= ROUNDS; round++) {
       List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
       if (round < ROUNDS) {
         faults.removeIf(Fault::destroys);
@@ -80,7 +80,7 @@ final class ClusterScenario implements Scenario {
         case 0, 1 -> cutOnce();
         case 2 -> cutBeforeFlush();
         case 3 -> drain();
-        default -> storm(new Mix(random, faults, rot, !site.isWriteThrough));
+        default -> storm(new FaultMix(random, faults, rot, !site.isWriteThrough));
       }
     }
     site.requireNoFailure();
@@ -99,7 +99,7 @@ final class ClusterScenario implements Scenario {
     if (session == null) {
       // A server without a copy is the only one that outlasts their crashes.
       List<Machine> all = site.machines;
-      logIn(random.nextBoolean() ? all.get(all.size() - 1) : Mix.pick(random, all));
+      logIn(random.nextBoolean() ? all.get(all.size() - 1) : FaultMix.pick(random, all));
     }
     return session == null ? Optional.empty() : Optional.of(server);
   }
@@ -128,8 +128,8 @@ final class ClusterScenario implements Scenario {
 
   // ---- Commands and faults.
 
-  private void storm(Mix mix) {
-    List<Runnable> steps = Mix.some(random, List.of(this::changeSnapshots, this::move));
+  private void storm(FaultMix mix) {
+    List<Runnable> steps = FaultMix.some(random, List.of(this::changeSnapshots, this::move));
     steps.addAll(List.of(this::checkpoint, this::reclaimMemory));
     site.setStormy(true);
     List<Machine> struck = withoutOnePerhaps();
@@ -140,13 +140,13 @@ final class ClusterScenario implements Scenario {
       if (logIn().isEmpty()) {
         Machine.pause(Duration.ofMillis(100));
       } else if (step > STEPS / 6 && random.nextInt(6) == 0) {
-        cause(mix, Mix.pick(random, struck));
+        cause(mix, FaultMix.pick(random, struck));
       } else if (faultsChecked < site.story.faultCount() && random.nextInt(4) == 0) {
         faultsChecked = site.story.faultCount(); // before later writes hide what the fault has done
         reclaimMemory();
         host.unreadableBlocks();
       } else if (random.nextInt(5) == 0) {
-        Mix.pick(random, steps).run();
+        FaultMix.pick(random, steps).run();
       } else {
         mix.drive(host);
       }
@@ -217,7 +217,7 @@ final class ClusterScenario implements Scenario {
       host.run(List.of(new Command(Kind.WRITE, first, page, true)));
     }
     for (Machine machine : site.holders()) {
-      for (int partition = 0; partition < Site.PARTITIONS; partition++) {
+      for (int partition = 0; partition < SimulatedSite.PARTITIONS; partition++) {
         int moved = partition;
         if (machine.locations.diskOf(site.volume.lineage(), partition) > 0) {
           machine.running().ifPresent(server -> server.move(moved));
@@ -232,12 +232,12 @@ final class ClusterScenario implements Scenario {
   }
 
   /** Makes a fault now, or sets traps. */
-  private void cause(Mix mix, Machine machine) {
+  private void cause(FaultMix mix, Machine machine) {
     Fault fault = mix.fault();
     if (fault.endsTheProcess() && machine.running().isPresent() && random.nextInt(4) == 0) {
       site.met(machine, fault, machine.id.value());
     } else {
-      Mix.pick(random, machine.drives).arm(mix.series(machine.equals(failing)));
+      FaultMix.pick(random, machine.drives).arm(mix.series(machine.equals(failing)));
     }
   }
 
@@ -252,8 +252,8 @@ final class ClusterScenario implements Scenario {
   }
 
   private void move() {
-    Machine machine = Mix.pick(random, site.holders());
-    int partition = random.nextInt(Site.PARTITIONS);
+    Machine machine = FaultMix.pick(random, site.holders());
+    int partition = random.nextInt(SimulatedSite.PARTITIONS);
     if (machine.drives.size() > 1) {
       machine.running().ifPresent(server -> server.move(partition));
     }
@@ -285,7 +285,7 @@ final class ClusterScenario implements Scenario {
   }
 
   private String pickSnapshot() {
-    return Mix.pick(random, List.copyOf(snapshots.keySet()));
+    return FaultMix.pick(random, List.copyOf(snapshots.keySet()));
   }
 
   /** A request that waits in a process ends with it. */
@@ -336,7 +336,7 @@ final class ClusterScenario implements Scenario {
   // ---- The check.
 
   /** Waits until everything is back, and checks it. Returns false if data may be lost. */
-  private boolean calm() {
+  private boolean recoverAndCheck() {
     site.story.tell("CALM");
     if (site.holders().stream().allMatch(Machine::isDead)) {
       return false;
@@ -406,7 +406,7 @@ final class ClusterScenario implements Scenario {
     for (int unit = 0; unit < Host.SIZE / Host.UNIT; unit++) {
       byte[] other = null;
       for (Machine machine : site.holders()) {
-        if (map.entry(unit % Site.PARTITIONS).inSync().contains(machine.id)) {
+        if (map.entry(unit % SimulatedSite.PARTITIONS).inSync().contains(machine.id)) {
           byte[] bytes = readCopy(machine, unit, view);
           if (bytes != null && site.map().equals(map)) {
             host.expected.check(
@@ -464,7 +464,7 @@ final class ClusterScenario implements Scenario {
         : server
             .disks()
             .opened(site.volume.lineage())
-            .map(lineage -> lineage.location(unit % Site.PARTITIONS))
+            .map(lineage -> lineage.location(unit % SimulatedSite.PARTITIONS))
             .orElse(null);
   }
 

@@ -37,7 +37,7 @@ final class DiskScenario implements Scenario {
   private static final int STEPS = 40;
   private static final VolumeId ID = new VolumeId(new UUID(1, 1));
 
-  private final Story story;
+  private final ScenarioLog story;
   private final Path directory;
   private final Random random;
   private final Random ofFaults;
@@ -67,7 +67,7 @@ final class DiskScenario implements Scenario {
     volatile boolean hasEnded;
   }
 
-  DiskScenario(Story story, Path directory, Random random) {
+  DiskScenario(ScenarioLog story, Path directory, Random random) {
     this.story = story;
     this.directory = directory;
     this.random = random;
@@ -91,7 +91,7 @@ final class DiskScenario implements Scenario {
   private void play(Executor loop) throws IOException {
     int rot = random.nextInt();
     int firstWithDamage = ROUNDS / 2 + random.nextInt(ROUNDS / 2);
-    for (int round = 0; calm() && round < ROUNDS; round++) {
+    for (int round = 0; recoverAndCheck() && round < ROUNDS; round++) {
       List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
       faults.removeAll(List.of(Fault.BLACKOUT, Fault.HANGS, Fault.FAILS_FOR_GOOD));
       if (round < firstWithDamage) {
@@ -99,13 +99,13 @@ final class DiskScenario implements Scenario {
       }
       story.tell("ROUND %d", round);
       host.sender = random.nextInt(3) == 0 ? Runnable::run : loop; // a backup, or a session
-      storm(new Mix(random, faults, rot, true));
+      storm(new FaultMix(random, faults, rot, true));
     }
   }
 
-  private void storm(Mix mix) throws IOException {
+  private void storm(FaultMix mix) throws IOException {
     List<Runnable> steps =
-        Mix.some(random, List.of(this::changeSnapshots, this::loseWritesUnnoticed));
+        FaultMix.some(random, List.of(this::changeSnapshots, this::loseWritesUnnoticed));
     steps.addAll(List.of(() -> CopiedStore.checkpoint(run.store), this::reclaimMemory));
     int faultsChecked = story.faultCount();
     for (int step = 0; step < STEPS && start(random.nextInt(4) == 0); step++) {
@@ -122,7 +122,7 @@ final class DiskScenario implements Scenario {
         host.unreadableBlocks();
         drive.recover();
       } else if (random.nextInt(4) == 0) {
-        Mix.pick(random, steps).run();
+        FaultMix.pick(random, steps).run();
       } else {
         mix.drive(host);
       }
@@ -130,7 +130,7 @@ final class DiskScenario implements Scenario {
   }
 
   /** Checks everything on a drive without passing faults. Returns false if the volume is lost. */
-  private boolean calm() throws IOException {
+  private boolean recoverAndCheck() throws IOException {
     story.tell("CALM");
     drive.arm(() -> null);
     drive.recover();
@@ -239,7 +239,7 @@ final class DiskScenario implements Scenario {
     }
   }
 
-  /** See {@link Site#excuse}. */
+  /** See {@link SimulatedSite#excuse}. */
   private synchronized Excuse excuse() {
     if (runOfDroppedWrite < runs) {
       return Excuse.ANY_DATA;
@@ -285,7 +285,7 @@ final class DiskScenario implements Scenario {
         snapshots.put(views.snapshot(branch), host.expected.snapshot());
       }
     } else {
-      long snapshot = Mix.pick(random, List.copyOf(snapshots.keySet()));
+      long snapshot = FaultMix.pick(random, List.copyOf(snapshots.keySet()));
       if (choice == 0) {
         views.delete(snapshot);
         snapshots.remove(snapshot);

@@ -187,7 +187,7 @@ final class Drive {
     synchronized (lock) {
       for (DriveFile file : files.values()) {
         boolean fails = names.test(file.name) && !file.sync(0, Long.MAX_VALUE, () -> false);
-        file.owesFailure |= fails;
+        file.hasPendingFailure |= fails;
         hasWriteFailure |= fails;
       }
     }
@@ -326,7 +326,7 @@ final class Drive {
       for (DriveFile its : seen.values()) {
         boolean fails = counts() && isFailing() && its.isDirty();
         boolean isWhole = its.sync(0, Long.MAX_VALUE, () -> !fails);
-        its.owesFailure |= !isWhole;
+        its.hasPendingFailure |= !isWhole;
         hasWriteFailure |= !isWhole && counts();
       }
     }
@@ -335,7 +335,7 @@ final class Drive {
     public boolean takeFileErrors(Path directory) {
       synchronized (lock) {
         writeAll();
-        boolean had = seen.values().stream().anyMatch(its -> its.owesFailure);
+        boolean had = seen.values().stream().anyMatch(its -> its.hasPendingFailure);
         seen.values().forEach(DriveFile::clearFailure);
         return had;
       }
@@ -406,7 +406,7 @@ final class Drive {
         synchronized (lock) {
           boolean fails = counts() && isFailing();
           if (!file.writeBack(position, destination.remaining(), () -> !fails)) {
-            file.owesFailure = true;
+            file.hasPendingFailure = true;
             hasWriteFailure |= counts();
             failedAtNanos = System.nanoTime();
             throw failure();
@@ -474,7 +474,7 @@ final class Drive {
           }
           return () -> written.complete(isTaken);
         } catch (IOException e) {
-          return DiskSpace.isLacking(e)
+          return DiskSpace.isOutOfSpace(e)
               ? () -> written.complete(false)
               : () -> written.completeExceptionally(e);
         }
@@ -507,11 +507,11 @@ final class Drive {
             if (fails && has(Fault.FAILS_FOR_A_WHILE) && random.nextBoolean()) {
               failWriteback(any -> true); // the kernel tries to write the other files just then
             }
-            file.owesFailure = hasOwnDescriptor && !skipsCache;
+            file.hasPendingFailure = hasOwnDescriptor && !skipsCache;
             failedAtNanos = System.nanoTime();
             throw fails ? failure() : new IOException("Input/output error (a bad sector)");
           }
-          if (file.owesFailure && !hasOwnDescriptor) {
+          if (file.hasPendingFailure && !hasOwnDescriptor) {
             passingErrors -= file.isFailureInherited ? 1 : 0; // it excuses no start that fails
             file.clearFailure();
             throw failure();

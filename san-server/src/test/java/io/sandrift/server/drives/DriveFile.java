@@ -29,7 +29,7 @@ final class DriveFile {
   final String name;
 
   /** Whether a write has failed that the next sync is to tell of. */
-  boolean owesFailure;
+  boolean hasPendingFailure;
 
   /** Whether that was in an earlier run. */
   boolean isFailureInherited;
@@ -60,8 +60,8 @@ final class DriveFile {
     copy.dirty.addAll(dirty);
     copy.unreadable.addAll(unreadable);
     copy.unwritable.addAll(unwritable);
-    copy.owesFailure = owesFailure;
-    copy.isFailureInherited = owesFailure;
+    copy.hasPendingFailure = hasPendingFailure;
+    copy.isFailureInherited = hasPendingFailure;
     copy.size = size;
     copy.storedSize = storedSize;
     copy.lastStoredPage = lastStoredPage;
@@ -70,7 +70,7 @@ final class DriveFile {
   }
 
   void clearFailure() {
-    owesFailure = false;
+    hasPendingFailure = false;
     isFailureInherited = false;
   }
 

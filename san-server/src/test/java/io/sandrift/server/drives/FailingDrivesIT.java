@@ -42,7 +42,7 @@ class FailingDrivesIT {
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
   private interface Maker {
-    Scenario make(Story story, Path directory, Random random) throws Exception;
+    Scenario make(ScenarioLog story, Path directory, Random random) throws Exception;
   }
 
   @Test
@@ -60,14 +60,14 @@ class FailingDrivesIT {
         (story, its, random) -> {
           String root = zookeeper.create().forPath("/" + its.getFileName());
           return new ClusterScenario(
-              new Site(story, ENSEMBLE.connectString() + root, its, random), random);
+              new SimulatedSite(story, ENSEMBLE.connectString() + root, its, random), random);
         });
   }
 
   private void runAll(String kind, LongStream seeds, int atOnce, Maker maker) throws Exception {
     ResourceLeakDetector.Level leaks = ResourceLeakDetector.getLevel();
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // a crash releases nothing
-    Runnable giveLogsBack = Story.takeLogs();
+    Runnable giveLogsBack = ScenarioLog.takeLogs();
     ExecutorService threads = Executors.newFixedThreadPool(atOnce);
     try {
       List<? extends Future<?>> runs =
@@ -90,7 +90,7 @@ class FailingDrivesIT {
       return null;
     }
     String name = kind + "-" + seed;
-    Story story = new Story();
+    ScenarioLog story = new ScenarioLog();
     Random random = new Random(new SplittableRandom(seed).nextLong());
     try (Scenario scenario =
         maker.make(story, Files.createDirectory(directory.resolve(name)), random)) {

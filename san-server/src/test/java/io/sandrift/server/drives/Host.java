@@ -40,7 +40,7 @@ final class Host {
     }
   }
 
-  private final Story story;
+  private final ScenarioLog story;
   private final Supplier<Excuse> excuse;
   ExpectedData expected = new ExpectedData(SECTORS);
 
@@ -51,7 +51,7 @@ final class Host {
   private StripedDevice session;
   private BooleanSupplier hasEnded;
 
-  Host(Story story, Supplier<Excuse> excuse) {
+  Host(ScenarioLog story, Supplier<Excuse> excuse) {
     this.story = story;
     this.excuse = excuse;
   }

@@ -24,7 +24,7 @@ final class Machine {
   final List<Drive> drives = new ArrayList<>();
   final MemoryLocations locations;
 
-  private final Site site;
+  private final SimulatedSite site;
   private final Random random;
   private final Thread administrator;
   private int runs;
@@ -32,7 +32,7 @@ final class Machine {
   private volatile boolean isOff;
   private volatile boolean isAway;
 
-  Machine(ServerId id, Site site, int driveCount, Random random) {
+  Machine(ServerId id, SimulatedSite site, int driveCount, Random random) {
     this.id = id;
     this.site = site;
     this.random = random;
@@ -112,13 +112,13 @@ final class Machine {
   private void administer() {
     try {
       while (!isOff && !isDead()) {
-        if (isAway && site.isStormy()) {
+        if (isAway && site.isInjectingFaults()) {
           pause(LOOK);
           continue;
         }
         isAway = false;
         runOnce();
-        if (site.isStormy() && random.nextInt(12) == 0) {
+        if (site.isInjectingFaults() && random.nextInt(12) == 0) {
           pause(Duration.ofMillis(random.nextInt(2500)));
         }
       }
@@ -146,7 +146,7 @@ final class Machine {
       // An orderly stop, unless the process has ended.
       next.stop();
       boolean isOrderly = next.isStarted() && !next.hasEnded();
-      end(random.nextBoolean() || !site.isStormy() ? Fault.KILL : Fault.POWER_CUT);
+      end(random.nextBoolean() || !site.isInjectingFaults() ? Fault.KILL : Fault.POWER_CUT);
       if (isOrderly && random.nextBoolean()) {
         drives.forEach(Drive::forgetWriteErrors);
       }
@@ -176,7 +176,7 @@ final class Machine {
   private void watch(ServerProcess running) {
     while (!running.hasEnded() && !isOff) {
       running.judgeDisks();
-      if (running.needsRestart() && random.nextInt(site.isStormy() ? 10 : 1) == 0) {
+      if (running.needsRestart() && random.nextInt(site.isInjectingFaults() ? 10 : 1) == 0) {
         site.story.tell("%s is restarted, since a disk has failed", id);
         return;
       }

@@ -42,7 +42,7 @@ final class MemoryLocations {
       }
 
       @Override
-      public boolean isGivenUp(int disk) {
+      public boolean isAbandoned(int disk) {
         return false;
       }
 

@@ -44,7 +44,7 @@ class PageCacheFaultsTest {
 
   private final Random random = new Random(1);
   private final Drive drive = new Drive("disk", new Object(), random, true, (fault, at) -> {});
-  private final Host host = new Host(new Story(), () -> ExpectedData.Excuse.NONE);
+  private final Host host = new Host(new ScenarioLog(), () -> ExpectedData.Excuse.NONE);
 
   @TempDir Path directory;
   private int runs;

@@ -43,8 +43,8 @@ class RelocationCutsIT {
   @TempDir(factory = FailingDrivesIT.InMemory.class)
   Path directory;
 
-  private final Story story = new Story();
-  private Site site;
+  private final ScenarioLog story = new ScenarioLog();
+  private SimulatedSite site;
   private Machine machine;
   private Host host;
   private ServerProcess server;
@@ -85,8 +85,8 @@ class RelocationCutsIT {
   private void play(Executable steps) throws Throwable {
     ResourceLeakDetector.Level leaks = ResourceLeakDetector.getLevel();
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // a crash releases nothing
-    Runnable giveLogsBack = Story.takeLogs();
-    site = new Site(story, ENSEMBLE.connectString(), directory, new OneCopyOnTwoDrives());
+    Runnable giveLogsBack = ScenarioLog.takeLogs();
+    site = new SimulatedSite(story, ENSEMBLE.connectString(), directory, new OneCopyOnTwoDrives());
     try {
       machine = site.holders().get(0);
 
@@ -194,7 +194,7 @@ class RelocationCutsIT {
             });
   }
 
-  /** Answers the first two choices of a {@link Site}: its copies, and their drives. */
+  /** Answers the first two choices of a {@link SimulatedSite}: its copies, and their drives. */
   @SuppressWarnings("serial")
   private static final class OneCopyOnTwoDrives extends Random {
     private final ArrayDeque<Integer> first = new ArrayDeque<>(List.of(0, 1));

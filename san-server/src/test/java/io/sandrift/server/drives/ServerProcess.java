@@ -30,7 +30,7 @@ import org.apache.curator.framework.CuratorFramework;
  */
 final class ServerProcess implements AutoCloseable {
   private final Machine machine;
-  private final Site site;
+  private final SimulatedSite site;
   private final List<CopiedStore> files;
   private final List<FileLayer> mounts = new ArrayList<>();
   private final CuratorFramework zookeeper;
@@ -43,7 +43,7 @@ final class ServerProcess implements AutoCloseable {
   private volatile boolean isStopping;
   private volatile boolean hasEnded;
 
-  ServerProcess(Machine machine, Site site, List<Path> directories) {
+  ServerProcess(Machine machine, SimulatedSite site, List<Path> directories) {
     this.machine = machine;
     this.site = site;
     this.files = directories.stream().map(CopiedStore::new).toList();

@@ -21,7 +21,7 @@ import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Difference;
 import io.sandrift.server.replication.protocol.Range;
-import io.sandrift.server.store.WriteWay;
+import io.sandrift.server.store.WritePath;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -128,24 +128,24 @@ class LineageReplicasTest {
         .until(
             () ->
                 writeDurably(BLOCK) == IoStatus.OK
-                    && writes(A, WriteWay.LOGGED_DURABLE) > 0
-                    && writes(B, WriteWay.LOGGED_DURABLE) > 0);
+                    && writes(A, WritePath.LOGGED_DURABLE) > 0
+                    && writes(B, WritePath.LOGGED_DURABLE) > 0);
   }
 
   @Test
   void aLargeDurableWriteIsSyncedInItsPlaceAndCountedOnce() {
     place(A, B);
-    await().until(() -> writeDurably(UNIT) == IoStatus.OK && writes(A, WriteWay.SYNCED_LARGE) > 0);
-    long synced = writes(A, WriteWay.SYNCED_LARGE);
-    long cached = writes(A, WriteWay.CACHED_LARGE);
+    await().until(() -> writeDurably(UNIT) == IoStatus.OK && writes(A, WritePath.SYNCED_LARGE) > 0);
+    long synced = writes(A, WritePath.SYNCED_LARGE);
+    long cached = writes(A, WritePath.CACHED_LARGE);
 
     assertThat(writeDurably(UNIT)).isEqualTo(IoStatus.OK);
 
-    assertThat(writes(A, WriteWay.SYNCED_LARGE)).isEqualTo(synced + 1);
-    assertThat(writes(A, WriteWay.CACHED_LARGE)).isEqualTo(cached);
+    assertThat(writes(A, WritePath.SYNCED_LARGE)).isEqualTo(synced + 1);
+    assertThat(writes(A, WritePath.CACHED_LARGE)).isEqualTo(cached);
   }
 
-  private long writes(ServerId server, WriteWay way) {
+  private long writes(ServerId server, WritePath way) {
     return servers.get(server).store.writes(way).sum();
   }
 

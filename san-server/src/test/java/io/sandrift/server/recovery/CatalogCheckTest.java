@@ -136,7 +136,7 @@ class CatalogCheckTest {
   }
 
   @Test
-  void aRunningServerConnectsToAZooKeeperThatHasGoneOnWithoutIt() throws Exception {
+  void aRunningServerConnectsToAZooKeeperThatHasContinuedWithoutIt() throws Exception {
     CatalogCheck check = start(A);
     create("more");
     zookeeper.setData().forPath(ZooKeeperVolumeCatalog.path(new VolumeName("more")));
@@ -251,7 +251,7 @@ class CatalogCheckTest {
   }
 
   @Test
-  void aRunningServerVouchesForAbsentOnesWhenTheListStartsAnew() throws Exception {
+  void aRunningServerConfirmsAbsentOnesWhenTheListStartsAnew() throws Exception {
     start(B);
     stopServers();
     CatalogCheck first = start(A);
@@ -317,8 +317,8 @@ class CatalogCheckTest {
     CatalogMirror mirror = new CatalogMirror(zookeeper);
     running.add(mirror);
     mirror.start();
-    LineageFiles none =
-        new LineageFiles(
+    LegacyLineageMigration none =
+        new LegacyLineageMigration(
             directory.resolve("none"), zookeeper, catalog(), mirror, InstantSource.system());
     return new CatalogGuard(check, mirror, none, () -> new StoreActivity(0, 0, 0, false));
   }

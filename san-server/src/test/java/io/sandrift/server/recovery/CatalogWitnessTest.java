@@ -33,18 +33,18 @@ class CatalogWitnessTest {
   @BeforeEach
   void check() throws Exception {
     zookeeper.create().creatingParentsIfNeeded().forPath(Membership.SERVERS + "/a");
-    witness.round(false);
+    witness.poll(false);
     new CheckedServers(zookeeper, A, () -> now).update(BEFORE_REBOOT, Set.of(A, B));
   }
 
   @ParameterizedTest
   @CsvSource({"true, 30, true", "true, 31, false", "false, 1, true", "false, 2, false"})
-  void itVouchesForLongOnlyIfTheOthersCouldNotGoOnWithoutIt(
-      boolean isNeeded, int minutes, boolean vouches) {
-    witness.round(isNeeded);
+  void itConfirmsLongOnlyIfTheOthersCouldNotContinueWithoutIt(
+      boolean isNeeded, int minutes, boolean confirms) {
+    witness.poll(isNeeded);
     now += Duration.ofMinutes(minutes).toNanos();
 
-    assertThat(vouchesAfterReboot(witness)).isEqualTo(vouches);
+    assertThat(confirmsAfterReboot(witness)).isEqualTo(confirms);
   }
 
   @Test
@@ -53,38 +53,38 @@ class CatalogWitnessTest {
         .setData()
         .forPath(CatalogPaths.CHECKED, CheckedServers.encode(Set.of(A, B), BEFORE_REBOOT));
     CatalogWitness restarted = newWitness();
-    restarted.round(true);
+    restarted.poll(true);
 
-    assertThat(vouchesAfterReboot(restarted)).isFalse();
+    assertThat(confirmsAfterReboot(restarted)).isFalse();
   }
 
   @Test
-  void itDoesNotVouchForAnotherCatalog() throws Exception {
-    witness.round(true);
+  void itDoesNotConfirmAnotherCatalog() throws Exception {
+    witness.poll(true);
     zookeeper
         .create()
         .forPath(CatalogPaths.IDENTITY, new ClusterIdentity(new UUID(1, 1), 2, 0).encode());
 
-    assertThat(vouchesAfterReboot(witness)).isFalse();
+    assertThat(confirmsAfterReboot(witness)).isFalse();
   }
 
   @Test
-  void itDoesNotVouchForAnOlderStateOfTheSameCatalog() throws Exception {
+  void itDoesNotConfirmAnOlderStateOfTheSameCatalog() throws Exception {
     zookeeper
         .create()
         .creatingParentsIfNeeded()
         .forPath(ServerCounter.path(A), ServerCounter.encode(8));
-    witness.round(true);
+    witness.poll(true);
 
     zookeeper.setData().forPath(ServerCounter.path(A), ServerCounter.encode(7));
 
-    assertThat(vouchesAfterReboot(witness)).isFalse();
+    assertThat(confirmsAfterReboot(witness)).isFalse();
   }
 
-  private boolean vouchesAfterReboot(CatalogWitness running) {
+  private boolean confirmsAfterReboot(CatalogWitness running) {
     CheckedServers rebooted = new CheckedServers(zookeeper, A, () -> now);
     rebooted.checkedIn(AFTER_REBOOT);
-    running.round(true);
+    running.poll(true);
     rebooted.update(AFTER_REBOOT, Set.of());
     return rebooted.contains(B);
   }

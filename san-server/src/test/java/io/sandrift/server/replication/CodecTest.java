@@ -19,7 +19,7 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.replication.protocol.RequestIds;
 import io.sandrift.server.store.checksum.ReadableSectors;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -78,9 +78,9 @@ class CodecTest {
         new Message.ReturnReadLease(PARTITION, LINK),
         new Message.AskHistoryDigest(PARTITION, LINK, new Range(0, 1 << 16)),
         new Message.AskViewDigest(
-            PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L), true, SumKind.CRC32C),
+            PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L), true, ChecksumKind.CRC32C),
         new Message.AskViewDigest(
-            PARTITION, LINK, new Range(0, 1 << 20), List.of(0L), false, SumKind.COMBINED),
+            PARTITION, LINK, new Range(0, 1 << 20), List.of(0L), false, ChecksumKind.COMBINED),
         new Message.AskComparison(PARTITION, new Range(0, 1 << 20), true),
         new Message.AskSalvage(PARTITION, LINK, new Range(512, 1024), 16),
         new Message.AskRepair(PARTITION, new Range(512, 1024), 17),

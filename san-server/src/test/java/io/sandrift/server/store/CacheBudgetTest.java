@@ -108,8 +108,8 @@ class CacheBudgetTest {
 
     evictAll();
 
-    assertThat(io().readAtOnce(store.gate(), write, ByteBuffer.allocate(BLOCK))).isNull();
-    assertThat(io().writeAtOnce(store.gate(), write, LineageStore.data(write), null)).isNull();
+    assertThat(io().readAtOnce(store.dispatcher(), write, ByteBuffer.allocate(BLOCK))).isNull();
+    assertThat(io().writeAtOnce(store.dispatcher(), write, LineageStore.data(write), null)).isNull();
     assertThat(disk(lineage.view(0)).read(0, 0, BLOCK)).isEqualTo(filled(BLOCK, 2));
     assertThat(disk(lineage.view(1)).read(0, 0, BLOCK)).isEqualTo(filled(BLOCK, 1));
   }
@@ -120,7 +120,7 @@ class CacheBudgetTest {
     BlockRequest write = write(BLOCK);
     beforeWrite = this::evictAll;
 
-    IoStatus status = io().writeAtOnce(store.gate(), write, LineageStore.data(write), null);
+    IoStatus status = io().writeAtOnce(store.dispatcher(), write, LineageStore.data(write), null);
 
     assertThat(status).isEqualTo(IoStatus.OK);
     assertThat(volume.records().knownMainExtent(0)).isEqualTo(UnitMap.UNKNOWN);

@@ -39,7 +39,7 @@ public final class CopiedStore {
   }
 
   public static void checkpoint(ExtentStore store) {
-    store.log().tend();
+    store.log().maintain();
   }
 
   /**

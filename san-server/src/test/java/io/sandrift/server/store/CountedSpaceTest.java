@@ -152,7 +152,7 @@ class CountedSpaceTest {
   }
 
   @Test
-  void writesGoOnWhileAStoreIsCountedThoughItsEstimateExceedsTheCapacity() throws Exception {
+  void writesContinueWhileAStoreIsCountedThoughItsEstimateExceedsTheCapacity() throws Exception {
     scatterAndClose(files);
     forgetCounts(files);
     try (FileLayer.ExtentFile trimmed = files.open(directory.resolve("trimmed-1024k-0"))) {

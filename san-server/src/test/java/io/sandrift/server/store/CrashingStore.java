@@ -37,7 +37,7 @@ final class CrashingStore implements AutoCloseable {
 
   static final int LOG_BYTES = 1 << 20;
 
-  final TestChecksumMarks marks = new TestChecksumMarks();
+  final FakeResyncMarks marks = new FakeResyncMarks();
   final VolatileFiles files = new VolatileFiles();
   ExtentStore store;
   LineageStore volume;
@@ -252,15 +252,15 @@ final class CrashingStore implements AutoCloseable {
   }
 
   /** A collector that has the test do its flushes. The volume's own is then not to be used. */
-  LayerCollector collector(Runnable flush) {
-    return new LayerCollector(
+  LayerGarbageCollector collector(Runnable flush) {
+    return new LayerGarbageCollector(
         volume.records(),
         new UnitIo(ID, volume.records(), store.layers(), store.failures()),
         () -> {
           flush.run();
           return IoStatus.OK;
         },
-        new Pace(new DiskMeter()));
+        new BackgroundThrottle(new DiskMeter()));
   }
 
   boolean collect(TestLineage lineage) {

@@ -157,8 +157,8 @@ class DirectReadsTest {
 
     CompletableFuture<byte[]> read = submit(0);
     loops.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).get(1, TimeUnit.MINUTES);
-    store.health().watch().isWell(0, 1);
-    boolean isWell = store.health().watch().isWell(TimeUnit.SECONDS.toNanos(2), 1);
+    store.health().watch().isMakingProgress(0, 1);
+    boolean isWell = store.health().watch().isMakingProgress(TimeUnit.SECONDS.toNanos(2), 1);
     answers.complete(null);
 
     assertThat(isWell).isFalse();

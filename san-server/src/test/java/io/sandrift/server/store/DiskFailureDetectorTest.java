@@ -12,14 +12,14 @@ class DiskFailureDetectorTest {
   @Test
   void singleBadSpotIsNotAFailedDisk() {
     LongStream.of(7, 7, 7, 7).forEach(run::failed);
-    assertThat(run.isTooLong()).isFalse();
+    assertThat(run.hasFailed()).isFalse();
   }
 
   @Test
   void aDiskHasFailedUntilSomethingSucceeds() {
     LongStream.of(0, 1, 2).forEach(run::failed);
-    assertThat(run.isTooLong()).isTrue();
+    assertThat(run.hasFailed()).isTrue();
     run.succeeded();
-    assertThat(run.isTooLong()).isFalse();
+    assertThat(run.hasFailed()).isFalse();
   }
 }

@@ -190,7 +190,7 @@ class FreedSpaceTest {
       Disk disk = disk(store, A);
       disk.write(0, 0, filled(4096, 1));
       files.setUsableBytes(StoreOptions.DEFAULT.reserveBytes());
-      await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasRoom());
+      await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasFreeSpace());
       assertThat(disk.write(0, 4096, filled(8192, 2))).isEqualTo(IoStatus.NO_SPACE);
       assertThat(disk.write(1, 0, filled(4096, 2))).isEqualTo(IoStatus.NO_SPACE);
     }
@@ -203,7 +203,7 @@ class FreedSpaceTest {
       disk.write(0, 0, filled(8192, 1));
       disk.write(1, 0, filled(UNIT, 1));
       files.setUsableBytes(StoreOptions.DEFAULT.reserveBytes());
-      await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasRoom());
+      await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasFreeSpace());
       assertThat(disk.write(0, 0, filled(8192, 2))).isEqualTo(IoStatus.OK);
       assertThat(disk.read(0, 0, 8192)).isEqualTo(filled(8192, 2));
       assertThat(disk.flush()).isEqualTo(IoStatus.OK);
@@ -211,7 +211,7 @@ class FreedSpaceTest {
       await()
           .atMost(Duration.ofSeconds(20))
           .until(() -> disk.write(2, 0, filled(4096, 2)) == IoStatus.OK);
-      assertThat(store.hasRoom()).isTrue();
+      assertThat(store.hasFreeSpace()).isTrue();
     }
   }
 
@@ -222,7 +222,7 @@ class FreedSpaceTest {
     try (ExtentStore store = open()) {
       disk(store, A).write(0, 0, filled(4096, 1));
       files.setUsableBytes(StoreOptions.DEFAULT.reserveBytes());
-      await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasRoom());
+      await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasFreeSpace());
       assertThat(disk(store, A).write(0, 0, filled(4096, 2))).isEqualTo(IoStatus.OK);
     }
   }
@@ -236,7 +236,7 @@ class FreedSpaceTest {
       store.delete(A);
       awaitReclaimed(store);
       files.setUsableBytes(StoreOptions.DEFAULT.reserveBytes());
-      await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasRoom());
+      await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasFreeSpace());
       assertThat(disk(store, B).write(0, 0, filled(4096, 2))).isEqualTo(IoStatus.OK);
       assertThat(disk(store, B).write(1, 0, filled(4096, 2))).isEqualTo(IoStatus.NO_SPACE);
       files.setUsableBytes(StoreOptions.DEFAULT.reserveBytes() / 2);

@@ -62,7 +62,7 @@ class GrainHistoryTest {
   }
 
   @Test
-  void aRunStopsAtALongHistoryAndGoesOnBehindIt() {
+  void aRunStopsAtALongHistoryAndContinuesBehindIt() {
     source.write(View.PLAIN, GRAIN, filled(GRAIN, 99));
     writeLayers(20);
 

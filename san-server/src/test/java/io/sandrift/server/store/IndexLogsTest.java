@@ -49,7 +49,7 @@ class IndexLogsTest {
   /** Holds RocksDB up before it has written anything to a table. */
   private static final class Pause extends AbstractEventListener {
     private final CountDownLatch begun = new CountDownLatch(1);
-    private final CountDownLatch mayGoOn = new CountDownLatch(1);
+    private final CountDownLatch mayProceed = new CountDownLatch(1);
 
     Pause() {
       super(EnabledEventCallback.ON_FLUSH_BEGIN);
@@ -59,7 +59,7 @@ class IndexLogsTest {
     public void onFlushBegin(RocksDB database, FlushJobInfo info) {
       begun.countDown();
       try {
-        mayGoOn.await(20, TimeUnit.SECONDS);
+        mayProceed.await(20, TimeUnit.SECONDS);
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
       }
@@ -93,7 +93,7 @@ class IndexLogsTest {
       assertThat(pause.begun.await(20, TimeUnit.SECONDS)).isTrue();
       second.run(store);
       StoppedStore.copy(directory, killed);
-      pause.mayGoOn.countDown();
+      pause.mayProceed.countDown();
       next.get(20, TimeUnit.SECONDS);
     }
     List<Path> logs = logs();

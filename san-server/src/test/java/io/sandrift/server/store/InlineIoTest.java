@@ -49,7 +49,7 @@ class InlineIoTest {
   }
 
   @Test
-  void closingNoticesACallUnderWay() throws Exception {
+  void closingNoticesACallInFlight() throws Exception {
     CompletableFuture<Boolean> isQuiet = new CompletableFuture<>();
 
     ManualLoop.make(call(() -> isQuiet.complete(inline.close(0)) ? IoStatus.OK : null));

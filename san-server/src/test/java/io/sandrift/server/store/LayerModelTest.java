@@ -53,7 +53,7 @@ class LayerModelTest {
   private int unitBytes;
   private CrashingStore store;
   private CrashingStore other;
-  private final Map<LineageStore, LayerCollector> collectors = new HashMap<>();
+  private final Map<LineageStore, LayerGarbageCollector> collectors = new HashMap<>();
 
   /** Whether half of the changes are durable writes, which go through the write log. */
   private boolean usesLog;

@@ -227,7 +227,7 @@ class LayersTest {
     store.write(now(), 0, filled(BLOCK, 2));
     lineage.delete(snapshot);
     AtomicInteger value = new AtomicInteger(2);
-    LayerCollector collector =
+    LayerGarbageCollector collector =
         store.collector(
             () -> {
               store.flush();
@@ -241,7 +241,7 @@ class LayersTest {
   }
 
   @Test
-  void zerosGoOnHidingOldDataWhenTheLayerBetweenIsDropped() throws Exception {
+  void zerosContinueHidingOldDataWhenTheLayerBetweenIsDropped() throws Exception {
     store.write(now(), 0, filled(BLOCK, 2));
     long origin = lineage.snapshot(0);
     View clone = lineage.view(lineage.cloneOf(origin));

@@ -29,7 +29,7 @@ class PreallocationTest {
       Disk disk = new Disk(store.replica(VolumeId.random(), UNIT));
       for (int unit = 0; unit < 3; unit++) {
         assertThat(disk.write(unit, 0, filled(UNIT, unit + 1))).isEqualTo(IoStatus.OK);
-        await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasRoom());
+        await().atMost(Duration.ofSeconds(20)).until(() -> !store.hasFreeSpace());
       }
       assertThat(disk.read(1, 0, UNIT)).isEqualTo(filled(UNIT, 2));
     }

@@ -11,7 +11,7 @@ import io.sandrift.server.block.Requests;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -142,7 +142,7 @@ class RottenStoreTest {
   }
 
   @Test
-  void aScrubKeepsToItsPaceAndGoesOnAfterARestart() throws Exception {
+  void aScrubKeepsToItsPaceAndContinuesAfterARestart() throws Exception {
     write(volume, View.PLAIN, 0, UNIT, 1);
     store.scrubber().begin(0);
     store.scrubber().start(Duration.ZERO, 1);
@@ -296,7 +296,7 @@ class RottenStoreTest {
     store.scrubber().start(Duration.ofMillis(1), FAST);
     awaitScrub();
 
-    assertThat(store.damage().doubts(ID, 0, Map.of(0L, View.PLAIN)).orElseThrow())
+    assertThat(store.damage().unverifiedRanges(ID, 0, Map.of(0L, View.PLAIN)).orElseThrow())
         .containsExactly(new DamagedRange(0, BLOCK, BLOCK, List.of(0L)));
   }
 
@@ -321,7 +321,7 @@ class RottenStoreTest {
   }
 
   @Test
-  void aWrittenSectorDoesNotVouchForTheRestOfItsDoubtedBlock() throws Exception {
+  void aWrittenSectorDoesNotConfirmTheRestOfItsDoubtedBlock() throws Exception {
     flipInMainExtent(0);
     cutPower();
 
@@ -401,7 +401,7 @@ class RottenStoreTest {
 
   private static List<Long> checksums(LineageStore of, View view) {
     CompletableFuture<List<Long>> words = new CompletableFuture<>();
-    of.digestViews(0, List.of(0L), number -> view, false, SumKind.COMBINED, words::complete);
+    of.digestViews(0, List.of(0L), number -> view, false, ChecksumKind.COMBINED, words::complete);
     return words.join();
   }
 }

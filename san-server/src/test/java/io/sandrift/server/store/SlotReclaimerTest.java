@@ -46,7 +46,7 @@ class SlotReclaimerTest {
                 directory.resolve("index"), directory.resolve("synced"), files, List.of()));
     index.begin();
     syncer = new Syncer(index, DiskWaits.Wait.UNCOUNTED);
-    reclaimer = new SlotReclaimer(syncer, new Pace(new DiskMeter()));
+    reclaimer = new SlotReclaimer(syncer, new BackgroundThrottle(new DiskMeter()));
     reclaimer.start();
   }
 

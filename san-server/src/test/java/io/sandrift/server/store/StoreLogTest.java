@@ -408,7 +408,7 @@ class StoreLogTest {
   @Test
   void theDiskWatchSeesALoggedWriteUntilItIsApplied() {
     LoggedWrite write = append(0, 2);
-    DiskWatch.Progress writes = store.store.health().watch().writes;
+    DiskHangDetector.Progress writes = store.store.health().watch().writes;
     CompletableFuture<IoStatus> applied;
     synchronized (store.files) { // which hangs all I/O
       applied = CompletableFuture.supplyAsync(() -> apply(write, 2));
@@ -437,7 +437,7 @@ class StoreLogTest {
     log(0, 2);
 
     store.volume.erase(0);
-    store.store.log().tend();
+    store.store.log().maintain();
 
     assertThat(store.files.length(store.directory.resolve("write-log"))).isZero();
   }
@@ -450,7 +450,7 @@ class StoreLogTest {
     store.write(View.PLAIN, 0, filled(BLOCK, 3));
 
     store.store.delete(deleted.id());
-    store.store.log().tend();
+    store.store.log().maintain();
 
     assertThat(store.files.length(store.directory.resolve("write-log"))).isZero();
   }
@@ -458,7 +458,7 @@ class StoreLogTest {
   @Test
   void aLogThatWasEmptiedTakesWritesAgain() throws Exception {
     store.volume.erase(0);
-    store.store.log().tend();
+    store.store.log().maintain();
     store.openLog();
 
     log(0, 2);

@@ -19,22 +19,22 @@ class StoreReadsTest {
   private static final int UNIT = 1 << 20;
 
   @Test
-  void anAddedDisksHungReadIsNoticedThoughCachedOnesGoOn(@TempDir Path directory) throws Exception {
+  void anAddedDisksHungReadIsNoticedThoughCachedOnesContinue(@TempDir Path directory) throws Exception {
     VolatileFiles files = new VolatileFiles();
     CompletableFuture<Void> answers = new CompletableFuture<>();
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT.isolated(), files)) {
       LineageStore volume = store.replica(VolumeId.random(), UNIT);
-      DiskWatch watch = store.health().watch();
+      DiskHangDetector watch = store.health().watch();
       CompletableFuture<Object> written = new CompletableFuture<>();
       volume.submit(
           Requests.write(0, 0, Unpooled.wrappedBuffer(new byte[4096]), 0, 4096, written::complete));
       written.get(1, TimeUnit.MINUTES);
       files.evictUntil(answers);
       watch.read(volume, read(0));
-      watch.isWell(0, 1);
+      watch.isMakingProgress(0, 1);
       ManualLoop.callsOf(() -> watch.read(volume, read(1))).forEach(call -> ManualLoop.make(call));
 
-      boolean isWell = watch.isWell(TimeUnit.SECONDS.toNanos(2), 1);
+      boolean isWell = watch.isMakingProgress(TimeUnit.SECONDS.toNanos(2), 1);
 
       answers.complete(null);
       assertThat(isWell).isFalse();

@@ -14,7 +14,7 @@ import io.sandrift.deploy.local.ServerData;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.disks.DiskLabel;
-import io.sandrift.server.disks.PlainDisks;
+import io.sandrift.server.disks.UnencryptedDisks;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
@@ -135,7 +135,7 @@ final class LocalDisks {
   }
 
   boolean isDataDirectoryPlain() throws IOException, SetupException, SettingsException {
-    return PlainDisks.hold(ServerData.directory(settings()));
+    return UnencryptedDisks.contains(ServerData.directory(settings()));
   }
 
   /**

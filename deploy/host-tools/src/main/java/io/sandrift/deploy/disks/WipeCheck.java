@@ -5,7 +5,7 @@ import io.sandrift.deploy.devices.DiskLook.Sight;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.disks.DiskList;
-import io.sandrift.server.disks.DiskNeed;
+import io.sandrift.server.disks.DiskDependents;
 import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -25,7 +25,7 @@ import java.util.function.Function;
  * @param listed the disks of all servers
  * @param needs asks the cluster about a server
  */
-record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed.OfServer> needs) {
+record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskDependents.OfServer> needs) {
 
   /** For {@code init} and {@code join}, which can't ask. Returns what the device holds. */
   static String withoutCluster(Device device, List<Sight> sights) {
@@ -55,9 +55,9 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
     return new WipeCheck(server.server(), listed, name -> ask(server, name));
   }
 
-  private static DiskNeed.OfServer ask(ServerDisks server, String name) {
+  private static DiskDependents.OfServer ask(ServerDisks server, String name) {
     return Json.MAPPER.convertValue(
-        server.client().get(DiskCalls.DISKS + "/needs?server=" + name), DiskNeed.OfServer.class);
+        server.client().get(DiskCalls.DISKS + "/needs?server=" + name), DiskDependents.OfServer.class);
   }
 
   /** Returns what the device holds. */
@@ -85,10 +85,10 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
 
   /** A data directory doesn't name its cluster, so the server's name decides. */
   private String requireGone(Device device, String server) {
-    DiskNeed.OfServer its = needs.apply(server);
+    DiskDependents.OfServer its = needs.apply(server);
     boolean isKnown =
         its.running() || listed.stream().anyMatch(disk -> disk.server().equals(server));
-    for (DiskNeed disk : its.disks()) {
+    for (DiskDependents disk : its.disks()) {
       if (disk.name().equals(DiskList.DATA_DIRECTORY)
           && (its.removed()
               ? !disk.lastCopies().isEmpty()
@@ -101,8 +101,8 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
 
   private String requireUnneeded(Device device, DiskLabel label) {
     String server = label.server().value();
-    DiskNeed.OfServer its = needs.apply(server);
-    Optional<DiskNeed> disk =
+    DiskDependents.OfServer its = needs.apply(server);
+    Optional<DiskDependents> disk =
         its.disks().stream().filter(each -> each.id().equals(label.id())).findAny();
     if (disk.isPresent() && (!its.removed() || !disk.get().lastCopies().isEmpty())) {
       throw refusal(
@@ -154,7 +154,7 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
                 .anyMatch(its -> its.contains(device.serial()) || device.serial().contains(its)));
   }
 
-  private static String described(String server, DiskNeed disk) {
+  private static String described(String server, DiskDependents disk) {
     return "the disk %s:%s".formatted(server, disk.name())
         + (disk.volumes().isEmpty() ? "" : ", with copies of " + Words.listed(disk.volumes()))
         + (disk.lastCopies().isEmpty()
@@ -162,7 +162,7 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
             : ", and the last copy of " + Words.listed(disk.lastCopies()));
   }
 
-  private static String advice(String server, DiskNeed.OfServer its, DiskNeed disk) {
+  private static String advice(String server, DiskDependents.OfServer its, DiskDependents disk) {
     String otherwise =
         its.running()
             ? "run 'sandrift disk remove %s:%s'".formatted(server, disk.name())

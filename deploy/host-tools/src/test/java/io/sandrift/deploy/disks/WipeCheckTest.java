@@ -9,7 +9,7 @@ import io.sandrift.deploy.devices.MadeUpDevices;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskLabel;
-import io.sandrift.server.disks.DiskNeed;
+import io.sandrift.server.disks.DiskDependents;
 import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.volume.cli.CommandFailure;
 import java.util.List;
@@ -155,16 +155,16 @@ class WipeCheckTest {
                 "drives",
                 List.of(Map.of("serial", serial))),
             DiskStatus.class);
-    DiskNeed need =
-        new DiskNeed(
+    DiskDependents need =
+        new DiskDependents(
             LISTED, "d1", List.of("db", "log"), lastCopy == null ? List.of() : List.of(lastCopy));
-    DiskNeed first = new DiskNeed(new UUID(0, 0), "data-dir", need.volumes(), need.lastCopies());
-    DiskNeed unused = new DiskNeed(first.id(), first.name(), List.of(), List.of());
+    DiskDependents first = new DiskDependents(new UUID(0, 0), "data-dir", need.volumes(), need.lastCopies());
+    DiskDependents unused = new DiskDependents(first.id(), first.name(), List.of(), List.of());
     return new WipeCheck(
         "a",
         List.of(listed),
         name ->
-            new DiskNeed.OfServer(
+            new DiskDependents.OfServer(
                 CLUSTER,
                 server.equals("running"),
                 server.equals("removed"),

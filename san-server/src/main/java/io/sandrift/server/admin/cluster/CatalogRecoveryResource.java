@@ -11,7 +11,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.recovery.rebuild.CatalogRecovery;
-import io.sandrift.server.recovery.rebuild.RecoveryOutlook;
+import io.sandrift.server.recovery.rebuild.RecoveryPreview;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +44,7 @@ public final class CatalogRecoveryResource implements AdminResource {
   private void recover(Exchange exchange) {
     RequestBody body = exchange.body("isOff", "acceptLoss");
     boolean acceptsLoss = body.bool("acceptLoss", false);
-    RecoveryOutlook done =
+    RecoveryPreview done =
         recovery.recover(
             servers(body.texts("isOff")),
             outlook -> {
@@ -63,7 +63,7 @@ public final class CatalogRecoveryResource implements AdminResource {
     exchange.answer(view(done));
   }
 
-  private static ObjectNode view(RecoveryOutlook outlook) {
+  private static ObjectNode view(RecoveryPreview outlook) {
     ObjectNode view = JsonNodeFactory.instance.objectNode().put("catalog", word(outlook.state()));
     if (!outlook.reason().isEmpty()) {
       view.put("reason", outlook.reason());

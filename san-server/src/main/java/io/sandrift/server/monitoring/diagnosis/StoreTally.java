@@ -1,7 +1,7 @@
 package io.sandrift.server.monitoring.diagnosis;
 
 import io.sandrift.server.block.BlockRequest;
-import io.sandrift.server.store.DiskTimes;
+import io.sandrift.server.store.RequestLatencies;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Counts the store's requests, bytes and disk waits for each volume while a diagnosis is measuring. Safe for all threads.
  */
-final class StoreTally implements DiskTimes.Listener {
+final class StoreTally implements RequestLatencies.Listener {
 
   /** The page cache answers within this time, plus a nanosecond for each byte. */
   private static final long CACHED_NANOS = 60_000;

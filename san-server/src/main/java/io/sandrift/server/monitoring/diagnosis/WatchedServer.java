@@ -5,7 +5,7 @@ import io.sandrift.load.sample.Sample;
 import io.sandrift.server.block.ReadCounts.Reads;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.zone.Zones;
-import io.sandrift.server.store.DiskTimes;
+import io.sandrift.server.store.RequestLatencies;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -42,7 +42,7 @@ public interface WatchedServer {
 
   Locality localityOf(VolumeId lineage);
 
-  DiskTimes diskTimes();
+  RequestLatencies diskTimes();
 
   Optional<Volume> volume(VolumeName name);
 

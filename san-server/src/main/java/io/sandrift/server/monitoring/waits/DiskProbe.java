@@ -1,17 +1,17 @@
 package io.sandrift.server.monitoring.waits;
 
 import io.sandrift.server.block.BlockRequest;
-import io.sandrift.server.store.DiskTimes;
+import io.sandrift.server.store.RequestLatencies;
 import io.sandrift.volume.catalog.VolumeId;
 
 /**
  * Measures disk latency by timing the store's first requests in each sampling window. Timing all of them would cost a fast server too much. Safe for all threads.
  */
-final class DiskProbe implements DiskTimes.Listener {
+final class DiskProbe implements RequestLatencies.Listener {
 
   private static final int REQUESTS = 256;
 
-  private final DiskTimes times;
+  private final RequestLatencies times;
 
   // Guarded by this.
   private boolean isListening;
@@ -25,7 +25,7 @@ final class DiskProbe implements DiskTimes.Listener {
    */
   record Result(double meanSeconds, double inStore) {}
 
-  DiskProbe(DiskTimes times) {
+  DiskProbe(RequestLatencies times) {
     this.times = times;
   }
 

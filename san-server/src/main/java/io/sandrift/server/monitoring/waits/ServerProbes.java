@@ -5,7 +5,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.LinkReading;
 import io.sandrift.server.net.peer.PeerLinks;
-import io.sandrift.server.store.DiskTimes;
+import io.sandrift.server.store.RequestLatencies;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,7 +67,7 @@ public final class ServerProbes implements Probes {
     }
   }
 
-  public ServerProbes(Iterable<EventExecutor> loops, PeerLinks peers, DiskTimes disk) {
+  public ServerProbes(Iterable<EventExecutor> loops, PeerLinks peers, RequestLatencies disk) {
     this.loops = loops;
     this.peers = peers;
     this.disk = new DiskProbe(disk);

@@ -112,7 +112,7 @@ final class MemberRounds {
     save(ensemble.witnessesFirst());
     DiskKeys.follow(zookeeper, directory, self.number());
     if (self.witness()) {
-      witness.round(ensemble.votes(self) && ensemble.spareVoters() == 0);
+      witness.poll(ensemble.votes(self) && ensemble.spareVoters() == 0);
     }
     return true;
   }

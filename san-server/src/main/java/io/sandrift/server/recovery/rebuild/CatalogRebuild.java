@@ -36,18 +36,18 @@ public final class CatalogRebuild implements CatalogRecovery {
   private static final String LOCKS = ZnodeTree.RECOVERY_LOCK.path();
 
   private final CuratorFramework zookeeper;
-  private final DiskReport own;
+  private final SavedCatalogReport own;
   private final String reason;
   private final Path directory;
   private final InstantSource clock;
-  private final DiskReports reports;
+  private final SavedCatalogReports reports;
 
   /**
    * @param directory where ZooKeeper's old contents are saved
    */
   public CatalogRebuild(
       CuratorFramework zookeeper,
-      DiskReport own,
+      SavedCatalogReport own,
       String reason,
       Path directory,
       InstantSource clock) {
@@ -56,7 +56,7 @@ public final class CatalogRebuild implements CatalogRecovery {
     this.reason = reason;
     this.directory = directory;
     this.clock = clock;
-    this.reports = new DiskReports(zookeeper);
+    this.reports = new SavedCatalogReports(zookeeper);
   }
 
   /**
@@ -75,13 +75,13 @@ public final class CatalogRebuild implements CatalogRecovery {
   }
 
   @Override
-  public RecoveryOutlook preview(Set<ServerId> off) {
+  public RecoveryPreview preview(Set<ServerId> off) {
     return plan(off).outlook();
   }
 
   @Override
-  public synchronized RecoveryOutlook recover(
-      Set<ServerId> off, Consumer<RecoveryOutlook> approve) {
+  public synchronized RecoveryPreview recover(
+      Set<ServerId> off, Consumer<RecoveryPreview> approve) {
     String lock = lock();
     try {
       RecoveryPlan plan = plan(off);
@@ -108,7 +108,7 @@ public final class CatalogRebuild implements CatalogRecovery {
       throw new UnavailableException(
           "the catalog has just been recovered, and this server is starting; repeat in a few seconds");
     }
-    List<DiskReport> all = reports.all();
+    List<SavedCatalogReport> all = reports.all();
     Set<ServerId> registered =
         Znodes.children(zookeeper, Membership.SERVERS).stream()
             .map(ServerId::new)

@@ -13,7 +13,7 @@ public interface CatalogRecovery {
    *
    * @param off the servers of which the operator says that they are off
    */
-  RecoveryOutlook preview(Set<ServerId> off);
+  RecoveryPreview preview(Set<ServerId> off);
 
   /**
    * Carries the recovery out, and returns what it did.
@@ -21,5 +21,5 @@ public interface CatalogRecovery {
    * @param approve sees the outlook first, and throws to call the recovery off; it must do so if
    *     there is an obstacle
    */
-  RecoveryOutlook recover(Set<ServerId> off, Consumer<RecoveryOutlook> approve);
+  RecoveryPreview recover(Set<ServerId> off, Consumer<RecoveryPreview> approve);
 }

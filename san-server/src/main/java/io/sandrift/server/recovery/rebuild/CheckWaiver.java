@@ -2,8 +2,8 @@ package io.sandrift.server.recovery.rebuild;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.CatalogGuard;
-import io.sandrift.server.recovery.rebuild.RecoveryOutlook.ServerState;
-import io.sandrift.server.recovery.rebuild.RecoveryOutlook.VolumeState;
+import io.sandrift.server.recovery.rebuild.RecoveryPreview.ServerState;
+import io.sandrift.server.recovery.rebuild.RecoveryPreview.VolumeState;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.text.Words;
 import java.util.List;
@@ -27,13 +27,13 @@ public final class CheckWaiver implements CatalogRecovery {
   }
 
   @Override
-  public RecoveryOutlook preview(Set<ServerId> off) {
+  public RecoveryPreview preview(Set<ServerId> off) {
     Set<ServerId> running = registered.get();
     Map<ServerId, ServerState> servers = new TreeMap<>();
     running.forEach(server -> servers.put(server, ServerState.ANSWERS));
     Set<ServerId> unchecked = guard.unchecked();
     if (unchecked.isEmpty()) {
-      return new RecoveryOutlook(RecoveryOutlook.State.CURRENT, "", servers, Map.of(), "");
+      return new RecoveryPreview(RecoveryPreview.State.CURRENT, "", servers, Map.of(), "");
     }
     unchecked.forEach(
         server ->
@@ -43,21 +43,21 @@ public final class CheckWaiver implements CatalogRecovery {
     // An unknown name may be a witness's.
     List<ServerId> wrong =
         off.stream().filter(server -> servers.get(server) == ServerState.ANSWERS).sorted().toList();
-    return new RecoveryOutlook(
-        RecoveryOutlook.State.UNCONFIRMED,
+    return new RecoveryPreview(
+        RecoveryPreview.State.UNCONFIRMED,
         "only "
             + Words.listed(unchecked)
             + " could tell whether ZooKeeper was restored from a backup",
         servers,
         volumes,
-        wrong.isEmpty() ? RecoveryOutlook.missing(servers) : RecoveryOutlook.notOff(wrong));
+        wrong.isEmpty() ? RecoveryPreview.missing(servers) : RecoveryPreview.notOff(wrong));
   }
 
   @Override
-  public RecoveryOutlook recover(Set<ServerId> off, Consumer<RecoveryOutlook> approve) {
-    RecoveryOutlook outlook = preview(off);
+  public RecoveryPreview recover(Set<ServerId> off, Consumer<RecoveryPreview> approve) {
+    RecoveryPreview outlook = preview(off);
     approve.accept(outlook);
-    if (outlook.state() == RecoveryOutlook.State.UNCONFIRMED) {
+    if (outlook.state() == RecoveryPreview.State.UNCONFIRMED) {
       guard.waive(off.stream().filter(outlook.servers()::containsKey).collect(Collectors.toSet()));
     }
     return outlook;

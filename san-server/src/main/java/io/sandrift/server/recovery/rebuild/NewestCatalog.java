@@ -38,12 +38,12 @@ final class NewestCatalog {
   /**
    * @param reports at least one
    */
-  NewestCatalog(List<DiskReport> reports) {
-    List<DiskReport> contradicting = reports.stream().filter(DiskReport::isAhead).toList();
-    ahead = contradicting.stream().map(DiskReport::server).collect(Collectors.toSet());
-    List<DiskReport> newestFirst =
+  NewestCatalog(List<SavedCatalogReport> reports) {
+    List<SavedCatalogReport> contradicting = reports.stream().filter(SavedCatalogReport::isAhead).toList();
+    ahead = contradicting.stream().map(SavedCatalogReport::server).collect(Collectors.toSet());
+    List<SavedCatalogReport> newestFirst =
         reports.stream()
-            .sorted(Comparator.comparingLong((DiskReport its) -> its.catalog().zxid()).reversed())
+            .sorted(Comparator.comparingLong((SavedCatalogReport its) -> its.catalog().zxid()).reversed())
             .toList();
     fork =
         reports.stream()
@@ -76,8 +76,8 @@ final class NewestCatalog {
    * made to one znode may look like an older state. It then shows only by a map's epochs, or by a
    * date after the first's end.
    */
-  private static Stream<SavedZnode> foreignChanges(DiskReport report, List<DiskReport> ahead) {
-    List<SavedCatalog> first = ahead.stream().map(DiskReport::catalog).toList();
+  private static Stream<SavedZnode> foreignChanges(SavedCatalogReport report, List<SavedCatalogReport> ahead) {
+    List<SavedCatalog> first = ahead.stream().map(SavedCatalogReport::catalog).toList();
     long endMillis = first.stream().mapToLong(SavedCatalog::seenMillis).max().orElseThrow();
     long endZxid = first.stream().mapToLong(SavedCatalog::zxid).max().orElseThrow();
     long counter =
@@ -158,7 +158,7 @@ final class NewestCatalog {
     return one.zxid() == other.zxid() && Arrays.equals(one.data(), other.data());
   }
 
-  private boolean ranInSecond(DiskReport report) {
+  private boolean ranInSecond(SavedCatalogReport report) {
     return !report.isAhead() && hasLaterChange(report.catalog().znodes().values());
   }
 
@@ -177,7 +177,7 @@ final class NewestCatalog {
   }
 
   /** A server that ran in the second history has its data where it recorded them there. */
-  private void takeOwnDisks(DiskReport report) {
+  private void takeOwnDisks(SavedCatalogReport report) {
     SavedCatalog copy = report.catalog();
     Stream.concat(
             copy.beneath(ZnodeTree.HOMES.path() + "/" + report.server()).stream(),
@@ -186,7 +186,7 @@ final class NewestCatalog {
         .forEach(draft::put);
   }
 
-  private void takeNewerMaps(DiskReport report) {
+  private void takeNewerMaps(SavedCatalogReport report) {
     for (SavedZnode map : report.catalog().beneath(ZooKeeperVolumeCatalog.MAPS)) {
       if (report.isAhead() || map.zxid() < fork) {
         draft

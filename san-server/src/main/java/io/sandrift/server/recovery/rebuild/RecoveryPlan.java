@@ -5,8 +5,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
-import io.sandrift.server.recovery.rebuild.RecoveryOutlook.ServerState;
-import io.sandrift.server.recovery.rebuild.RecoveryOutlook.VolumeState;
+import io.sandrift.server.recovery.rebuild.RecoveryPreview.ServerState;
+import io.sandrift.server.recovery.rebuild.RecoveryPreview.VolumeState;
 import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.scsi.unit.UnitState;
 import io.sandrift.server.scsi.unit.UnitStateCodec;
@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
  * @param current the servers whose disks count
  */
 record RecoveryPlan(
-    RecoveryOutlook outlook,
+    RecoveryPreview outlook,
     ClusterIdentity identity,
     Collection<SavedZnode> znodes,
     Map<ServerId, Long> counters,
@@ -51,14 +51,14 @@ record RecoveryPlan(
    */
   static RecoveryPlan of(
       String reason,
-      List<DiskReport> reports,
+      List<SavedCatalogReport> reports,
       SavedCatalog zookeeper,
       Set<ServerId> registered,
       Set<ServerId> off,
       Instant now) {
     Map<ServerId, ServerState> servers = new TreeMap<>();
     reports.forEach(report -> servers.put(report.server(), ServerState.ANSWERS));
-    List<DiskReport> withVolumes =
+    List<SavedCatalogReport> withVolumes =
         reports.stream().filter(report -> report.catalog().hasVolumes()).toList();
     if (withVolumes.stream().map(report -> report.catalog().identity().id()).distinct().count()
         > 1) {
@@ -77,7 +77,7 @@ record RecoveryPlan(
           servers,
           "no server that answers has a current copy of the catalog; start the others");
     }
-    List<DiskReport> usable =
+    List<SavedCatalogReport> usable =
         reports.stream().filter(report -> report.catalog().identity().equals(identity)).toList();
     NewestCatalog newest = new NewestCatalog(usable);
     CatalogDraft draft = newest.draft();
@@ -93,7 +93,7 @@ record RecoveryPlan(
     Set<ServerId> current =
         usable.stream()
             .filter(report -> report.counter() >= counters.getOrDefault(report.server(), 0L))
-            .map(DiskReport::server)
+            .map(SavedCatalogReport::server)
             .filter(server -> !newest.diverged().contains(server))
             .collect(Collectors.toSet());
     reports.forEach(report -> counters.merge(report.server(), report.counter(), Math::max));
@@ -133,8 +133,8 @@ record RecoveryPlan(
               map -> draft.put(map.with(map.path(), MapRecords.changed(map.data(), recovered))));
     }
     return new RecoveryPlan(
-        new RecoveryOutlook(
-            RecoveryOutlook.State.OUTDATED,
+        new RecoveryPreview(
+            RecoveryPreview.State.OUTDATED,
             reason,
             servers,
             volumes,
@@ -146,7 +146,7 @@ record RecoveryPlan(
   }
 
   /** The newest generation of the cluster that the first reports belong to. */
-  private static ClusterIdentity newestIdentity(List<DiskReport> deciding, List<DiskReport> all) {
+  private static ClusterIdentity newestIdentity(List<SavedCatalogReport> deciding, List<SavedCatalogReport> all) {
     Comparator<ClusterIdentity> byGeneration =
         Comparator.comparingLong(ClusterIdentity::generation);
     UUID cluster =
@@ -181,14 +181,14 @@ record RecoveryPlan(
             .sorted()
             .toList();
     if (!wrong.isEmpty()) {
-      return RecoveryOutlook.notOff(wrong);
+      return RecoveryPreview.notOff(wrong);
     }
     if (!registered.isEmpty()) {
       return "still registered in ZooKeeper: "
           + Words.listed(new TreeSet<>(registered))
           + "; repeat in a few seconds";
     }
-    return RecoveryOutlook.missing(servers);
+    return RecoveryPreview.missing(servers);
   }
 
   /** A logical unit's revision must match its znode's version, which starts anew. */
@@ -214,7 +214,7 @@ record RecoveryPlan(
   private static RecoveryPlan refused(
       String reason, Map<ServerId, ServerState> servers, String obstacle) {
     return new RecoveryPlan(
-        new RecoveryOutlook(RecoveryOutlook.State.OUTDATED, reason, servers, Map.of(), obstacle),
+        new RecoveryPreview(RecoveryPreview.State.OUTDATED, reason, servers, Map.of(), obstacle),
         ClusterIdentity.NONE,
         List.of(),
         Map.of(),

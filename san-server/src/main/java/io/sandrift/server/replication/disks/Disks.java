@@ -10,7 +10,7 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
-import io.sandrift.server.store.WriteWay;
+import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -778,7 +778,7 @@ public final class Disks {
   }
 
   /** How many writes have taken a write path since the server's start. */
-  public long writes(WriteWay way) {
+  public long writes(WritePath way) {
     return first.store().writes(way).sum();
   }
 

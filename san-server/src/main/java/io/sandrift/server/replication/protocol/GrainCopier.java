@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -210,7 +210,7 @@ final class GrainCopier {
     }
 
     private boolean knowsOurChecksums() {
-      return replica.environment().checksumsKnownTo(List.of(member.server)) == SumKind.COMBINED;
+      return replica.environment().checksumsKnownTo(List.of(member.server)) == ChecksumKind.COMBINED;
     }
 
     /** Damage may also lie in a later part, while an earlier one already changes the layers. */

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +108,7 @@ public sealed interface Message {
       Range range,
       List<Long> views,
       boolean readsData,
-      SumKind sums)
+      ChecksumKind sums)
       implements OfPartition {}
 
   /** The sender scrubs its copy, and asks the primary to compare a range in all copies. */

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -73,7 +73,7 @@ final class RangeComparison {
     Countdown left = new Countdown(then);
     if (areAllWhole()) {
       List<Long> views = replica.store().views();
-      SumKind sums =
+      ChecksumKind sums =
           replica.environment().checksumsKnownTo(members.stream().map(member -> member.server).toList());
       for (SecondaryLink member : members) {
         Runnable answered = left.add();

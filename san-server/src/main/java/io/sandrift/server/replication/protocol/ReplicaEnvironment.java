@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Optional;
@@ -70,8 +70,8 @@ public interface ReplicaEnvironment {
   }
 
   /** The checksums by which these servers and this one can compare their copies. */
-  default SumKind checksumsKnownTo(List<ServerId> servers) {
-    return SumKind.COMBINED;
+  default ChecksumKind checksumsKnownTo(List<ServerId> servers) {
+    return ChecksumKind.COMBINED;
   }
 
   /** How many replicas the partition is meant to have. A move adds one for a while. */

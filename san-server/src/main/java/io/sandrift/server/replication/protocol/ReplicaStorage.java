@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 import java.util.function.Consumer;
@@ -65,7 +65,7 @@ public interface ReplicaStorage {
       Range range,
       List<Long> views,
       boolean readsData,
-      SumKind sums,
+      ChecksumKind sums,
       Consumer<@Nullable Digest> then);
 
   /** The numbers of all views: the volume, its snapshots and its clones. */

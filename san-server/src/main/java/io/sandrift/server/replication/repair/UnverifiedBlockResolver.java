@@ -48,7 +48,7 @@ final class UnverifiedBlockResolver {
 
   /** Waits for the scrubber, which resolves most unverified blocks by reading them. Returns whether some are left. */
   boolean poll() {
-    if (damage.doubtedBlocks() > 0 && !damage.hasUnchecked() && System.nanoTime() - dueNanos >= 0) {
+    if (damage.unverifiedBlocks() > 0 && !damage.hasUnchecked() && System.nanoTime() - dueNanos >= 0) {
       try {
         for (VolumeId id : volumes.known().ids()) {
           resolve(id);
@@ -60,7 +60,7 @@ final class UnverifiedBlockResolver {
       dueNanos = System.nanoTime() + retryNanos;
       retryNanos = Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
     }
-    boolean hasDoubts = damage.doubtedBlocks() > 0;
+    boolean hasDoubts = damage.unverifiedBlocks() > 0;
     if (!hasDoubts) {
       // A move may bring new ones.
       retryNanos = SHORTEST_RETRY_NANOS;
@@ -70,7 +70,7 @@ final class UnverifiedBlockResolver {
   }
 
   private void resolve(VolumeId id) throws StoreException {
-    for (long unit : isStopping.getAsBoolean() ? Set.<Long>of() : damage.doubtedUnits(id)) {
+    for (long unit : isStopping.getAsBoolean() ? Set.<Long>of() : damage.unverifiedUnits(id)) {
       PartitionEntry entry =
           volumes.mapOf(id).map(map -> map.entry((int) (unit % map.size()))).orElse(null);
       if (entry != null
@@ -86,13 +86,13 @@ final class UnverifiedBlockResolver {
   }
 
   private void resolve(VolumeId id, long unit, Map<Long, View> views, boolean isReplicated) {
-    Optional<List<DamagedRange>> doubts = damage.doubts(id, unit, views);
+    Optional<List<DamagedRange>> doubts = damage.unverifiedRanges(id, unit, views);
     if (isReplicated && doubts.isPresent() && !doubts.get().isEmpty()) {
       repair.accept(id, doubts.get());
-      doubts = damage.doubts(id, unit, views);
+      doubts = damage.unverifiedRanges(id, unit, views);
     }
     if (doubts.filter(left -> left.isEmpty() || !isReplicated).isPresent()) {
-      damage.believe(id, unit);
+      damage.acceptUnverified(id, unit);
     }
   }
 }

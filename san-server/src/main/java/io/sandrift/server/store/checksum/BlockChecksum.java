@@ -31,12 +31,12 @@ public final class BlockChecksum {
 
   private static final long OLD = 1L << 32;
   private static final long DAMAGED = 2L << 32;
-  private static final long DOUBTED = 3L << 32;
+  private static final long UNVERIFIED = 3L << 32;
 
   /** Above the bits in which a seal has the block's number. */
   private static final long WHOLE = 1L << 60;
 
-  private static final long[] KINDS = {WHOLE, OLD, DAMAGED, DOUBTED};
+  private static final long[] KINDS = {WHOLE, OLD, DAMAGED, UNVERIFIED};
   private static final long LOW_BITS = 0xffff_ffffL;
   private static final int SHORT_CRC = 0xff_ffff;
 
@@ -71,20 +71,20 @@ public final class BlockChecksum {
     return OLD | crc >>> Integer.SIZE;
   }
 
-  static boolean isOld(long sum) {
-    return (sum & ~LOW_BITS) == OLD;
+  static boolean isOld(long checksum) {
+    return (checksum & ~LOW_BITS) == OLD;
   }
 
   /** Whether the checksum is that of a good block with this CRC. */
-  static boolean verifies(long sum, long crc) {
-    return sum == of(crc, 0) || sum == oldOf(crc);
+  static boolean verifies(long checksum, long crc) {
+    return checksum == of(crc, 0) || checksum == oldOf(crc);
   }
 
   /**
    * For a block that didn't match. It is good again if the disk gives the right bytes after all.
    */
-  static long mismatched(long sum) {
-    return isDamaged(sum) ? sum : DAMAGED | (sum & SHORT_CRC);
+  static long mismatched(long checksum) {
+    return isDamaged(checksum) ? checksum : DAMAGED | (checksum & SHORT_CRC);
   }
 
   /** The checksum of a damaged block, from the low bits that another store has sent. */
@@ -92,52 +92,52 @@ public final class BlockChecksum {
     return DAMAGED | (lowBits & LOW_BITS);
   }
 
-  public static boolean isDamaged(long sum) {
-    return (sum & ~LOW_BITS) == DAMAGED;
+  public static boolean isDamaged(long checksum) {
+    return (checksum & ~LOW_BITS) == DAMAGED;
   }
 
   /** What a power cut leaves of a checksum. A damaged block stays damaged. */
-  static long doubted(long sum) {
-    return sum == NONE || isDamaged(sum) ? sum : DOUBTED | (sum & LOW_BITS);
+  static long unverified(long checksum) {
+    return checksum == NONE || isDamaged(checksum) ? checksum : UNVERIFIED | (checksum & LOW_BITS);
   }
 
-  public static boolean isDoubted(long sum) {
-    return (sum & ~LOW_BITS) == DOUBTED;
+  public static boolean isUnverified(long checksum) {
+    return (checksum & ~LOW_BITS) == UNVERIFIED;
   }
 
   /** Whether the block was last known to be zeros, or nothing is known of it. */
-  static boolean fitsAHole(long sum) {
-    return sum == NONE || sum == OF_ZEROS || sum == OLD_OF_ZEROS || isDoubtedZeros(sum);
+  static boolean fitsAHole(long checksum) {
+    return checksum == NONE || checksum == OF_ZEROS || checksum == OLD_OF_ZEROS || isUnverifiedZeros(checksum);
   }
 
-  static boolean isDoubtedZeros(long sum) {
-    return sum == doubted(OF_ZEROS) || sum == doubted(OLD_OF_ZEROS);
+  static boolean isUnverifiedZeros(long checksum) {
+    return checksum == unverified(OF_ZEROS) || checksum == unverified(OLD_OF_ZEROS);
   }
 
   /** Whether a block with this CRC has all that the checksum was made of. */
-  static boolean matches(long sum, long crc) {
-    if (isDoubted(sum)) {
-      return matchesEither(sum, crc, LOW_BITS);
+  static boolean matches(long checksum, long crc) {
+    if (isUnverified(checksum)) {
+      return matchesEither(checksum, crc, LOW_BITS);
     }
-    return sum != NONE && lostSectors(sum, crc) == 0;
+    return checksum != NONE && lostSectors(checksum, crc) == 0;
   }
 
-  private static boolean matchesEither(long sum, long crc, long bits) {
-    return ((sum ^ crc) & bits) == 0 || ((sum ^ oldOf(crc)) & bits) == 0;
+  private static boolean matchesEither(long checksum, long crc, long bits) {
+    return ((checksum ^ crc) & bits) == 0 || ((checksum ^ oldOf(crc)) & bits) == 0;
   }
 
   /** Whether the checksum comes with a block that is damaged or unverified. */
-  public static boolean isFlawed(long sum) {
-    return isDamaged(sum) || isDoubted(sum);
+  public static boolean isFlawed(long checksum) {
+    return isDamaged(checksum) || isUnverified(checksum);
   }
 
-  static boolean isAnyFlawed(long[] sums) {
-    return Arrays.stream(sums).anyMatch(BlockChecksum::isFlawed);
+  static boolean isAnyFlawed(long[] checksums) {
+    return Arrays.stream(checksums).anyMatch(BlockChecksum::isFlawed);
   }
 
-  static boolean isAnyDamaged(long[] sums) {
-    for (long sum : sums) {
-      if (isDamaged(sum)) {
+  static boolean isAnyDamaged(long[] checksums) {
+    for (long checksum : checksums) {
+      if (isDamaged(checksum)) {
         return true;
       }
     }
@@ -145,9 +145,9 @@ public final class BlockChecksum {
   }
 
   /** Whether a hole would match them all. */
-  static boolean fitAHole(long[] sums) {
-    for (long sum : sums) {
-      if (!fitsAHole(sum)) {
+  static boolean fitAHole(long[] checksums) {
+    for (long checksum : checksums) {
+      if (!fitsAHole(checksum)) {
         return false;
       }
     }
@@ -155,11 +155,11 @@ public final class BlockChecksum {
   }
 
   /** The sectors that must not be served of a block which has this CRC now, a bit for each. */
-  public static int lostSectors(long sum, long crc) {
-    if (isDamaged(sum)) {
-      return matchesEither(sum, crc, SHORT_CRC) ? (int) sum >>> 24 : ALL_SECTORS;
+  public static int lostSectors(long checksum, long crc) {
+    if (isDamaged(checksum)) {
+      return matchesEither(checksum, crc, SHORT_CRC) ? (int) checksum >>> 24 : ALL_SECTORS;
     }
-    return sum == NONE || isDoubted(sum) || verifies(sum, crc) ? 0 : ALL_SECTORS;
+    return checksum == NONE || isUnverified(checksum) || verifies(checksum, crc) ? 0 : ALL_SECTORS;
   }
 
   /** The sectors that lie wholly between two offsets in a block. */
@@ -168,13 +168,13 @@ public final class BlockChecksum {
         & ((1 << (to / SECTOR_BYTES)) - 1);
   }
 
-  static long seal(long sum, int block) {
-    if (sum == NONE) {
+  static long seal(long checksum, int block) {
+    if (checksum == NONE) {
       return 0;
     }
-    long hash = (sum | ((long) block << 34)) * 0x9e37_79b9_7f4a_7c15L;
+    long hash = (checksum | ((long) block << 34)) * 0x9e37_79b9_7f4a_7c15L;
     hash = (hash ^ (hash >>> 32)) * 0x9e37_79b9_7f4a_7c15L;
-    return (hash & ~LOW_BITS) | (sum & LOW_BITS);
+    return (hash & ~LOW_BITS) | (checksum & LOW_BITS);
   }
 
   static long unseal(long stored, int block) {

@@ -1,7 +1,7 @@
 package io.sandrift.server.store.checksum;
 
 import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
-import static io.sandrift.server.store.checksum.CheckedFile.blockAt;
+import static io.sandrift.server.store.checksum.ChecksummedFile.blockAt;
 
 import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.Zeros;
@@ -37,22 +37,22 @@ final class BlockInspector {
   }
 
   private final DataFile data;
-  private final ChecksumFile sums;
+  private final ChecksumFile checksums;
   private final StaleChecksumMap marks;
-  private final CheckedFiles disk;
+  private final ChecksummedFileOpener disk;
   private final SpanLocks locks;
   private final DamagedBlocks damage = new DamagedBlocks();
-  private final DamagedBlocks doubts = new DamagedBlocks();
+  private final DamagedBlocks unverified = new DamagedBlocks();
   private final AtomicLong found = new AtomicLong();
 
   BlockInspector(
       DataFile data,
-      ChecksumFile sums,
+      ChecksumFile checksums,
       StaleChecksumMap marks,
-      CheckedFiles disk,
+      ChecksummedFileOpener disk,
       SpanLocks locks) {
     this.data = data;
-    this.sums = sums;
+    this.checksums = checksums;
     this.marks = marks;
     this.disk = disk;
     this.locks = locks;
@@ -62,13 +62,13 @@ final class BlockInspector {
     return damage;
   }
 
-  DamagedBlocks doubts() {
-    return doubts;
+  DamagedBlocks unverified() {
+    return unverified;
   }
 
   /** How many blocks, and pages of checksums, were found damaged in this run. */
   long foundBlocks() {
-    return found.get() + sums.damagedPages();
+    return found.get() + checksums.damagedPages();
   }
 
   /**
@@ -97,7 +97,7 @@ final class BlockInspector {
 
   /** Reads a block from the cache if that is allowed and it is intact there, else from the disk. */
   private Reading read(long position, ByteBuffer into, ReadSource source) throws IOException {
-    long sum = sums.get(blockAt(position), 1)[0];
+    long sum = checksums.get(blockAt(position), 1)[0];
     boolean asksCache =
         source == ReadSource.CACHE
             && !BlockChecksum.isDamaged(sum)
@@ -134,18 +134,18 @@ final class BlockInspector {
     int block = blockAt(position);
     long sum = reading.sum();
     long crc = reading.crc();
-    if (BlockChecksum.isDoubted(sum) && !BlockChecksum.matches(sum, crc)) {
-      doubts.set(block, true);
+    if (BlockChecksum.isUnverified(sum) && !BlockChecksum.matches(sum, crc)) {
+      unverified.set(block, true);
       return sum;
     }
     if (BlockChecksum.isDamaged(sum)) {
-      sums.putDurably(block, BlockChecksum.of(crc, 0));
-    } else if (sum == BlockChecksum.NONE || BlockChecksum.isDoubted(sum)) {
+      checksums.putDurably(block, BlockChecksum.of(crc, 0));
+    } else if (sum == BlockChecksum.NONE || BlockChecksum.isUnverified(sum)) {
       providePage(position);
-      sums.put(block, BlockChecksum.of(crc, 0));
+      checksums.put(block, BlockChecksum.of(crc, 0));
     }
     damage.set(block, false);
-    doubts.set(block, false);
+    unverified.set(block, false);
     return BlockChecksum.NONE;
   }
 
@@ -157,7 +157,7 @@ final class BlockInspector {
     if (rewritten != null) {
       return accept(position, rewritten);
     }
-    sums.put(blockAt(position), BlockChecksum.mismatched(sum));
+    checksums.put(blockAt(position), BlockChecksum.mismatched(sum));
     noteDamage(position, "doesn't match its checksum");
     return BlockChecksum.mismatched(sum);
   }
@@ -202,7 +202,7 @@ final class BlockInspector {
       return inspect(position, into, source);
     } catch (IOException first) {
       synchronized (locks.of(position)) {
-        long sum = sums.get(blockAt(position), 1)[0];
+        long sum = checksums.get(blockAt(position), 1)[0];
         requireWorkingDisk(position, sum, first);
         if (BadSectors.beside(disk.layer(), data.path())
             .attempt(() -> data.raw().readFromDisk(into.clear(), position))) {
@@ -214,7 +214,7 @@ final class BlockInspector {
           return accept(position, rewritten);
         }
         noteDamage(position, "can't be read (" + first.getMessage() + ")");
-        return BlockChecksum.mismatched(BlockChecksum.isDoubted(sum) ? BlockChecksum.NONE : sum);
+        return BlockChecksum.mismatched(BlockChecksum.isUnverified(sum) ? BlockChecksum.NONE : sum);
       }
     }
   }
@@ -224,7 +224,7 @@ final class BlockInspector {
     if (disk.hasSyncFailed()) {
       throw failure;
     }
-    sums.putDurably(blockAt(position), sum);
+    checksums.putDurably(blockAt(position), sum);
     ByteBuffer scratch = ByteBuffer.allocate(BLOCK_BYTES);
     long size = data.raw().size();
     for (long distance = BLOCK_BYTES; distance < size; distance *= 2) {
@@ -246,7 +246,7 @@ final class BlockInspector {
   }
 
   void noteDamage(long position, String what) {
-    doubts.set(blockAt(position), false);
+    unverified.set(blockAt(position), false);
     if (damage.set(blockAt(position), true)) {
       found.incrementAndGet();
       marks.askForUpkeep();
@@ -256,22 +256,22 @@ final class BlockInspector {
     }
   }
 
-  /** See {@link CheckedFile#scrub}. */
+  /** See {@link ChecksummedFile#scrub}. */
   boolean scrub(long position, ByteBuffer scratch) throws IOException {
     int first = blockAt(position);
     long changes = locks.of(position).changes();
-    long[] expected = sums.get(first, scratch.capacity() / BLOCK_BYTES);
+    long[] expected = checksums.get(first, scratch.capacity() / BLOCK_BYTES);
     boolean hasDamage = damage.isAnyIn(first, expected.length);
     if (!hasDamage
         && BlockChecksum.fitAHole(expected)
         && data.raw().isHole(position, scratch.capacity())) {
-      believeHole(position, expected.length);
+      acceptHole(position, expected.length);
       return false;
     }
     long[] read = new long[expected.length];
     if (canRead(position, scratch) && !hasDamage) {
       Arrays.setAll(read, i -> BlockChecksum.crc(scratch, i * BLOCK_BYTES));
-      expected = renewSums(position, expected, read, changes);
+      expected = renewChecksums(position, expected, read, changes);
     } else {
       Arrays.fill(expected, BlockChecksum.NONE);
     }
@@ -300,7 +300,7 @@ final class BlockInspector {
    *
    * @param changes of the span's lock, from before the blocks were read
    */
-  private long[] renewSums(long position, long[] expected, long[] crcs, long changes) {
+  private long[] renewChecksums(long position, long[] expected, long[] crcs, long changes) {
     int first = blockAt(position);
     long[] renewed = expected.clone();
     for (int i = 0; i < expected.length; i++) {
@@ -317,16 +317,16 @@ final class BlockInspector {
       try {
         if (locks.of(position).changes() != changes
             || disk.hasSyncFailed()
-            || !Arrays.equals(expected, sums.get(first, expected.length))) {
+            || !Arrays.equals(expected, checksums.get(first, expected.length))) {
           return expected;
         }
         providePage(position);
-        sums.put(first, renewed);
+        checksums.put(first, renewed);
       } catch (IOException e) {
         LOG.debug("the blocks at byte {} of {} keep their checksums", position, data.path(), e);
         return expected;
       }
-      noteDoubts(first, renewed);
+      noteUnverified(first, renewed);
       return renewed;
     }
   }
@@ -334,29 +334,29 @@ final class BlockInspector {
   /**
    * Marks unverified blocks as good that were a hole a moment ago. A write since then has done so for its own blocks.
    */
-  private void believeHole(long position, int count) throws IOException {
+  private void acceptHole(long position, int count) throws IOException {
     int first = blockAt(position);
-    if (doubts.isAnyIn(first, count)) {
+    if (unverified.isAnyIn(first, count)) {
       synchronized (locks.of(position)) {
-        long[] now = sums.get(first, count);
+        long[] now = checksums.get(first, count);
         Arrays.setAll(
-            now, i -> BlockChecksum.isDoubtedZeros(now[i]) ? BlockChecksum.OF_ZEROS : now[i]);
-        sums.put(first, now);
+            now, i -> BlockChecksum.isUnverifiedZeros(now[i]) ? BlockChecksum.OF_ZEROS : now[i]);
+        checksums.put(first, now);
         noteChanged(first, now);
       }
     }
   }
 
-  void noteDoubts(int first, long[] after) {
+  void noteUnverified(int first, long[] after) {
     for (int i = 0; i < after.length; i++) {
-      doubts.set(first + i, BlockChecksum.isDoubted(after[i]));
+      unverified.set(first + i, BlockChecksum.isUnverified(after[i]));
     }
   }
 
   /** To be called when blocks have got these checksums. */
   void noteChanged(int first, long[] after) {
-    if (doubts.isAnyIn(first, after.length)) {
-      noteDoubts(first, after);
+    if (unverified.isAnyIn(first, after.length)) {
+      noteUnverified(first, after);
     }
     if (damage.isAnyIn(first, after.length)) {
       for (int i = 0; i < after.length; i++) {
@@ -369,10 +369,10 @@ final class BlockInspector {
 
   /** On a full disk the blocks stay without checksums, so that they can still be written over. */
   void providePage(long position) throws IOException {
-    int page = CheckedFile.spanAt(position);
-    if (!sums.hasPage(page) && disk.hasRoom()) {
+    int page = ChecksummedFile.spanAt(position);
+    if (!checksums.hasPage(page) && disk.hasFreeSpace()) {
       try {
-        sums.addPage(page, data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
+        checksums.addPage(page, data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
       } catch (IOException e) {
         LOG.debug(
             "the blocks at byte {} of {} get their checksums later", position, data.path(), e);

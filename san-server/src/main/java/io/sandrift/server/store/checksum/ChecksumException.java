@@ -10,15 +10,15 @@ public final class ChecksumException extends IOException {
 
   private static final long serialVersionUID = 1;
 
-  private final boolean isDoubt;
+  private final boolean isUnverified;
 
-  ChecksumException(Path file, long position, boolean isDoubt) {
+  ChecksumException(Path file, long position, boolean isUnverified) {
     super(file + " doesn't match its checksums in what was read from byte " + position);
-    this.isDoubt = isDoubt;
+    this.isUnverified = isUnverified;
   }
 
   /** Whether no block is known to be damaged: a power cut may have outdated the checksums. */
-  public boolean isDoubt() {
-    return isDoubt;
+  public boolean isUnverified() {
+    return isUnverified;
   }
 }

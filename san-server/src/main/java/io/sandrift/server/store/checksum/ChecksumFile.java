@@ -34,7 +34,7 @@ final class ChecksumFile implements Closeable {
   private static final int PAGES =
       (int) (FileLayer.FILE_BYTES / BlockChecksum.BLOCK_BYTES / BLOCKS_PER_PAGE);
 
-  private static final int NOT_LOOKED_AT = 0;
+  private static final int UNKNOWN = 0;
   private static final int HOLE = 1;
   private static final int PRESENT = 2;
   private static final int STATE_MASK = 3;
@@ -73,8 +73,8 @@ final class ChecksumFile implements Closeable {
 
   /** Without its page a block has no checksum, and takes none. */
   boolean hasPage(int page) throws IOException {
-    if (stateOf(page) == NOT_LOOKED_AT) {
-      lookAt(page);
+    if (stateOf(page) == UNKNOWN) {
+      loadState(page);
     }
     return stateOf(page) == PRESENT;
   }
@@ -94,14 +94,14 @@ final class ChecksumFile implements Closeable {
     int shift = shiftOf(page);
     states.updateAndGet(
         page / STATES_PER_INT,
-        all -> ((all >>> shift) & STATE_MASK) == NOT_LOOKED_AT ? all | (state << shift) : all);
+        all -> ((all >>> shift) & STATE_MASK) == UNKNOWN ? all | (state << shift) : all);
   }
 
   private static int shiftOf(int page) {
     return page % STATES_PER_INT * 2;
   }
 
-  private void lookAt(int page) throws IOException {
+  private void loadState(int page) throws IOException {
     if (!file.isKnownHole((long) page * PAGE_BYTES, PAGE_BYTES)) {
 
       setFirstState(page, PRESENT);
@@ -115,14 +115,14 @@ final class ChecksumFile implements Closeable {
 
   /** Adds a page in which all blocks have the same checksum. */
   void addPage(int page, long sum) throws IOException {
-    long[] sums = new long[BLOCKS_PER_PAGE];
-    Arrays.fill(sums, sum);
+    long[] checksums = new long[BLOCKS_PER_PAGE];
+    Arrays.fill(checksums, sum);
     try {
-      write(page * BLOCKS_PER_PAGE, sums, false);
+      write(page * BLOCKS_PER_PAGE, checksums, false);
 
       setState(page, PRESENT);
     } catch (IOException e) {
-      setState(page, NOT_LOOKED_AT); // a part of it may be there
+      setState(page, UNKNOWN); // a part of it may be there
       throw e;
     }
   }
@@ -161,12 +161,12 @@ final class ChecksumFile implements Closeable {
     } else if (!file.readCached(bytes, (long) first * Long.BYTES)) {
       return null;
     }
-    long[] sums = new long[count];
+    long[] checksums = new long[count];
     boolean isDamaged = false;
     for (int i = 0; i < count; i++) {
       long stored = bytes.getLong(i * Long.BYTES);
-      sums[i] = BlockChecksum.unseal(stored, first + i);
-      isDamaged |= stored != 0 && sums[i] == BlockChecksum.NONE;
+      checksums[i] = BlockChecksum.unseal(stored, first + i);
+      isDamaged |= stored != 0 && checksums[i] == BlockChecksum.NONE;
     }
     if (isDamaged && damagedPages.add(first / BLOCKS_PER_PAGE) && damagedPages() <= MAX_LOGGED) {
       LOG.warn(
@@ -175,20 +175,20 @@ final class ChecksumFile implements Closeable {
           path,
           BLOCKS_PER_PAGE);
     }
-    return sums;
+    return checksums;
   }
 
-  private void write(int first, long[] sums, boolean isDurable) throws IOException {
+  private void write(int first, long[] checksums, boolean isDurable) throws IOException {
     boolean isWritten = false;
     try {
       if (isDurable) {
-        file.writeDurably(sealed(first, sums), (long) first * Long.BYTES);
+        file.writeDurably(sealed(first, checksums), (long) first * Long.BYTES);
       } else {
-        file.write(sealed(first, sums), (long) first * Long.BYTES);
+        file.write(sealed(first, checksums), (long) first * Long.BYTES);
       }
       isWritten = true;
     } finally {
-      cache.changed(key, first, sums, isWritten);
+      cache.changed(key, first, checksums, isWritten);
       noteChange();
     }
   }
@@ -198,9 +198,9 @@ final class ChecksumFile implements Closeable {
   }
 
   /** The stored value survives a process crash. */
-  void put(int first, long... sums) throws IOException {
+  void put(int first, long... checksums) throws IOException {
     if (hasPage(first / BLOCKS_PER_PAGE)) {
-      write(first, sums, false);
+      write(first, checksums, false);
     }
   }
 
@@ -220,11 +220,11 @@ final class ChecksumFile implements Closeable {
     file.advise((long) firstPage * PAGE_BYTES, (long) count * PAGE_BYTES, true);
   }
 
-  void putDurably(int first, long... sums) throws IOException {
+  void putDurably(int first, long... checksums) throws IOException {
     if (!hasPage(first / BLOCKS_PER_PAGE)) {
       addPage(first / BLOCKS_PER_PAGE, BlockChecksum.NONE);
     }
-    write(first, sums, true);
+    write(first, checksums, true);
   }
 
   void sync() throws IOException {
@@ -238,10 +238,10 @@ final class ChecksumFile implements Closeable {
     file.close();
   }
 
-  private static ByteBuffer sealed(int first, long[] sums) {
+  private static ByteBuffer sealed(int first, long[] checksums) {
     ByteBuffer bytes = SCRATCH.get().clear();
-    for (int i = 0; i < sums.length; i++) {
-      bytes.putLong(BlockChecksum.seal(sums[i], first + i));
+    for (int i = 0; i < checksums.length; i++) {
+      bytes.putLong(BlockChecksum.seal(checksums[i], first + i));
     }
     return bytes.flip();
   }

@@ -9,33 +9,33 @@ import java.util.BitSet;
 public final class ChecksumRecovery {
 
   private static final int PAGES_PER_REGION =
-      StaleChecksumMap.REGION_BYTES / CheckedFile.SPAN_BYTES;
+      StaleChecksumMap.REGION_BYTES / ChecksummedFile.SPAN_BYTES;
 
   /** Makes the extent file durable. */
   public interface DataSync {
     void run() throws IOException;
   }
 
-  private final ChecksumFile sums;
+  private final ChecksumFile checksums;
   private final StaleChecksumMap marks;
   private final DamagedBlocks damage;
-  private final DamagedBlocks doubts;
+  private final DamagedBlocks unverified;
   private final Runnable awaitWrites;
   private final BitSet unchecked = new BitSet();
-  private boolean lacksSums;
+  private boolean lacksChecksums;
   private volatile boolean hasSyncFailed;
 
   /**
    * @param awaitWrites returns when the writes in progress have ended
    */
   ChecksumRecovery(
-      ChecksumFile sums,
+      ChecksumFile checksums,
       StaleChecksumMap marks,
       DamagedBlocks damage,
-      DamagedBlocks doubts,
+      DamagedBlocks unverified,
       Runnable awaitWrites) {
-    this.doubts = doubts;
-    this.sums = sums;
+    this.unverified = unverified;
+    this.checksums = checksums;
     this.marks = marks;
     this.damage = damage;
     this.awaitWrites = awaitWrites;
@@ -47,44 +47,44 @@ public final class ChecksumRecovery {
    *
    * @param length of the extent file; what lies behind it was never flushed, and is zeros
    */
-  public synchronized void recover(boolean hasLostPower, boolean hasSums, long length)
+  public synchronized void recover(boolean hasLostPower, boolean hasChecksums, long length)
       throws IOException {
     marks.load();
-    lacksSums = !hasSums;
-    if (!hasSums) {
+    lacksChecksums = !hasChecksums;
+    if (!hasChecksums) {
       return;
     }
     BitSet cut = hasLostPower ? marks.marked() : new BitSet();
     BitSet regions = marks.damaged();
     regions.or(cut);
     for (int region = regions.nextSetBit(0); region >= 0; region = regions.nextSetBit(region + 1)) {
-      sums.prefetch(region * PAGES_PER_REGION, PAGES_PER_REGION);
-      BitSet doubted = new BitSet();
+      checksums.prefetch(region * PAGES_PER_REGION, PAGES_PER_REGION);
+      BitSet unverifiedInRegion = new BitSet();
       for (int page = 0; page < PAGES_PER_REGION; page++) {
-        findFlaws(region * PAGES_PER_REGION + page, cut.get(region), length, doubted);
+        findFlaws(region * PAGES_PER_REGION + page, cut.get(region), length, unverifiedInRegion);
       }
-      doubts.addRegion(region, doubted);
+      unverified.addRegion(region, unverifiedInRegion);
     }
     unchecked.or(cut);
-    unchecked.or(doubts.regions());
+    unchecked.or(unverified.regions());
     if (!cut.isEmpty()) {
       saveDamage();
     }
   }
 
-  private void findFlaws(int page, boolean wasCut, long length, BitSet doubted) throws IOException {
-    if (!sums.hasPage(page)) {
+  private void findFlaws(int page, boolean wasCut, long length, BitSet unverifiedInRegion) throws IOException {
+    if (!checksums.hasPage(page)) {
       return;
     }
     int first = page * ChecksumFile.BLOCKS_PER_PAGE;
-    long[] found = sums.getPage(page);
+    long[] found = checksums.getPage(page);
     for (int i = 0; i < found.length; i++) {
       if (BlockChecksum.isDamaged(found[i])) {
         damage.set(first + i, true);
       } else if (wasCut) {
         found[i] =
             (long) (first + i) * BlockChecksum.BLOCK_BYTES < length
-                ? BlockChecksum.doubted(found[i])
+                ? BlockChecksum.unverified(found[i])
                 : BlockChecksum.NONE;
       }
     }
@@ -92,8 +92,8 @@ public final class ChecksumRecovery {
       found = replace(page, found);
     }
     for (int i = 0; i < found.length; i++) {
-      if (BlockChecksum.isDoubted(found[i])) {
-        doubted.set(page % PAGES_PER_REGION * found.length + i);
+      if (BlockChecksum.isUnverified(found[i])) {
+        unverifiedInRegion.set(page % PAGES_PER_REGION * found.length + i);
       }
     }
   }
@@ -101,13 +101,13 @@ public final class ChecksumRecovery {
   /** Returns what the page has then. A full disk that can't write in place drops the checksums. */
   private long[] replace(int page, long[] found) throws IOException {
     try {
-      sums.put(page * ChecksumFile.BLOCKS_PER_PAGE, found);
+      checksums.put(page * ChecksumFile.BLOCKS_PER_PAGE, found);
       return found;
     } catch (IOException e) {
       if (BlockChecksum.isAnyDamaged(found)) {
         throw e;
       }
-      sums.dropPages(page, 1);
+      checksums.dropPages(page, 1);
       return new long[found.length];
     }
   }
@@ -115,7 +115,7 @@ public final class ChecksumRecovery {
   /** The regions with damaged or unverified blocks. */
   BitSet flawedRegions() {
     BitSet regions = damage.regions();
-    regions.or(doubts.regions());
+    regions.or(unverified.regions());
     return regions;
   }
 
@@ -125,8 +125,8 @@ public final class ChecksumRecovery {
   }
 
   /** Whether this start has found the whole file without checksums. */
-  public boolean lacksSums() {
-    return lacksSums;
+  public boolean lacksChecksums() {
+    return lacksChecksums;
   }
 
   /** The next region whose checksums a power cut has left unverified, or -1. Each is named once. */
@@ -148,25 +148,25 @@ public final class ChecksumRecovery {
     if (!idle.isEmpty()) {
       awaitWrites.run();
       data.run();
-      syncSums();
+      syncChecksums();
       marks.clear(idle);
       marks.noteDamaged(this::flawedRegions);
     }
-    marks.turn();
+    marks.markAllIdle();
   }
 
   /**
    * Makes the records of damage durable, so that damaged data don't pass as good after a power cut.
    */
   public void saveDamage() throws IOException {
-    syncSums();
+    syncChecksums();
     marks.noteDamaged(this::flawedRegions);
   }
 
   /** At the end, when all data are durable and nobody writes. */
   public void finish() throws IOException {
     saveDamage();
-    marks.turn();
+    marks.markAllIdle();
     clearIdleMarks(() -> {});
   }
 
@@ -176,25 +176,25 @@ public final class ChecksumRecovery {
   }
 
   /** Syncs the checksums of logged writes. */
-  public void syncUnmarkedSums() throws IOException {
+  public void syncUnmarkedChecksums() throws IOException {
     marks.saveIfNew();
-    syncChangedSums();
+    syncChangedChecksums();
   }
 
   /** Syncs the checksums, unless none has changed since the last time. */
-  public synchronized void syncChangedSums() throws IOException {
-    if (sums.isChanged() || hasSyncFailed) {
-      syncSums();
+  public synchronized void syncChangedChecksums() throws IOException {
+    if (checksums.isChanged() || hasSyncFailed) {
+      syncChecksums();
     }
   }
 
   /** The kernel reports a failure only once. The marks are then kept for the next start. */
-  private synchronized void syncSums() throws IOException {
+  private synchronized void syncChecksums() throws IOException {
     if (hasSyncFailed) {
       throw new IOException("an earlier sync of checksums has failed");
     }
     try {
-      sums.sync();
+      checksums.sync();
     } catch (IOException e) {
       hasSyncFailed = true;
       throw e;

@@ -8,19 +8,19 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * The data part of a {@link CheckedFile}, without the checksums. It tracks the spans that a failed sync may have left with older bytes, and refuses to read those. Safe for all threads.
+ * The data part of a {@link ChecksummedFile}, without the checksums. It tracks the spans that a failed sync may have left with older bytes, and refuses to read those. Safe for all threads.
  */
 final class DataFile {
 
   private final Path path;
   private final ExtentFile file;
-  private final CheckedFiles disk;
+  private final ChecksummedFileOpener disk;
   private final UnsyncedSpans unsynced = new UnsyncedSpans();
 
   /** Held during a sync, and until the store knows of its failure: Linux reports that only once. */
   private final Object syncing = new Object();
 
-  DataFile(Path path, ExtentFile file, CheckedFiles disk) {
+  DataFile(Path path, ExtentFile file, ChecksummedFileOpener disk) {
     this.path = path;
     this.file = file;
     this.disk = disk;
@@ -50,7 +50,7 @@ final class DataFile {
   boolean mayBeOutdated(long position, long length) {
     return disk.hasSyncFailed()
         && IntStream.rangeClosed(
-                CheckedFile.spanAt(position), CheckedFile.spanAt(position + length - 1))
+                ChecksummedFile.spanAt(position), ChecksummedFile.spanAt(position + length - 1))
             .anyMatch(unsynced::contains);
   }
 
@@ -61,21 +61,21 @@ final class DataFile {
 
   /** To be called after a change that isn't durable. */
   void noteUnsynced(long position) {
-    unsynced.add(CheckedFile.spanAt(position));
+    unsynced.add(ChecksummedFile.spanAt(position));
   }
 
   boolean isUnsynced(long position) {
-    return unsynced.contains(CheckedFile.spanAt(position));
+    return unsynced.contains(ChecksummedFile.spanAt(position));
   }
 
   /** Whether a span has no data. */
   boolean isSpanAHole(int span) throws IOException {
-    return file.isKnownHole((long) span * CheckedFile.SPAN_BYTES, CheckedFile.SPAN_BYTES);
+    return file.isKnownHole((long) span * ChecksummedFile.SPAN_BYTES, ChecksummedFile.SPAN_BYTES);
   }
 
   /** Drops a span's clean pages from the cache. A span is as large as the largest folio. */
   void dropCached(long position) {
-    file.advise(position - position % CheckedFile.SPAN_BYTES, CheckedFile.SPAN_BYTES, false);
+    file.advise(position - position % ChecksummedFile.SPAN_BYTES, ChecksummedFile.SPAN_BYTES, false);
   }
 
   void sync() throws IOException {

@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
  * versions have the same one.
  *
  * @param bytes from index 0 to its capacity; lost sectors have what the disk gave, or zeros
- * @param doubted readable sectors whose blocks don't match a {@linkplain BlockChecksum#isDoubted
+ * @param doubted readable sectors whose blocks don't match a {@linkplain BlockChecksum#isUnverified
  *     unverified} checksum
  * @param flaws of the lost or unverified blocks that lie wholly in the range, by their first sectors;
  *     only the store that has read them knows these
@@ -124,7 +124,7 @@ public record ReadableSectors(
   }
 
   /** Accepts the unverified blocks as good. */
-  public ReadableSectors believed() {
+  public ReadableSectors withUnverifiedAccepted() {
     return new ReadableSectors(bytes, lost, new BitSet(), flaws);
   }
 

@@ -34,7 +34,7 @@ final class SpanLocks {
   }
 
   Lock of(long position) {
-    return locks[CheckedFile.spanAt(position) % LOCKS];
+    return locks[ChecksummedFile.spanAt(position) % LOCKS];
   }
 
   /** Returns once the changes in progress have ended. */

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  *                              ▲─────mark──────┘
  * </pre>
  *
- * <p>The file is a {@link SealedSector} with two bitmaps: the marks, and the regions that have damaged or unverified blocks, so that a start need not read all checksums. If the file is lost, all bits count as set.
+ * <p>The file is a {@link ChecksummedSector} with two bitmaps: the marks, and the regions that have damaged or unverified blocks, so that a start need not read all checksums. If the file is lost, all bits count as set.
  */
 public final class StaleChecksumMap implements Closeable {
 
@@ -44,8 +44,8 @@ public final class StaleChecksumMap implements Closeable {
   /** The file's contents. */
   record Saved(BitSet marked, BitSet damaged) {
     static Saved read(ExtentFile file, BadSectors badSectors) throws IOException {
-      ByteBuffer sector = badSectors.readOrEmpty(file, SealedSector.empty()).clear();
-      if (!SealedSector.isIntact(sector)) {
+      ByteBuffer sector = badSectors.readOrEmpty(file, ChecksummedSector.empty()).clear();
+      if (!ChecksummedSector.isIntact(sector)) {
         BitSet all = new BitSet();
         all.set(0, REGIONS);
         return new Saved(all, all);
@@ -136,7 +136,7 @@ public final class StaleChecksumMap implements Closeable {
     return where(state -> state == IDLE);
   }
 
-  void turn() {
+  void markAllIdle() {
     for (int region = 0; region < REGIONS; region++) {
       states.compareAndSet(region, WRITTEN, IDLE);
     }
@@ -178,9 +178,9 @@ public final class StaleChecksumMap implements Closeable {
   }
 
   private void save(BitSet marked, BitSet withDamage) throws IOException {
-    SealedSector.write(
+    ChecksummedSector.write(
         file,
-        SealedSector.empty()
+        ChecksummedSector.empty()
             .put(0, marked.toByteArray())
             .put(BITMAP_BYTES, withDamage.toByteArray()));
   }

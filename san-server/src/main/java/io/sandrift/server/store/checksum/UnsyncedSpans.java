@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 final class UnsyncedSpans {
   private static final int WORDS =
-      (int) (FileLayer.FILE_BYTES / CheckedFile.SPAN_BYTES / Long.SIZE);
+      (int) (FileLayer.FILE_BYTES / ChecksummedFile.SPAN_BYTES / Long.SIZE);
 
   private final AtomicLongArray changed = new AtomicLongArray(WORDS);
 

@@ -40,7 +40,7 @@ public final class AioQueue {
 
   private static final int DEPTH = 128;
   private static final int ALIGNMENT = 4096;
-  private static final long LOOK_NANOS = Duration.ofMillis(10).toNanos();
+  private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
 
   // The numbers of the system calls, which the C library doesn't wrap.
   private static final int SETUP = Platform.isIntel() ? 206 : 0;
@@ -234,7 +234,7 @@ public final class AioQueue {
   /** The thread has left its loop, which may have ended too. So it waits for the rest itself. */
   private void close() {
     while (endDone()) {
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
     call(DESTROY, 0, 0, 0, 0);
   }

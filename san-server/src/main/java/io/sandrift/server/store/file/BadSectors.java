@@ -35,7 +35,7 @@ public record BadSectors(FileLayer layer, Path probe) {
         access.run();
         return true;
       } catch (IOException e) {
-        if (DiskSpace.isLacking(e)) {
+        if (DiskSpace.isOutOfSpace(e)) {
           throw e;
         }
         requireWorkingDisk();

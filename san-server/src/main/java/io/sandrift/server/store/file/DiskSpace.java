@@ -28,65 +28,65 @@ public final class DiskSpace {
   private final FileLayer layer;
   private final Path directory;
   private final long reserveBytes;
-  private final AtomicLong nextLook = new AtomicLong();
+  private final AtomicLong nextRefresh = new AtomicLong();
 
   /** The free space beyond the reserve; negative if the reserve itself is in use. */
-  private volatile long roomBytes;
+  private volatile long freeBytes;
 
   /** Whether the log's last message said that the disk is full. */
-  private volatile boolean isSaidFull;
+  private volatile boolean hasLoggedFull;
 
   public DiskSpace(FileLayer layer, Path directory, long reserveBytes, long now) {
     this.layer = layer;
     this.directory = directory;
     this.reserveBytes = reserveBytes;
-    look(now);
+    refresh(now);
   }
 
   /** An out-of-space error that Sandrift has detected itself. The operating system's can be recognized only by its message. */
-  public static final class Lacking extends IOException {
+  public static final class OutOfSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 
-    public Lacking(String message) {
+    public OutOfSpaceException(String message) {
       super(message);
     }
   }
 
   /** Whether a write has failed for lack of space. */
-  public static boolean isLacking(Exception failure) {
+  public static boolean isOutOfSpace(Exception failure) {
     String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-    return failure instanceof Lacking
+    return failure instanceof OutOfSpaceException
         || message.contains("no space left")
         || message.contains("quota exceeded");
   }
 
   /** Whether something may be written that takes space. */
-  public boolean hasRoom(long now) {
-    return roomBytes(now) > 0;
+  public boolean hasFreeSpace(long now) {
+    return freeBytes(now) > 0;
   }
 
   /**
    * Whether more than half of the reserve is there, for writes that may or may not need new space.
    */
   public boolean hasHalfTheReserve(long now) {
-    return roomBytes(now) > -reserveBytes / 2;
+    return freeBytes(now) > -reserveBytes / 2;
   }
 
-  /** The last result of {@link #hasRoom}. */
-  public boolean hadRoom() {
-    return roomBytes > 0;
+  /** The last result of {@link #hasFreeSpace}. */
+  public boolean hadFreeSpace() {
+    return freeBytes > 0;
   }
 
-  private long roomBytes(long now) {
-    long due = nextLook.get();
-    if (now - due >= 0 && nextLook.compareAndSet(due, now + LONGEST_NANOS)) {
-      look(now);
+  private long freeBytes(long now) {
+    long due = nextRefresh.get();
+    if (now - due >= 0 && nextRefresh.compareAndSet(due, now + LONGEST_NANOS)) {
+      refresh(now);
     }
-    return roomBytes;
+    return freeBytes;
   }
 
   /** Asks the file system now. */
-  public void look(long now) {
+  public void refresh(long now) {
     long found;
     try {
       found = layer.usableBytes(directory) - reserveBytes;
@@ -94,18 +94,18 @@ public final class DiskSpace {
       LOG.warn("the free space of {} is not known; it counts as full", directory, e);
       found = 0;
     }
-    roomBytes = found;
-    nextLook.set(now + Math.max(SHORTEST_NANOS, Math.min(LONGEST_NANOS, found / FASTEST)));
-    if (found <= 0 && !isSaidFull) {
-      isSaidFull = true;
+    freeBytes = found;
+    nextRefresh.set(now + Math.max(SHORTEST_NANOS, Math.min(LONGEST_NANOS, found / FASTEST)));
+    if (found <= 0 && !hasLoggedFull) {
+      hasLoggedFull = true;
       LOG.warn(
           "the disk of {} is full but for the reserve of {} MiB (store.reserve): what takes space"
               + " is refused until there is more",
           directory,
           reserveBytes >> 20);
-    } else if (found > reserveBytes / 8 && isSaidFull) {
+    } else if (found > reserveBytes / 8 && hasLoggedFull) {
       // Not at once, as it may go up and down by a few blocks many times a second.
-      isSaidFull = false;
+      hasLoggedFull = false;
       LOG.info("the disk of {} has free space again: {} MiB", directory, found >> 20);
     }
   }

@@ -74,7 +74,7 @@ public final class Journal implements Closeable {
     return entries;
   }
 
-  public boolean hasRoomFor(byte[] content) {
+  public boolean hasSpaceFor(byte[] content) {
     return end + HEADER_BYTES + content.length <= FILE_BYTES;
   }
 

@@ -15,7 +15,7 @@ public final class SpareFile {
   private static final Logger LOG = LoggerFactory.getLogger(SpareFile.class);
 
   /** The spare is made only if the disk has this many times its size. */
-  private static final int LEAST_FREE = 4;
+  private static final int MIN_FREE_FACTOR = 4;
 
   /** A write that can be repeated. */
   public interface Write {
@@ -48,7 +48,7 @@ public final class SpareFile {
   /** Holds at least that much space, if the disk can spare it. */
   public void hold(long bytes) {
     long missing = bytes - path.toFile().length();
-    if (missing > 0 && path.resolveSibling(".").toFile().getUsableSpace() >= LEAST_FREE * bytes) {
+    if (missing > 0 && path.resolveSibling(".").toFile().getUsableSpace() >= MIN_FREE_FACTOR * bytes) {
       // A file system that compresses would store zeros in no space.
       byte[] noise = new byte[Math.toIntExact(missing)];
       ThreadLocalRandom.current().nextBytes(noise);

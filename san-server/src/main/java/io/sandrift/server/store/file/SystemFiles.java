@@ -168,7 +168,7 @@ public final class SystemFiles implements FileLayer {
      */
     private final boolean writesAsynchronously;
 
-    private final @Nullable GrowthAhead growth;
+    private final @Nullable XfsFileExtender growth;
 
     /** Whether the file's name is known to be durable, which a sync of the file doesn't promise. */
     private volatile boolean isNamed;
@@ -190,7 +190,7 @@ public final class SystemFiles implements FileLayer {
       this.linux = linux;
       this.isInPlace = !CopyOnWrite.isUsedBy(fileSystem);
       this.growth =
-          linux != null && GrowthAhead.isNeededBy(path, fileSystem) ? new GrowthAhead(linux) : null;
+          linux != null && XfsFileExtender.isNeededBy(path, fileSystem) ? new XfsFileExtender(linux) : null;
     }
 
     private void growFor(ByteBuffer source, long position) throws IOException {

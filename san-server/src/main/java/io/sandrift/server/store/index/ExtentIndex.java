@@ -33,7 +33,7 @@ public final class ExtentIndex implements AutoCloseable {
    * A pseudo-file whose entry shows that the checksums are up to date. Versions without checksums
    * find the file missing, and durably delete the entry at startup, before they write anything.
    */
-  private static final String SUMS_KEPT = "lock";
+  private static final String CHECKSUMS_VALID = "lock";
 
   /** The same for the summary. The entry's value is the summary's format. */
   private static final String SUMMARY_KEPT = "store.json";
@@ -53,7 +53,7 @@ public final class ExtentIndex implements AutoCloseable {
   /** The files' entries. */
   private final Map<String, Long> lengths = new ConcurrentHashMap<>();
 
-  private volatile boolean areSumsKept;
+  private volatile boolean areChecksumsValid;
 
   /** To be loaded, if there is one already, and then begun. */
   public ExtentIndex(IndexDatabase database) {
@@ -79,7 +79,7 @@ public final class ExtentIndex implements AutoCloseable {
               entries,
               IndexKeys.FILE,
               (key, value) -> lengths.put(IndexKeys.fileOf(key), value.getLong()));
-          areSumsKept = lengths.remove(SUMS_KEPT) != null;
+          areChecksumsValid = lengths.remove(CHECKSUMS_VALID) != null;
           isSummaryStored = Objects.equals(lengths.remove(SUMMARY_KEPT), SUMMARY_FORMAT);
           summary = summarize(entries);
           writer = new IndexWriter(database, summary);
@@ -128,17 +128,17 @@ public final class ExtentIndex implements AutoCloseable {
     }
   }
 
-  /** Whether no version without checksums has opened the store since {@link #noteSumsKept}. */
-  public boolean areSumsKept() {
-    return areSumsKept;
+  /** Whether no version without checksums has opened the store since {@link #noteChecksumsValid}. */
+  public boolean areChecksumsValid() {
+    return areChecksumsValid;
   }
 
   /** Notes durably that no checksum is outdated. */
-  public void noteSumsKept() throws RocksDBException {
-    if (!areSumsKept) {
-      put(IndexKeys.file(SUMS_KEPT), new byte[Long.BYTES]);
+  public void noteChecksumsValid() throws RocksDBException {
+    if (!areChecksumsValid) {
+      put(IndexKeys.file(CHECKSUMS_VALID), new byte[Long.BYTES]);
       sync();
-      areSumsKept = true;
+      areChecksumsValid = true;
     }
   }
 
@@ -207,9 +207,9 @@ public final class ExtentIndex implements AutoCloseable {
   }
 
   /** Lowers the files' noted lengths, durably, as the files are about to be cut off. */
-  public void lowerLengths(ToLongFunction<String> mostBytes) throws RocksDBException {
+  public void lowerLengths(ToLongFunction<String> maxBytes) throws RocksDBException {
     for (Map.Entry<String, Long> file : Map.copyOf(lengths).entrySet()) {
-      long most = mostBytes.applyAsLong(file.getKey());
+      long most = maxBytes.applyAsLong(file.getKey());
       if (most == 0) {
         byte[] key = IndexKeys.file(file.getKey());
         database.change((entries, unsynced) -> entries.delete(unsynced, key));

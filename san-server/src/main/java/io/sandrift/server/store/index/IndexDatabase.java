@@ -185,7 +185,7 @@ public final class IndexDatabase implements AutoCloseable {
   private void checkLogs() throws StoreException {
     try {
       for (Path log : logs()) {
-        long position = LogFrames.findEndless(log);
+        long position = LogFrames.findRecycledType(log);
         if (position >= 0) {
           throw damaged(log.getFileName() + " has no record at byte " + position);
         }
@@ -426,7 +426,7 @@ public final class IndexDatabase implements AutoCloseable {
     boolean isSettled = false;
     while (!isClosed && !isSettled) {
       LockSupport.parkNanos(rest);
-      if (!isClosed && hasRoom()) {
+      if (!isClosed && hasFreeSpace()) {
         isSettled = reopen();
         // Each failure is logged.
         rest = Math.min(2 * rest, LONGEST_RETRY_NANOS);
@@ -435,7 +435,7 @@ public final class IndexDatabase implements AutoCloseable {
   }
 
   /** Whether the log's entries would find space in a table, as opening puts them there. */
-  private boolean hasRoom() {
+  private boolean hasFreeSpace() {
     try {
       return layer.usableBytes(directory) >= reopeningBytes()
           || (spare().release() && layer.usableBytes(directory) >= reopeningBytes());

@@ -79,7 +79,7 @@ public final class IndexWriter {
       Layer before = deferred.get(unit);
       boolean fits =
           before == null ? deferred.size() < MAX_DEFERRED_UNITS : before.key().equals(layer.key());
-      if (!fits || !journal.hasRoomFor(entry)) {
+      if (!fits || !journal.hasSpaceFor(entry)) {
         drain();
       }
       journal.append(entry);

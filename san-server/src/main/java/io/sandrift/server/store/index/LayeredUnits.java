@@ -3,24 +3,24 @@ package io.sandrift.server.store.index;
 import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
-import io.sandrift.server.store.layer.NumberFilter;
+import io.sandrift.server.store.layer.LayerNumberFilter;
 import io.sandrift.server.store.layer.UnitLayers;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * Caches which stripe units of a volume may have snapshot layers. For each it keeps a {@link NumberFilter} of the layers, and whether the garbage collector is done with it. Any thread reads; a thread that changes an entry holds its stripe unit's lock.
+ * Caches which stripe units of a volume may have snapshot layers. For each it keeps a {@link LayerNumberFilter} of the layers, and whether the garbage collector is done with it. Any thread reads; a thread that changes an entry holds its stripe unit's lock.
  */
 public final class LayeredUnits {
 
   private final VolumeSummary volume;
   private final UnitMap entries;
-  private final DueUnits due;
+  private final GcCandidates due;
 
   public LayeredUnits(StoreCache cache, VolumeSummary volume, LayerIndex index) {
     this.volume = volume;
-    this.due = new DueUnits(cache, volume.units());
+    this.due = new GcCandidates(cache, volume.units());
     this.entries =
         new UnitMap(
             cache,
@@ -32,7 +32,7 @@ public final class LayeredUnits {
   private static long filterOf(LayerIndex.Records records) {
     long numbers = 0;
     for (LayerKey key : records.keys()) {
-      numbers |= NumberFilter.of(key);
+      numbers |= LayerNumberFilter.of(key);
     }
     return numbers;
   }
@@ -65,7 +65,7 @@ public final class LayeredUnits {
 
   private static long numbersIn(long entry) {
     if (entry == UnitMap.UNKNOWN) {
-      return NumberFilter.ALL;
+      return LayerNumberFilter.ALL;
     }
     return entry == UnitMap.NONE ? 0 : entry;
   }
@@ -94,13 +94,13 @@ public final class LayeredUnits {
   }
 
   public void changed(long unit, List<Layer> layers) {
-    long numbers = NumberFilter.of(layers);
+    long numbers = LayerNumberFilter.of(layers);
     entries.update(unit, entry -> numbersIn(entry) | numbers);
     due.add(unit);
   }
 
   public void collected(long unit, UnitLayers all) {
-    entries.put(unit, NumberFilter.of(all.layers()));
+    entries.put(unit, LayerNumberFilter.of(all.layers()));
     due.remove(unit);
   }
 

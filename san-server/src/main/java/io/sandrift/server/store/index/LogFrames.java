@@ -23,7 +23,7 @@ final class LogFrames {
   private LogFrames() {}
 
   /** Where the first such record is, or -1 if there is none. */
-  static long findEndless(Path log) throws IOException {
+  static long findRecycledType(Path log) throws IOException {
     try (InputStream in = Files.newInputStream(log)) {
       long start = 0;
       for (byte[] block = in.readNBytes(BLOCK_BYTES);

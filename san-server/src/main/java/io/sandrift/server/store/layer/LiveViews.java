@@ -73,7 +73,7 @@ public final class LiveViews {
   }
 
   /**
-   * The {@link NumberFilter} of the layers that told a view which is gone from the next one of its
+   * The {@link LayerNumberFilter} of the layers that told a view which is gone from the next one of its
    * branch. A unit without such a layer still needs all that it needed.
    *
    * @param number no layer has a higher one
@@ -85,8 +85,8 @@ public final class LiveViews {
       LayerKey next = ends.ceiling(end);
       filter |=
           next == null || next.branch() != end.branch()
-              ? NumberFilter.ALL
-              : NumberFilter.range(end.number(), Math.min(next.number() - 1, number) + 1);
+              ? LayerNumberFilter.ALL
+              : LayerNumberFilter.range(end.number(), Math.min(next.number() - 1, number) + 1);
     }
     return filter;
   }

@@ -12,7 +12,7 @@ public final class CheckpointStalls {
 
   private static final long STALL = Duration.ofMillis(200).toNanos();
   private static final long SLOW_RECORD = Duration.ofMillis(2).toNanos();
-  private static final int LEAST_RECORDS = 16;
+  private static final int MIN_RECORDS = 16;
 
   private volatile long beganAt;
   private volatile boolean hasStalled;
@@ -34,12 +34,12 @@ public final class CheckpointStalls {
   }
 
   public void checkpointEnded(int records, long now) {
-    if (hasStalled && records >= LEAST_RECORDS && now - beganAt >= records * SLOW_RECORD) {
+    if (hasStalled && records >= MIN_RECORDS && now - beganAt >= records * SLOW_RECORD) {
       shortUntil = now + MEMORY.toNanos();
     }
   }
 
-  public boolean isShortOfAccesses(long now) {
+  public boolean isIopsLimited(long now) {
     return now - shortUntil < 0;
   }
 }

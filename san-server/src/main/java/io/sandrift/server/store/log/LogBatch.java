@@ -17,20 +17,20 @@ import java.util.zip.CRC32C;
  *
  * <p>The checksum is a CRC32C xor a CRC32, since hosts' data may contain their own CRC32C. A log of version 0.5 or 0.6 has only the CRC32C.
  *
- * <p>The first entry holds the {@link #sumOfPage} of the page that followed the batch when it was written. It has the form of a revocation of a write that doesn't exist, so that version 0.5 ignores it.
+ * <p>The first entry holds the {@link #checksumOfPage} of the page that followed the batch when it was written. It has the form of a revocation of a write that doesn't exist, so that version 0.5 ignores it.
  */
 final class LogBatch {
-  static final int MOST_BYTES = 512 << 10;
+  static final int MAX_BYTES = 512 << 10;
 
   /** No page has it, since their checksums are odd. */
-  static final int SUM_OF_NO_PAGE = 2;
+  static final int CHECKSUM_OF_NO_PAGE = 2;
 
   private static final int LENGTH = 4;
   private static final int SALT = 8;
   private static final int POSITION = 16;
   private static final int CONTENT = 24;
   private static final int ENTRIES = CONTENT + Long.BYTES;
-  private static final int NEXT_SUM_MARK = 0xc000_0000;
+  private static final int NEXT_CHECKSUM_MARK = 0xc000_0000;
   private static final int SECTOR_BYTES = 512;
 
   /** Writes leave this much for revocations, so that those can't starve. */
@@ -40,10 +40,10 @@ final class LogBatch {
     void read(long number, LogRecord record, ByteBuffer data) throws IOException;
   }
 
-  private final ByteBuffer bytes = LogHeader.aligned(MOST_BYTES).position(ENTRIES);
+  private final ByteBuffer bytes = LogHeader.aligned(MAX_BYTES).position(ENTRIES);
 
   /** What a write takes of the ring if it has a batch to itself. */
-  static int mostBytesOf(LogRecord record) {
+  static int maxBytesOf(LogRecord record) {
     return LogHeader.inPages(ENTRIES + Long.BYTES + record.encodedBytes() + record.dataBytes());
   }
 
@@ -53,7 +53,7 @@ final class LogBatch {
 
   /** Returns false if it doesn't fit. */
   boolean addWrite(long number, LogRecord record, ByteBuffer data) {
-    if (mostBytesOf(record) + REVOCATION_BYTES > bytes.remaining()) {
+    if (maxBytesOf(record) + REVOCATION_BYTES > bytes.remaining()) {
       return false;
     }
     record.encode(bytes.putLong(number));
@@ -78,7 +78,7 @@ final class LogBatch {
    * Stands for what a page of the ring holds. It covers only the first sector, which a write
    * changes whole or not at all. It is odd.
    */
-  static int sumOfPage(ByteBuffer pages, int page) {
+  static int checksumOfPage(ByteBuffer pages, int page) {
     CRC32C crc = new CRC32C();
     crc.update(pages.slice(page * LogHeader.PAGE_BYTES, SECTOR_BYTES));
     return (int) crc.getValue() | 1;
@@ -87,23 +87,23 @@ final class LogBatch {
   /**
    * Completes the batch for a position, and returns its pages.
    *
-   * @param pageSums the checksum of each page of the ring
+   * @param pageChecksums the checksum of each page of the ring
    */
-  ByteBuffer seal(LogHeader header, long position, int[] pageSums) {
+  ByteBuffer seal(LogHeader header, long position, int[] pageChecksums) {
     bytes.putInt(LENGTH, length()).putLong(SALT, header.salt()).putLong(POSITION, position);
-    bytes.putInt(CONTENT, NEXT_SUM_MARK);
+    bytes.putInt(CONTENT, NEXT_CHECKSUM_MARK);
     bytes.putInt(
-        CONTENT + Integer.BYTES, pageSums[header.pageOf(header.after(position, length()))]);
+        CONTENT + Integer.BYTES, pageChecksums[header.pageOf(header.after(position, length()))]);
     bytes.putInt(0, crc(header));
     return bytes.slice(0, LogHeader.inPages(length()));
   }
 
   /** Gives this batch's pages their checksums, which are unknown unless it was written. */
-  void notePages(LogHeader header, long position, int[] pageSums, boolean isWritten) {
+  void notePages(LogHeader header, long position, int[] pageChecksums, boolean isWritten) {
     int stored = LogHeader.inPages(length());
     int first = header.pageOf(position);
-    for (int i = 0; i < Math.min(stored / LogHeader.PAGE_BYTES, pageSums.length - first); i++) {
-      pageSums[first + i] = isWritten ? sumOfPage(bytes, i) : 0;
+    for (int i = 0; i < Math.min(stored / LogHeader.PAGE_BYTES, pageChecksums.length - first); i++) {
+      pageChecksums[first + i] = isWritten ? checksumOfPage(bytes, i) : 0;
     }
   }
 
@@ -125,7 +125,7 @@ final class LogBatch {
     return bytes.getLong(SALT) == header.salt()
         && bytes.getLong(POSITION) == position
         && length >= CONTENT
-        && length <= MOST_BYTES;
+        && length <= MAX_BYTES;
   }
 
   boolean isIntact(LogHeader header, long position) {
@@ -133,13 +133,13 @@ final class LogBatch {
   }
 
   /** Whether what was read has that checksum, or the checksum is unknown. */
-  boolean hasSum(int sum) {
-    return sum == 0 || sum == sumOfPage(bytes, 0);
+  boolean hasChecksum(int sum) {
+    return sum == 0 || sum == checksumOfPage(bytes, 0);
   }
 
   /** The checksum of the page behind the batch that was read; 0 if it is unknown. */
-  int nextSum() {
-    return bytes.getInt(CONTENT) == NEXT_SUM_MARK ? bytes.getInt(CONTENT + Integer.BYTES) : 0;
+  int nextChecksum() {
+    return bytes.getInt(CONTENT) == NEXT_CHECKSUM_MARK ? bytes.getInt(CONTENT + Integer.BYTES) : 0;
   }
 
   void forEach(WriteReader writes, LongConsumer revocations) throws IOException {

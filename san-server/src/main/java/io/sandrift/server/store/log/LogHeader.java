@@ -1,6 +1,6 @@
 package io.sandrift.server.store.log;
 
-import io.sandrift.server.store.checksum.SealedSector;
+import io.sandrift.server.store.checksum.ChecksummedSector;
 import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param salt new in each run, so that neither old batches nor a host's data can be mistaken for a batch
  * @param tail the position of the oldest live batch
- * @param tailSum see {@link LogBatch#sumOfPage}; 0 if it is unknown
+ * @param tailSum see {@link LogBatch#checksumOfPage}; 0 if it is unknown
  * @param isOfOldFormat whether version 0.5 or 0.6 wrote the log. Its batches then have another checksum, and it has no overwrite notices.
  */
 record LogHeader(
@@ -46,7 +46,7 @@ record LogHeader(
   private static final int COPIES = 2;
 
   static long fileBytes(int ringBytes) {
-    return (long) COPIES * PAGE_BYTES + ringBytes + LogBatch.MOST_BYTES;
+    return (long) COPIES * PAGE_BYTES + ringBytes + LogBatch.MAX_BYTES;
   }
 
   static int inPages(int bytes) {
@@ -81,7 +81,7 @@ record LogHeader(
 
   private ByteBuffer encode(ByteBuffer page) {
     page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) STATES.indexOf(state));
-    SealedSector.seal(page.putInt(tailSum).put((byte) (isOfOldFormat ? 0 : 1)));
+    ChecksummedSector.seal(page.putInt(tailSum).put((byte) (isOfOldFormat ? 0 : 1)));
     return page;
   }
 
@@ -116,7 +116,7 @@ record LogHeader(
     try {
       file.write(pages, offset);
     } catch (IOException e) {
-      if (DiskSpace.isLacking(e)) {
+      if (DiskSpace.isOutOfSpace(e)) {
         return false;
       }
       throw e;
@@ -147,9 +147,9 @@ record LogHeader(
 
   private static @Nullable LogHeader readCopy(ExtentFile file, long offset, BadSectors badSectors)
       throws IOException {
-    ByteBuffer sector = SealedSector.empty();
+    ByteBuffer sector = ChecksummedSector.empty();
     if (!badSectors.attempt(() -> file.readFromDisk(sector.clear(), offset))
-        || !SealedSector.isIntact(sector.clear())) {
+        || !ChecksummedSector.isIntact(sector.clear())) {
       return null;
     }
     return new LogHeader(

@@ -30,7 +30,7 @@ public final class LogReader {
 
   private final ExtentFile file;
   private final ReadAhead fromDisk;
-  private final Overwrites overwrites = new Overwrites();
+  private final OverwriteNotices overwrites = new OverwriteNotices();
   private final BadSectors badSectors;
   private final LogHeader header;
   private final LogBatch batch = new LogBatch();
@@ -62,7 +62,7 @@ public final class LogReader {
         positions.add(at);
         batch.forEach((number, record, data) -> note(number, record), revoked::add);
         expected = header.after(at, batch.length());
-        expectedSum = batch.nextSum();
+        expectedSum = batch.nextChecksum();
         at = expected;
       } else {
         isDamaged = isDamaged || (at == expected && !(isRead && isEnd(at, expectedSum)));
@@ -82,10 +82,10 @@ public final class LogReader {
   /** Judges what was just read, which isn't a whole batch. */
   private boolean isEnd(long position, int oldSum) throws IOException {
     if (!batch.begins(header, position)) {
-      return batch.hasSum(oldSum);
+      return batch.hasChecksum(oldSum);
     }
-    int nextSum = batch.nextSum();
-    return read(header.after(position, batch.length())) && batch.hasSum(nextSum);
+    int nextSum = batch.nextChecksum();
+    return read(header.after(position, batch.length())) && batch.hasChecksum(nextSum);
   }
 
   /** Returns false for a bad sector. */

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  */
 final class ReadAhead {
 
-  private static final int WINDOW_BYTES = 2 * LogBatch.MOST_BYTES;
+  private static final int WINDOW_BYTES = 2 * LogBatch.MAX_BYTES;
 
   private final ExtentFile file;
   private final ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES);

@@ -44,7 +44,7 @@ public final class WriteLog<E extends LogEntry> {
   private static final long LONGEST_CROWDED_NANOS = Duration.ofSeconds(10).toNanos();
 
   /** After a batch has lacked space, writes do without the log for so long. */
-  private static final Duration REST = Duration.ofMinutes(1);
+  private static final Duration NO_SPACE_BACKOFF = Duration.ofMinutes(1);
 
   /**
    * A slower disk is left to the thread: it gains little, and its full queue would stall a loop.
@@ -79,8 +79,8 @@ public final class WriteLog<E extends LogEntry> {
   private final Worker thread = new Worker("store-log");
   private final ByteBuffer headerPage = LogHeader.aligned(PAGE_BYTES);
 
-  /** See {@link LogBatch#sumOfPage}. Used by the thread that writes a batch. */
-  private final int[] pageSums;
+  /** See {@link LogBatch#checksumOfPage}. Used by the thread that writes a batch. */
+  private final int[] pageChecksums;
 
   // Guarded by this.
   private final Queue<E> inRing = new ArrayDeque<>();
@@ -90,13 +90,13 @@ public final class WriteLog<E extends LogEntry> {
   private LogBatch spare = new LogBatch();
   private LogHeader header;
   private long head;
-  private int headSum;
+  private int headChecksum;
   private long lastNumber;
   private long reservedBytes;
   private boolean isWriting;
   private CompletableFuture<?> onLoop = CompletableFuture.completedFuture(null);
   private boolean isRefusing;
-  private long restsUntilNanos = System.nanoTime();
+  private long backoffUntilNanos = System.nanoTime();
 
   private long crowdedUntilNanos = System.nanoTime();
   private volatile long batchNanos;
@@ -105,18 +105,18 @@ public final class WriteLog<E extends LogEntry> {
   /**
    * Begins an empty log.
    *
-   * @param fillerSum what {@link #fill} has returned for the file
+   * @param fillerChecksum what {@link #fill} has returned for the file
    */
-  public WriteLog(ExtentFile file, int ringBytes, int fillerSum, Owner owner) throws IOException {
+  public WriteLog(ExtentFile file, int ringBytes, int fillerChecksum, Owner owner) throws IOException {
     this.file = file;
     this.owner = owner;
-    this.headSum = fillerSum;
-    this.pageSums = new int[ringBytes / PAGE_BYTES];
-    Arrays.fill(pageSums, headSum);
+    this.headChecksum = fillerChecksum;
+    this.pageChecksums = new int[ringBytes / PAGE_BYTES];
+    Arrays.fill(pageChecksums, headChecksum);
     this.header =
-        new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, LogHeader.State.LIVE, headSum);
+        new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, LogHeader.State.LIVE, headChecksum);
     if (!header.write(file, headerPage)) {
-      throw new DiskSpace.Lacking("no space left for the header of the write log");
+      throw new DiskSpace.OutOfSpaceException("no space left for the header of the write log");
     }
   }
 
@@ -130,7 +130,7 @@ public final class WriteLog<E extends LogEntry> {
   public static int fill(ExtentFile file, int ringBytes) throws IOException {
     byte[] page = new byte[PAGE_BYTES];
     ThreadLocalRandom.current().nextBytes(page);
-    ByteBuffer filler = ByteBuffer.allocate(LogBatch.MOST_BYTES);
+    ByteBuffer filler = ByteBuffer.allocate(LogBatch.MAX_BYTES);
     while (filler.hasRemaining()) {
       filler.put(page);
     }
@@ -140,16 +140,16 @@ public final class WriteLog<E extends LogEntry> {
     }
     file.sync();
     file.advise(0, end, false);
-    return LogBatch.sumOfPage(filler, 0);
+    return LogBatch.checksumOfPage(filler, 0);
   }
 
   /** Copies a write into the next batch, unless there is no space. {@link #commit} must follow. */
   public synchronized boolean append(E entry, ByteBuffer data) {
     LogRecord record = entry.record();
-    int needed = LogBatch.mostBytesOf(record) + PAGE_BYTES;
+    int needed = LogBatch.maxBytesOf(record) + PAGE_BYTES;
     if (isRefusing
-        || System.nanoTime() - restsUntilNanos < 0
-        || usedBytes() + needed + LogBatch.MOST_BYTES > header.ringBytes()
+        || System.nanoTime() - backoffUntilNanos < 0
+        || usedBytes() + needed + LogBatch.MAX_BYTES > header.ringBytes()
         || (record.dataBytes() > SHORT_WRITE_BYTES && !admitLongWrite())
         || !filling.addWrite(lastNumber + 1, record, data)) {
       return false;
@@ -292,7 +292,7 @@ public final class WriteLog<E extends LogEntry> {
 
   private ByteBuffer prepare(Access<E> access) {
     access.entries.forEach(LogEntry::prefetch);
-    return access.batch.seal(access.layout, access.position, pageSums);
+    return access.batch.seal(access.layout, access.position, pageChecksums);
   }
 
   /** Blocks. Returns false if the batch lacks space, or the disk has failed. */
@@ -310,7 +310,7 @@ public final class WriteLog<E extends LogEntry> {
   }
 
   private void noteAccess(Access<E> access, long beganNanos, boolean isWritten) {
-    access.batch.notePages(access.layout, access.position, pageSums, isWritten);
+    access.batch.notePages(access.layout, access.position, pageChecksums, isWritten);
     batchNanos = System.nanoTime() - beganNanos;
     owner.wrote(batchNanos);
   }
@@ -330,11 +330,11 @@ public final class WriteLog<E extends LogEntry> {
   private synchronized List<CompletableFuture<Boolean>> advance(Access<E> written) {
     for (E entry : written.entries) {
       entry.position = head;
-      reservedBytes -= LogBatch.mostBytesOf(entry.record());
+      reservedBytes -= LogBatch.maxBytesOf(entry.record());
       inRing.add(entry);
     }
     head = written.layout.after(head, written.batch.length());
-    headSum = pageSums[written.layout.pageOf(head)];
+    headChecksum = pageChecksums[written.layout.pageOf(head)];
     List<CompletableFuture<Boolean>> ended = new ArrayList<>();
     while (ended.size() < written.revocations) {
       ended.add(revocationOf(toRevoke.remove()));
@@ -344,10 +344,10 @@ public final class WriteLog<E extends LogEntry> {
 
   /** Later revocations fail too, since they must not overtake those of this batch. */
   private synchronized List<CompletableFuture<Boolean>> drop(List<E> unwritten) {
-    restsUntilNanos = System.nanoTime() + REST.toNanos();
+    backoffUntilNanos = System.nanoTime() + NO_SPACE_BACKOFF.toNanos();
     for (E entry : unwritten) {
       entry.position = -1;
-      reservedBytes -= LogBatch.mostBytesOf(entry.record()) + PAGE_BYTES;
+      reservedBytes -= LogBatch.maxBytesOf(entry.record()) + PAGE_BYTES;
     }
     List<CompletableFuture<Boolean>> ended = toRevoke.stream().map(this::revocationOf).toList();
     toRevoke.forEach(entry -> entry.revoked = null);
@@ -374,7 +374,7 @@ public final class WriteLog<E extends LogEntry> {
             .findFirst()
             .orElse(head);
     // Where a batch was written, no other bytes may pass for the log's end.
-    int endSum = end == head ? headSum : LogBatch.SUM_OF_NO_PAGE;
+    int endSum = end == head ? headChecksum : LogBatch.CHECKSUM_OF_NO_PAGE;
     return new Settled<>(
         inRing.stream().takeWhile(entry -> entry.position < end).toList(), end, endSum);
   }
@@ -444,7 +444,7 @@ public final class WriteLog<E extends LogEntry> {
   /**
    * Writes what was appended, and closes the file. Later revocations fail. It waits for a hung disk write, which could otherwise land in the ring of the next run.
    */
-  public void close(Duration limit) throws IOException {
+  public void close(Duration timeout) throws IOException {
     CompletableFuture<?> lastOnLoop;
     synchronized (this) {
       isRefusing = true;
@@ -453,7 +453,7 @@ public final class WriteLog<E extends LogEntry> {
     lastOnLoop.join();
     handOver();
     thread.finish();
-    thread.awaitEnd(limit);
+    thread.awaitEnd(timeout);
     file.close();
   }
 }

@@ -2,8 +2,8 @@ package io.sandrift.server.store.scrub;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.store.checksum.BlockChecksum;
-import io.sandrift.server.store.checksum.CheckedFile;
-import io.sandrift.server.store.checksum.SealedSector;
+import io.sandrift.server.store.checksum.ChecksummedFile;
+import io.sandrift.server.store.checksum.ChecksummedSector;
 import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
@@ -49,12 +49,12 @@ public final class Scrubber {
       return family.length(index);
     }
 
-    CheckedFile open() throws IOException {
+    ChecksummedFile open() throws IOException {
       return family.file(index);
     }
   }
 
-  private final Supplier<List<SlotPool>> families;
+  private final Supplier<List<SlotPool>> pools;
   private final FileLayer layer;
   private final Path record;
   private final InstantSource clock;
@@ -70,14 +70,14 @@ public final class Scrubber {
    * Whether regions that a power cut has left unverified still wait to be checked. Only this run knows which, so the
    * record meanwhile asks the next run for a whole pass.
    */
-  private volatile boolean owesSums;
+  private volatile boolean hasUncheckedRegions;
 
   private volatile Runnable onBegin = () -> {};
   private volatile long savedNanos = System.nanoTime();
 
   public Scrubber(
-      Supplier<List<SlotPool>> families, FileLayer layer, Path record, InstantSource clock) {
-    this.families = families;
+      Supplier<List<SlotPool>> pools, FileLayer layer, Path record, InstantSource clock) {
+    this.pools = pools;
     this.layer = layer;
     this.record = record;
     this.clock = clock;
@@ -94,11 +94,11 @@ public final class Scrubber {
     this.interval = interval;
     this.usualRate = bytesPerSecond;
     load();
-    if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().lacksSums())) {
+    if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().lacksChecksums())) {
       begin(0);
     }
     if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().hasUnchecked())) {
-      owesSums = true;
+      hasUncheckedRegions = true;
       save();
     }
     thread.start();
@@ -152,11 +152,11 @@ public final class Scrubber {
     ByteBuffer scratch = ByteBuffer.allocateDirect(STEP_BYTES);
     while (!isClosed) {
       try {
-        for (CheckedFile file : openFiles()) {
+        for (ChecksummedFile file : openFiles()) {
           checkAfterPowerCut(file, scratch);
         }
-        if (owesSums && !isClosed) {
-          owesSums = false;
+        if (hasUncheckedRegions && !isClosed) {
+          hasUncheckedRegions = false;
           save();
         }
         if (pass().isRunning()) {
@@ -169,8 +169,8 @@ public final class Scrubber {
           LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
         }
       } catch (IOException | RuntimeException e) {
-        if (owesSums) {
-          owesSums = false;
+        if (hasUncheckedRegions) {
+          hasUncheckedRegions = false;
           begin(0); // the failed region isn't named again
         }
         FaultHandler.reportIfBug("The scrub", e);
@@ -186,7 +186,7 @@ public final class Scrubber {
   }
 
   /** Regions whose checksums a power cut has left unverified come first. */
-  private void checkAfterPowerCut(CheckedFile file, ByteBuffer scratch) throws IOException {
+  private void checkAfterPowerCut(ChecksummedFile file, ByteBuffer scratch) throws IOException {
     for (int region = file.upkeep().takeUnchecked();
         region >= 0;
         region = file.upkeep().takeUnchecked()) {
@@ -227,7 +227,7 @@ public final class Scrubber {
     }
   }
 
-  private void step(CheckedFile file, long position, ByteBuffer scratch) throws IOException {
+  private void step(ChecksummedFile file, long position, ByteBuffer scratch) throws IOException {
     long began = System.nanoTime();
     boolean hasRead = file.scrub(position, scratch);
     if (hasRead && !isClosed) {
@@ -259,14 +259,14 @@ public final class Scrubber {
   }
 
   /** All that lack checksums are among them. */
-  private List<CheckedFile> openFiles() {
-    return families.get().stream().flatMap(family -> family.openFiles().values().stream()).toList();
+  private List<ChecksummedFile> openFiles() {
+    return pools.get().stream().flatMap(family -> family.openFiles().values().stream()).toList();
   }
 
   /** By the place of their first byte, which is the same in every run. */
   private NavigableMap<Long, FileOf> files() {
     NavigableMap<Long, FileOf> files = new TreeMap<>();
-    for (SlotPool family : families.get()) {
+    for (SlotPool family : pools.get()) {
       long first = (long) family.slotBytes() / BlockChecksum.BLOCK_BYTES * SlotPool.MAX_FILES;
       for (int index = 0; index < family.fileLimit(); index++) {
         files.put((first + index) * FileLayer.FILE_BYTES, new FileOf(family, index));
@@ -289,7 +289,7 @@ public final class Scrubber {
 
   private void load() {
     try (ExtentFile file = layer.open(record)) {
-      ByteBuffer saved = SealedSector.read(file);
+      ByteBuffer saved = ChecksummedSector.read(file);
       if (saved == null) {
         save();
       } else {
@@ -303,8 +303,8 @@ public final class Scrubber {
   private synchronized void save() {
     savedNanos = System.nanoTime();
     try (ExtentFile file = layer.open(record)) {
-      ScrubPass saved = owesSums ? pass().begun(0, clock.millis()) : pass();
-      SealedSector.write(file, saved.writeTo(SealedSector.empty()));
+      ScrubPass saved = hasUncheckedRegions ? pass().begun(0, clock.millis()) : pass();
+      ChecksummedSector.write(file, saved.writeTo(ChecksummedSector.empty()));
     } catch (IOException e) {
       LOG.warn("the scrub's position can't be saved in {}: {}", record, e.getMessage());
     }

@@ -3,8 +3,8 @@ package io.sandrift.server.store.slot;
 import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.server.store.checksum.CheckedFile;
-import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.checksum.ChecksummedFile;
+import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.checksum.ChecksumException;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.AioQueue;
@@ -46,13 +46,13 @@ public final class SlotPool implements Closeable {
 
   public static final int PREFETCH_BYTES = 1 << 20;
 
-  private final CheckedFiles opener;
+  private final ChecksummedFileOpener opener;
   private final Writeback writeback;
   private final Path directory;
   private final int slotBytes;
   private final int slotsPerFile;
   private final Map<Integer, WrittenBlocks> written = new ConcurrentHashMap<>();
-  private final AtomicReferenceArray<@Nullable CheckedFile> files =
+  private final AtomicReferenceArray<@Nullable ChecksummedFile> files =
       new AtomicReferenceArray<>(MAX_FILES);
 
   /** One estimate for each open file. */
@@ -92,7 +92,7 @@ public final class SlotPool implements Closeable {
   /** The length of each file at the start. It holds until the file is opened. */
   private volatile List<Long> startLengths = List.of();
 
-  public SlotPool(CheckedFiles opener, Writeback writeback, Path directory, int slotBytes) {
+  public SlotPool(ChecksummedFileOpener opener, Writeback writeback, Path directory, int slotBytes) {
     this.opener = opener;
     this.writeback = writeback;
     this.directory = directory;
@@ -129,7 +129,7 @@ public final class SlotPool implements Closeable {
       if (usedBytes == 0 && !path.toFile().exists()) {
         break;
       }
-      CheckedFiles.Found found = opener.look(path);
+      ChecksummedFileOpener.Found found = opener.inspect(path);
       lengths.add(found.length());
       if (found.mayBeDirty()) {
         dirty.add(index);
@@ -152,9 +152,9 @@ public final class SlotPool implements Closeable {
    * After a power cut, before any write: the checksums of a logged write may have outlasted its slot and
    * the file's length, and would make the next owner's zeros look damaged.
    */
-  public synchronized void dropSumsBehindSlots() throws IOException {
+  public synchronized void dropChecksumsAfterLastSlot() throws IOException {
     if (position(fresh) > 0) {
-      fileOf(fresh).dropSums(position(fresh), FileLayer.FILE_BYTES);
+      fileOf(fresh).dropChecksums(position(fresh), FileLayer.FILE_BYTES);
     }
   }
 
@@ -165,7 +165,7 @@ public final class SlotPool implements Closeable {
 
   /** Doesn't open the file. */
   public long length(int index) throws IOException {
-    CheckedFile file = files.get(index);
+    ChecksummedFile file = files.get(index);
     if (file != null) {
       return file.size();
     }
@@ -197,7 +197,7 @@ public final class SlotPool implements Closeable {
    * @return false if the file hasn't grown since the last call
    */
   public synchronized boolean releasePreallocation() throws IOException {
-    CheckedFile last = hasHoles && position(fresh) > 0 ? files.get(fileIndexOf(fresh)) : null;
+    ChecksummedFile last = hasHoles && position(fresh) > 0 ? files.get(fileIndexOf(fresh)) : null;
     long end = last == null ? 0 : fileIndexOf(fresh) * FileLayer.FILE_BYTES + last.size();
     if (last == null || end == releasedAt) {
       return false;
@@ -291,18 +291,18 @@ public final class SlotPool implements Closeable {
     fileOf(slot).advise(position(slot) + offset, length, true);
   }
 
-  /** See {@link CheckedFile#isKnownHole}. */
+  /** See {@link ChecksummedFile#isKnownHole}. */
   public boolean isKnownHole(long slot, int offset, int length) throws IOException {
     return fileOf(slot).isKnownHole(position(slot) + offset, length);
   }
 
-  /** See {@link CheckedFile#readCached}. Opens no file. */
+  /** See {@link ChecksummedFile#readCached}. Opens no file. */
   public boolean readCached(long slot, int offset, ByteBuffer destination) throws IOException {
-    CheckedFile file = files.get(fileIndexOf(slot));
+    ChecksummedFile file = files.get(fileIndexOf(slot));
     return file != null && file.readCached(destination, position(slot) + offset);
   }
 
-  /** See {@link CheckedFile#readDirectly}. */
+  /** See {@link ChecksummedFile#readDirectly}. */
   public boolean readDirectly(
       AioQueue queue, long slot, int offset, int length, Consumer<@Nullable ByteBuffer> then)
       throws IOException {
@@ -314,7 +314,7 @@ public final class SlotPool implements Closeable {
     return write(slot, offset, source, false);
   }
 
-  /** See {@link CheckedFile#write(ByteBuffer, long, boolean)}. */
+  /** See {@link ChecksummedFile#write(ByteBuffer, long, boolean)}. */
   public int write(long slot, int offset, ByteBuffer source, boolean isLogged) throws IOException {
     int index = fileIndexOf(slot);
     long position = position(slot) + offset;
@@ -325,24 +325,24 @@ public final class SlotPool implements Closeable {
     return isOverwrite ? 0 : noteWritten(slot, offset, length);
   }
 
-  /** See {@link CheckedFile#salvage}. */
+  /** See {@link ChecksummedFile#salvage}. */
   public long @Nullable [] salvage(long slot, int offset, ByteBuffer destination)
       throws IOException {
     return fileOf(slot).salvage(destination, position(slot) + offset);
   }
 
-  /** See {@link CheckedFile#rescue}. */
+  /** See {@link ChecksummedFile#rescue}. */
   public long @Nullable [] rescue(long slot, int offset, ByteBuffer destination, ReadSource source)
       throws IOException {
     return fileOf(slot).rescue(destination, position(slot) + offset, source);
   }
 
-  /** See {@link CheckedFile#storedChecksums}. */
+  /** See {@link ChecksummedFile#storedChecksums}. */
   public long[] storedChecksums(long slot, int offset, int count) throws IOException {
     return fileOf(slot).storedChecksums(position(slot) + offset, count);
   }
 
-  /** See {@link CheckedFile#checksum}. */
+  /** See {@link ChecksummedFile#checksum}. */
   public long checksum(long slot, int offset) throws IOException {
     return fileOf(slot).checksum(position(slot) + offset);
   }
@@ -357,50 +357,50 @@ public final class SlotPool implements Closeable {
 
   /** Whether any of these whole blocks is known to be damaged. Reads nothing. */
   public boolean isDamaged(long slot, int offset, int length) {
-    CheckedFile file = files.get(fileIndexOf(slot));
+    ChecksummedFile file = files.get(fileIndexOf(slot));
     return file != null
         && file.damage()
             .isAnyIn((int) ((position(slot) + offset) / BLOCK_BYTES), length / BLOCK_BYTES);
   }
 
   /** Whether any of these whole blocks is unverified. Reads nothing. */
-  public boolean isDoubted(long slot, int offset, int length) {
-    CheckedFile file = files.get(fileIndexOf(slot));
+  public boolean isUnverified(long slot, int offset, int length) {
+    ChecksummedFile file = files.get(fileIndexOf(slot));
     return file != null
-        && file.doubts()
+        && file.unverified()
             .isAnyIn((int) ((position(slot) + offset) / BLOCK_BYTES), length / BLOCK_BYTES);
   }
 
-  /** Accepts the unverified blocks in a range of whole blocks; see {@link CheckedFile#believe}. */
-  public void believe(long slot, int offset, int length) throws IOException {
+  /** Accepts the unverified blocks in a range of whole blocks; see {@link ChecksummedFile#acceptUnverified}. */
+  public void acceptUnverified(long slot, int offset, int length) throws IOException {
     for (int at = offset;
-        at < offset + length && isDoubted(slot, at, offset + length - at);
+        at < offset + length && isUnverified(slot, at, offset + length - at);
         at += BLOCK_BYTES) {
-      if (isDoubted(slot, at, BLOCK_BYTES)) {
-        fileOf(slot).believe(position(slot) + at);
+      if (isUnverified(slot, at, BLOCK_BYTES)) {
+        fileOf(slot).acceptUnverified(position(slot) + at);
       }
     }
   }
 
-  /** See {@link CheckedFile#doubt}. */
-  public void doubt(long slot, int offset, long sum) throws IOException {
-    fileOf(slot).doubt(position(slot) + offset, sum);
+  /** See {@link ChecksummedFile#markUnverified}. */
+  public void markUnverified(long slot, int offset, long sum) throws IOException {
+    fileOf(slot).markUnverified(position(slot) + offset, sum);
   }
 
-  /** See {@link CheckedFile#condemn}. */
-  public void condemn(long slot, int offset) throws IOException {
-    fileOf(slot).condemn(position(slot) + offset);
+  /** See {@link ChecksummedFile#markDamaged}. */
+  public void markDamaged(long slot, int offset) throws IOException {
+    fileOf(slot).markDamaged(position(slot) + offset);
   }
 
-  /** See {@link CheckedFile#replaceDoubted}. */
-  public int replaceDoubted(long slot, int offset, ByteBuffer block) throws IOException {
-    fileOf(slot).replaceDoubted(position(slot) + offset, block);
+  /** See {@link ChecksummedFile#replaceUnverified}. */
+  public int replaceUnverified(long slot, int offset, ByteBuffer block) throws IOException {
+    fileOf(slot).replaceUnverified(position(slot) + offset, block);
     return noteWritten(slot, offset, BLOCK_BYTES);
   }
 
   /** Whether a write to the slot would need no sync. */
   public boolean isPrepared(long slot) {
-    CheckedFile file = files.get(fileIndexOf(slot));
+    ChecksummedFile file = files.get(fileIndexOf(slot));
     return file != null && file.isPrepared(position(slot), slotBytes);
   }
 
@@ -410,10 +410,10 @@ public final class SlotPool implements Closeable {
   }
 
   /** Has the disk fetch a block's checksum. Opens no file. */
-  public void prefetchSum(long slot, int offset) {
-    CheckedFile file = files.get(fileIndexOf(slot));
+  public void prefetchChecksum(long slot, int offset) {
+    ChecksummedFile file = files.get(fileIndexOf(slot));
     if (file != null) {
-      file.prefetchSum(position(slot) + offset);
+      file.prefetchChecksum(position(slot) + offset);
     }
   }
 
@@ -481,7 +481,7 @@ public final class SlotPool implements Closeable {
     }
   }
 
-  /** See {@link CheckedFile#isPunched}. */
+  /** See {@link ChecksummedFile#isPunched}. */
   public boolean isPunched(long slot, long length) throws IOException {
     return hasHoles && fileOf(slot).isPunched(position(slot), length);
   }
@@ -621,10 +621,10 @@ public final class SlotPool implements Closeable {
   // ---- Files.
 
   /** By their index. All files with known damage are among them. */
-  public Map<Integer, CheckedFile> openFiles() {
-    Map<Integer, CheckedFile> open = new LinkedHashMap<>();
+  public Map<Integer, ChecksummedFile> openFiles() {
+    Map<Integer, ChecksummedFile> open = new LinkedHashMap<>();
     for (int index = 0; index < openLimit; index++) {
-      CheckedFile file = files.get(index);
+      ChecksummedFile file = files.get(index);
       if (file != null) {
         open.put(index, file);
       }
@@ -638,7 +638,7 @@ public final class SlotPool implements Closeable {
 
   /** Makes a file durable; returns how long it is at least from then on. */
   public long sync(int fileIndex) throws IOException {
-    CheckedFile file = file(fileIndex);
+    ChecksummedFile file = file(fileIndex);
     long length = file.size();
     dirtyRegions.get(fileIndex).clear();
     file.sync();
@@ -654,7 +654,7 @@ public final class SlotPool implements Closeable {
   public synchronized Map<String, Long> syncAll() throws IOException {
     Map<String, Long> lengths = new LinkedHashMap<>();
     for (int i = 0; i < MAX_FILES; i++) {
-      CheckedFile file = files.get(i);
+      ChecksummedFile file = files.get(i);
       if (file != null) {
         file.sync();
         lengths.put(name(i), file.size());
@@ -677,7 +677,7 @@ public final class SlotPool implements Closeable {
       blocks.close();
     }
     for (int i = 0; i < MAX_FILES; i++) {
-      CheckedFile file = files.getAndSet(i, null);
+      ChecksummedFile file = files.getAndSet(i, null);
       if (file != null) {
         file.close();
       }
@@ -688,21 +688,21 @@ public final class SlotPool implements Closeable {
     return slot % slotsPerFile * slotBytes;
   }
 
-  private CheckedFile fileOf(long slot) throws IOException {
+  private ChecksummedFile fileOf(long slot) throws IOException {
     return file(fileIndexOf(slot));
   }
 
   /** Opens it if need be. */
-  public CheckedFile file(int index) throws IOException {
-    CheckedFile file = files.get(index);
+  public ChecksummedFile file(int index) throws IOException {
+    ChecksummedFile file = files.get(index);
     return file != null ? file : open(index);
   }
 
-  private synchronized CheckedFile open(int index) throws IOException {
-    CheckedFile file = files.get(index);
+  private synchronized ChecksummedFile open(int index) throws IOException {
+    ChecksummedFile file = files.get(index);
     if (file == null) {
       // Opening would make a new file and drop the checksums, so that lost data read as zeros.
-      if (length(index) > 0 && opener.look(path(index)).length() == 0) {
+      if (length(index) > 0 && opener.inspect(path(index)).length() == 0) {
         throw new IOException(
             path(index) + " was removed or emptied while the server ran; put it back");
       }

@@ -51,7 +51,7 @@ public final class Writeback implements Runnable {
   private volatile boolean isStopped;
 
   // Owned by the thread.
-  private final DiskRate pace = new DiskRate();
+  private final DiskRate rate = new DiskRate();
   private final List<Region> batch = new ArrayList<>();
   private int batchRequests;
   private long cooled = System.nanoTime();
@@ -107,7 +107,7 @@ public final class Writeback implements Runnable {
           LockSupport.park();
           swept = System.nanoTime();
         } else {
-          restUntil(swept + SWEEP_NANOS);
+          sleepUntil(swept + SWEEP_NANOS);
           swept = System.nanoTime();
           coolIfDue();
           sweep();
@@ -137,7 +137,7 @@ public final class Writeback implements Runnable {
           batch.add(new Region(dirty.file(), (long) region * WritebackEstimate.REGION_BYTES));
           batchRequests += requests;
           if (batchRequests
-              >= Math.max(MIN_BATCH, Math.min(MIN_BACKLOG, pace.requestsIn(BATCH_TIME)))) {
+              >= Math.max(MIN_BATCH, Math.min(MIN_BACKLOG, rate.requestsIn(BATCH_TIME)))) {
             writeBatch();
           }
         }
@@ -157,7 +157,7 @@ public final class Writeback implements Runnable {
       region.file.awaitWriteback(region.position, WritebackEstimate.REGION_BYTES);
     }
     if (batchRequests >= MIN_BATCH) {
-      pace.record(batchRequests, System.nanoTime() - began);
+      rate.record(batchRequests, System.nanoTime() - began);
       maxBacklog = allowedBacklog();
     }
     release(isBehind() ? batchRequests / 2 : Integer.MAX_VALUE);
@@ -178,7 +178,7 @@ public final class Writeback implements Runnable {
    * Half of the target is left for the file system's own records and for errors of the estimate.
    */
   private long allowedBacklog() {
-    return Math.max(2 * MIN_BACKLOG, pace.requestsIn(flushTarget) / 2);
+    return Math.max(2 * MIN_BACKLOG, rate.requestsIn(flushTarget) / 2);
   }
 
   private void release(int requests) {
@@ -192,7 +192,7 @@ public final class Writeback implements Runnable {
     }
   }
 
-  private void restUntil(long end) {
+  private void sleepUntil(long end) {
     while (end - System.nanoTime() > 0 && !isStopped && !isBehind()) {
       LockSupport.parkNanos(end - System.nanoTime());
     }

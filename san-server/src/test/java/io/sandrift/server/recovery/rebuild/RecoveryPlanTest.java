@@ -10,8 +10,8 @@ import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
-import io.sandrift.server.recovery.rebuild.RecoveryOutlook.ServerState;
-import io.sandrift.server.recovery.rebuild.RecoveryOutlook.VolumeState;
+import io.sandrift.server.recovery.rebuild.RecoveryPreview.ServerState;
+import io.sandrift.server.recovery.rebuild.RecoveryPreview.VolumeState;
 import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.scsi.unit.UnitState;
 import io.sandrift.server.scsi.unit.UnitStateCodec;
@@ -126,7 +126,7 @@ class RecoveryPlanTest {
   void aServerThatIsOffLeavesOnlyItsOwnVolumesUndecided() {
     create("mine", A);
 
-    RecoveryOutlook outlook = plan(Set.of(B), ahead(A, copy())).outlook();
+    RecoveryPreview outlook = plan(Set.of(B), ahead(A, copy())).outlook();
 
     assertThat(outlook.obstacle()).isEmpty();
     assertThat(outlook.atRisk()).containsExactly(DB);
@@ -352,7 +352,7 @@ class RecoveryPlanTest {
     byte[] noise = new byte[1_500_000];
     new Random(1).nextBytes(noise);
     first.znodes().put("/noise", new SavedZnode("/noise", noise, 1, 1));
-    DiskReports reports = new DiskReports(zookeeper);
+    SavedCatalogReports reports = new SavedCatalogReports(zookeeper);
 
     reports.put(ahead(A, first));
 
@@ -408,15 +408,15 @@ class RecoveryPlanTest {
     return now;
   }
 
-  private static DiskReport ahead(ServerId server, SavedCatalog copy) {
-    return new DiskReport(server, true, 5, copy);
+  private static SavedCatalogReport ahead(ServerId server, SavedCatalog copy) {
+    return new SavedCatalogReport(server, true, 5, copy);
   }
 
-  private static DiskReport agreeing(ServerId server, SavedCatalog copy) {
-    return new DiskReport(server, false, 5, copy);
+  private static SavedCatalogReport agreeing(ServerId server, SavedCatalog copy) {
+    return new SavedCatalogReport(server, false, 5, copy);
   }
 
-  private static RecoveryPlan plan(Set<ServerId> off, DiskReport... reports) {
+  private static RecoveryPlan plan(Set<ServerId> off, SavedCatalogReport... reports) {
     return RecoveryPlan.of(
         "old", List.of(reports), SavedCatalog.NONE, Set.of(), off, Instant.EPOCH);
   }

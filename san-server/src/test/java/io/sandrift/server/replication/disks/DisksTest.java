@@ -12,7 +12,7 @@ import io.sandrift.server.block.Stage;
 import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.StoreOptions;
-import io.sandrift.server.store.WriteWay;
+import io.sandrift.server.store.WritePath;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
@@ -158,7 +158,7 @@ class DisksTest {
 
     disks.remove(opened.get(1));
 
-    assertThat(disks.writes(WriteWay.CACHED_SMALL)).isEqualTo(1);
+    assertThat(disks.writes(WritePath.CACHED_SMALL)).isEqualTo(1);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.server.store.checksum.Recency;
-import io.sandrift.server.store.checksum.SumKind;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.lineage.View;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -451,7 +451,7 @@ final class SimulatedCopy implements ReplicaStorage {
 
   @Override
   public void digestViews(
-      Range range, List<Long> views, boolean readsData, SumKind sums, Consumer<Digest> then) {
+      Range range, List<Long> views, boolean readsData, ChecksumKind sums, Consumer<Digest> then) {
     later(
         () ->
             then.accept(

@@ -27,12 +27,12 @@ class ReadableSectorsTest {
 
   @Test
   void bothVersionsHaveTheSameChecksum() {
-    assertThat(SumKind.CRC32C.of(OLD)).isEqualTo(SumKind.CRC32C.of(NEW));
+    assertThat(ChecksumKind.CRC32C.of(OLD)).isEqualTo(ChecksumKind.CRC32C.of(NEW));
   }
 
   @Test
   void theCombinedChecksumTellsThemApart() {
-    assertThat(SumKind.COMBINED.of(OLD)).isNotEqualTo(SumKind.COMBINED.of(NEW));
+    assertThat(ChecksumKind.COMBINED.of(OLD)).isNotEqualTo(ChecksumKind.COMBINED.of(NEW));
   }
 
   @ParameterizedTest(name = "damage at byte {0}")
@@ -131,6 +131,6 @@ class ReadableSectorsTest {
         block,
         new BitSet(),
         BitSet.valueOf(new byte[] {-1}),
-        Map.of(0, new ReadableSectors.Flaw(BlockChecksum.doubted(SUM), isShared)));
+        Map.of(0, new ReadableSectors.Flaw(BlockChecksum.unverified(SUM), isShared)));
   }
 }

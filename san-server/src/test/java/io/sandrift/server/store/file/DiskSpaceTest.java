@@ -62,8 +62,8 @@ class DiskSpaceTest {
 
   @Test
   void thereIsRoomUpToTheReserve() {
-    assertThat(space(RESERVE + 1).hasRoom(BEGIN)).isTrue();
-    assertThat(space(RESERVE).hasRoom(BEGIN)).isFalse();
+    assertThat(space(RESERVE + 1).hasFreeSpace(BEGIN)).isTrue();
+    assertThat(space(RESERVE).hasFreeSpace(BEGIN)).isFalse();
   }
 
   @Test
@@ -76,12 +76,12 @@ class DiskSpaceTest {
   void aDiskWithMuchRoomIsLookedAtOnceASecond() {
     DiskSpace space = space(100 * GIB);
     for (int i = 0; i < 1000; i++) {
-      space.hasRoom(millis(i));
+      space.hasFreeSpace(millis(i));
     }
     assertThat(disk.looks).isEqualTo(1);
     disk.usable = 0;
-    assertThat(space.hasRoom(millis(999))).isTrue();
-    assertThat(space.hasRoom(millis(1000))).isFalse();
+    assertThat(space.hasFreeSpace(millis(999))).isTrue();
+    assertThat(space.hasFreeSpace(millis(1000))).isFalse();
   }
 
   /** A writer that is as fast as any is found out before it has used the reserve. */
@@ -90,7 +90,7 @@ class DiskSpaceTest {
     DiskSpace space = space(10 * GIB);
     long perMilli = 7 * GIB / 1000;
     long now = 0;
-    while (space.hasRoom(millis(now))) {
+    while (space.hasFreeSpace(millis(now))) {
       disk.usable -= perMilli;
       now++;
     }
@@ -102,8 +102,8 @@ class DiskSpaceTest {
   void otherThreadsUseTheLastResultDuringACheck() {
     DiskSpace space = space(GIB);
     disk.usable = 0;
-    disk.meanwhile = () -> assertThat(space.hasRoom(millis(1000))).isTrue();
-    assertThat(space.hasRoom(millis(1000))).isFalse();
+    disk.meanwhile = () -> assertThat(space.hasFreeSpace(millis(1000))).isTrue();
+    assertThat(space.hasFreeSpace(millis(1000))).isFalse();
     assertThat(disk.looks).isEqualTo(2);
   }
 
@@ -111,8 +111,8 @@ class DiskSpaceTest {
   void roomThatIsMadeIsSeenSoon() {
     DiskSpace space = space(0);
     disk.usable = GIB;
-    assertThat(space.hasRoom(millis(4))).isFalse();
-    assertThat(space.hasRoom(millis(5))).isTrue();
+    assertThat(space.hasFreeSpace(millis(4))).isFalse();
+    assertThat(space.hasFreeSpace(millis(5))).isTrue();
   }
 
   /** It may go up and down around the reserve many times a second. */
@@ -128,13 +128,13 @@ class DiskSpaceTest {
       assertThat(said.list).isEmpty();
       for (int i = 1; i <= 10; i++) {
         disk.usable = RESERVE + (i % 2) * RESERVE / 8;
-        space.hasRoom(millis(1000L * i));
+        space.hasFreeSpace(millis(1000L * i));
       }
       assertThat(said.list).hasSize(1);
       assertThat(said.list.get(0).getFormattedMessage()).contains("full", "256 MiB");
       disk.usable = 2 * RESERVE;
-      space.hasRoom(millis(20_000));
-      space.hasRoom(millis(30_000));
+      space.hasFreeSpace(millis(20_000));
+      space.hasFreeSpace(millis(30_000));
       assertThat(said.list).hasSize(2);
       assertThat(said.list.get(1).getFormattedMessage()).contains("free space again: 256 MiB");
     } finally {
@@ -146,8 +146,8 @@ class DiskSpaceTest {
   @Test
   void aDiskThatDoesNotTellIsTakenForFull() {
     disk.fails = true;
-    assertThat(space(GIB).hasRoom(BEGIN)).isFalse();
+    assertThat(space(GIB).hasFreeSpace(BEGIN)).isFalse();
     disk.fails = false;
-    assertThat(space(GIB).hasRoom(BEGIN)).isTrue();
+    assertThat(space(GIB).hasFreeSpace(BEGIN)).isTrue();
   }
 }

@@ -1,6 +1,6 @@
 package io.sandrift.server.store.file;
 
-import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.checksum.ChecksummedFileOpener;
 import io.sandrift.server.store.slot.Writeback;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,8 +57,8 @@ public final class VolatileFiles implements FileLayer {
   private volatile SyncHook syncHook = () -> {};
 
   /** Opens files as a store does that has lost nothing. */
-  public static CheckedFiles checked(FileLayer layer) {
-    return new CheckedFiles(layer, false, () -> true, () -> true);
+  public static ChecksummedFileOpener checked(FileLayer layer) {
+    return new ChecksummedFileOpener(layer, false, () -> true, () -> true);
   }
 
   /** One that no thread runs. */

@@ -26,14 +26,14 @@ class CheckpointStallsTest {
       String disk, int records, int logMillis, boolean isShort) {
     checkpoint(records, logMillis);
 
-    assertThat(stalls.isShortOfAccesses(END)).as(disk).isEqualTo(isShort);
+    assertThat(stalls.isIopsLimited(END)).as(disk).isEqualTo(isShort);
   }
 
   @Test
   void theLogIsTriedAgainLater() {
     checkpoint(60, 800);
 
-    assertThat(stalls.isShortOfAccesses(END + CheckpointStalls.MEMORY.toNanos())).isFalse();
+    assertThat(stalls.isIopsLimited(END + CheckpointStalls.MEMORY.toNanos())).isFalse();
   }
 
   private void checkpoint(int records, int logMillis) {

@@ -93,7 +93,7 @@ class WritebackTest {
   }
 
   @Test
-  void aHeldWriteGoesOnThoughTheDiskTakesNothing() {
+  void aHeldWriteContinuesThoughTheDiskTakesNothing() {
     AtomicBoolean hasBegun = new AtomicBoolean();
     fill(100);
 
