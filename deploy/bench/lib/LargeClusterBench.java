@@ -51,7 +51,7 @@ public final class LargeClusterBench {
   private static final int VOLUMES_PER_SERVER = 100;
 
   private static final int OPENED_VOLUMES = 500;
-  private static final long PATIENCE_SECONDS = 300;
+  private static final long TIMEOUT_SECONDS = 300;
 
   private final int port;
   private final ProcessHandle process;
@@ -190,7 +190,7 @@ public final class LargeClusterBench {
     slowestNanos.reset();
     suspects.reset();
     long began = System.nanoTime();
-    begin.get().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    begin.get().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     System.out.printf(
         "| %s | %.1f s | %.1f s | %.1f s | %d | %d | %.2f s | %d | %d | %d |%n",
         event,

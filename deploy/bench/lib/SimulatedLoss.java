@@ -65,7 +65,7 @@ final class SimulatedLoss {
         SimulatedServer heir = servers.get(afterLoss(entry).primary());
         boolean isTakeover = entry.primary().equals(lost);
         Supplier<CompletableFuture<?>> change =
-            () -> heir.goOnWithout(lost, placed, followers.get(heir), partition);
+            () -> heir.proceedWithout(lost, placed, followers.get(heir), partition);
         (isTakeover ? itsTakeovers : removals)
             .add(
                 heir.tickAfter(loss, isTakeover ? PROMISE_MILLIS : SILENCE_MILLIS)

@@ -21,7 +21,7 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.iscsi.LoginWindow;
-import io.sandrift.server.hosting.lun.ClusterUnits;
+import io.sandrift.server.hosting.lun.LogicalUnits;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
@@ -149,7 +149,7 @@ final class SimulatedServer {
             Feature.abilities()));
     monitor.start();
     loop.execute(() -> {});
-    new ClusterUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false, new ServerRuntime())
+    new LogicalUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false, new ServerRuntime())
         .start(volume -> CompletableFuture.completedFuture(null));
   }
 
@@ -246,7 +246,7 @@ final class SimulatedServer {
   private CompletableFuture<Void> openNexus(Placed placed, String nexus) {
     return CompletableFuture.allOf(
         lost.wasLost(placed.volume().id(), nexus),
-        abandoned.endBefore(placed, nexus),
+        abandoned.fenceBeforeLogin(placed, nexus),
         epochs.take(placed.spec(), nexus).orTimeout(5, TimeUnit.SECONDS));
   }
 
@@ -263,7 +263,7 @@ final class SimulatedServer {
    * Takes a dead server out of a partition's set, and saves the map. A new primary also reads the
    * logins and the snapshots.
    */
-  CompletableFuture<?> goOnWithout(
+  CompletableFuture<?> proceedWithout(
       ServerId dead, Placed placed, PartitionMapFollower follower, int partition) {
     PartitionEntry before = placed.map().entry(partition);
     boolean isTakeover = before.primary().equals(dead);

@@ -105,7 +105,7 @@ public final class CuttableProxy implements AutoCloseable {
   }
 
   /** Lets connections through again. */
-  public synchronized void mend() {
+  public synchronized void repair() {
     stalled.clear();
     notifyAll();
     isCut = false;
@@ -195,6 +195,6 @@ public final class CuttableProxy implements AutoCloseable {
   public void close() throws IOException {
     listener.close();
     sockets.forEach(CuttableProxy::end);
-    mend();
+    repair();
   }
 }

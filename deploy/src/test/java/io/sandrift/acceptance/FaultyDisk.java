@@ -73,7 +73,7 @@ public final class FaultyDisk {
     Files.createFile(control.resolve("lagging"));
   }
 
-  public void mend() throws IOException {
+  public void repair() throws IOException {
     Files.deleteIfExists(control.resolve("lagging"));
     Files.deleteIfExists(control.resolve("hung"));
     Files.deleteIfExists(control.resolve("slow"));

@@ -72,7 +72,7 @@ public record FragileCluster(
   }
 
   public void reconnect(Server server) {
-    running.wayToZooKeeper(number(server)).mend();
+    running.wayToZooKeeper(number(server)).repair();
     others(server).forEach(other -> running.mendLink(number(server), number(other)));
   }
 

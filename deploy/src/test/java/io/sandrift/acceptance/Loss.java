@@ -38,16 +38,16 @@ public enum Loss {
     }
   }
 
-  public void mend(FragileCluster cluster, Server server) throws Exception {
+  public void repair(FragileCluster cluster, Server server) throws Exception {
     switch (this) {
       case KILL, ORDERLY_STOP -> server.restart();
       case SIGSTOP -> server.resume();
       case CUT_FROM_PEERS, CUT_FROM_PEERS_AND_ZOOKEEPER -> cluster.reconnect(server);
-      case FULL_DISK, HUNG_DISK -> cluster.disk(server).mend();
+      case FULL_DISK, HUNG_DISK -> cluster.disk(server).repair();
       case FAILED_DISK -> {
         // A process never recovers from a failed sync.
         server.kill();
-        cluster.disk(server).mend();
+        cluster.disk(server).repair();
         server.restart();
       }
       case EMPTIED_DISK -> {

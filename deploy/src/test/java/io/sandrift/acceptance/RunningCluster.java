@@ -487,8 +487,8 @@ public final class RunningCluster implements AutoCloseable {
   }
 
   public void mendLink(int one, int other) {
-    peerProxies.get("server-" + one).mend();
-    peerProxies.get("server-" + other).mend();
+    peerProxies.get("server-" + one).repair();
+    peerProxies.get("server-" + other).repair();
   }
 
   /** Adds a server. */

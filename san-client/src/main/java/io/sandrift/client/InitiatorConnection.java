@@ -50,7 +50,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
   private final PduDecoder decoder = new PduDecoder(PduDecoder.Sender.TARGET, LOGIN_SEGMENT_BYTES);
   private final PduEncoder encoder = new PduEncoder();
   private long lastHeardNanos = System.nanoTime();
-  private boolean isTurn;
+  private boolean isReading;
   private boolean isFlushScheduled;
 
   private InitiatorConnection(Channel channel, Listener listener) {
@@ -82,7 +82,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
     encoder.encode(out, pdu);
     pdu.release();
     channel.write(out, channel.voidPromise());
-    if (!isTurn && !isFlushScheduled) {
+    if (!isReading && !isFlushScheduled) {
       isFlushScheduled = true;
       channel.eventLoop().execute(this::flush);
     }
@@ -110,7 +110,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    isTurn = true;
+    isReading = true;
     if (message instanceof Pdu pdu) {
       try {
         listener.received(this, pdu);
@@ -125,7 +125,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
     lastHeardNanos = System.nanoTime();
-    isTurn = false;
+    isReading = false;
     flush();
   }
 

@@ -109,13 +109,13 @@ final class InitiatorSession implements InitiatorConnection.Listener {
   private boolean wasNotAllowed;
   private boolean wasNotFound;
   private String lastFailure = "";
-  private boolean isPingUnderWay;
+  private boolean isPingInFlight;
   private long sessions;
   private boolean closeWhenLoggedOut;
   private volatile Runnable onCapacityChange = () -> {};
 
   /** The pending text exchange of a discovery session. */
-  private @Nullable TextExchange question;
+  private @Nullable TextExchange textExchange;
 
   /**
    * @param atLogin supplies the options for each login; everything else uses {@code options}
@@ -188,11 +188,11 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     CompletableFuture<TextPairs> outcome = new CompletableFuture<>();
     eventLoop.execute(
         () -> {
-          if (state != State.OPEN || question != null) {
+          if (state != State.OPEN || textExchange != null) {
             outcome.completeExceptionally(new IOException("the discovery session is not open"));
             return;
           }
-          question = new TextExchange(outcome);
+          textExchange = new TextExchange(outcome);
           sendText(
               numbers.nextTag(), BasicHeader.RESERVED_TAG, Unpooled.wrappedBuffer(pairs.toBytes()));
         });
@@ -298,7 +298,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     Objects.requireNonNull(connection).use(parameters);
     portals.succeeded();
     failedAttempts = 0;
-    isPingUnderWay = false;
+    isPingInFlight = false;
     state = State.OPEN;
     sessions++;
     LOG.debug("logged in at {}, session {} of this device", portal, sessions);
@@ -357,9 +357,9 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     lostAtNanos = System.nanoTime();
     dropConnection();
     requests.requeue();
-    if (question != null) {
-      question.fail(reason);
-      question = null;
+    if (textExchange != null) {
+      textExchange.fail(reason);
+      textExchange = null;
     }
     if (targetName == null) {
       fail(reason);
@@ -565,7 +565,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
   }
 
   private void dataIn(DataIn pdu) {
-    ScsiRequest request = requests.underWay(pdu.initiatorTaskTag());
+    ScsiRequest request = requests.inFlight(pdu.initiatorTaskTag());
     if (pdu.hasStatus()) {
       numbers.status(pdu.statSn());
     }
@@ -585,12 +585,12 @@ final class InitiatorSession implements InitiatorConnection.Listener {
       request.received += length;
     }
     if (pdu.hasStatus()) {
-      end(request, new CommandAnswer(pdu.status(), SenseText.NONE));
+      end(request, new CommandResult(pdu.status(), SenseText.NONE));
     }
   }
 
   private void response(ScsiResponse pdu) {
-    ScsiRequest request = requests.underWay(pdu.initiatorTaskTag());
+    ScsiRequest request = requests.inFlight(pdu.initiatorTaskTag());
     if (request == null) {
       return;
     }
@@ -598,7 +598,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
       connectionLost("the target failed (response 0x%02x)".formatted(pdu.response()), 0);
       return;
     }
-    end(request, new CommandAnswer(pdu.status(), SenseText.parse(pdu.data())));
+    end(request, new CommandResult(pdu.status(), SenseText.parse(pdu.data())));
   }
 
   /**
@@ -608,7 +608,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     onCapacityChange = listener;
   }
 
-  private void end(ScsiRequest request, CommandAnswer answer) {
+  private void end(ScsiRequest request, CommandResult answer) {
     requests.answered(request, answer);
     if (answer.sense().isCapacityChange()) {
       onCapacityChange.run();
@@ -624,7 +624,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
   }
 
   private void readyToTransfer(ReadyToTransfer pdu) {
-    ScsiRequest request = requests.underWay(pdu.initiatorTaskTag());
+    ScsiRequest request = requests.inFlight(pdu.initiatorTaskTag());
     if (request == null) {
       return;
     }
@@ -640,7 +640,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     numbers.window(pdu.expCmdSn(), pdu.maxCmdSn());
     if (pdu.initiatorTaskTag() != BasicHeader.RESERVED_TAG) {
       numbers.status(pdu.statSn());
-      isPingUnderWay = false;
+      isPingInFlight = false;
     }
     if (pdu.targetTransferTag() != BasicHeader.RESERVED_TAG) {
       sendNop(pdu.lun(), BasicHeader.RESERVED_TAG, pdu.targetTransferTag());
@@ -665,13 +665,13 @@ final class InitiatorSession implements InitiatorConnection.Listener {
   }
 
   private void textResponse(TextResponse response) {
-    if (question == null) {
+    if (textExchange == null) {
       return;
     }
-    if (question.receive(response)) {
+    if (textExchange.receive(response)) {
       sendText(response.initiatorTaskTag(), response.targetTransferTag(), Unpooled.EMPTY_BUFFER);
     } else {
-      question = null;
+      textExchange = null;
     }
   }
 
@@ -728,10 +728,10 @@ final class InitiatorSession implements InitiatorConnection.Listener {
 
   private void keepAlive(long now) {
     long silence = now - Objects.requireNonNull(connection).lastHeardNanos();
-    if (isPingUnderWay && silence > options.nopInterval().plus(options.nopTimeout()).toNanos()) {
+    if (isPingInFlight && silence > options.nopInterval().plus(options.nopTimeout()).toNanos()) {
       connectionLost("the target at " + portal + " is silent", 0);
-    } else if (!isPingUnderWay && silence > options.nopInterval().toNanos()) {
-      isPingUnderWay = true;
+    } else if (!isPingInFlight && silence > options.nopInterval().toNanos()) {
+      isPingInFlight = true;
       sendNop(0, numbers.nextTag(), BasicHeader.RESERVED_TAG);
     }
   }

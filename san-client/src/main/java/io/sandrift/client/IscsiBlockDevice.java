@@ -46,7 +46,7 @@ final class IscsiBlockDevice implements BlockDevice {
             ? COMMAND_BYTES
             : Math.min(COMMAND_BYTES, info.maxTransferBytes());
     this.commandBytes = (int) Math.max(info.blockBytes(), most - most % info.blockBytes());
-    session.onCapacityChange(this::measureAnew);
+    session.onCapacityChange(this::refreshCapacity);
   }
 
   /**
@@ -54,7 +54,7 @@ final class IscsiBlockDevice implements BlockDevice {
    * host that sends READ CAPACITY for one that has restarted, and then doesn't tell it of lost
    * writes. So it is asked by MODE SENSE, whose block descriptor other targets may leave out.
    */
-  private void measureAnew() {
+  private void refreshCapacity() {
     if (info.vendor().equals("SANDRIFT")) {
       measure(Cdb.modeSense(24), 24, header -> header.getLong(8), 20);
     } else {
@@ -217,12 +217,12 @@ final class IscsiBlockDevice implements BlockDevice {
                   Cdb.write(lba, blocks, kind == Kind.DURABLE_WRITE), slice, deadline(options));
       session.submit(request);
       parts.add(
-          isRead ? request.outcome.thenAccept(received -> whole(received, part)) : request.outcome);
+          isRead ? request.outcome.thenAccept(received -> requireComplete(received, part)) : request.outcome);
     }
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
   }
 
-  private static void whole(int received, int expected) {
+  private static void requireComplete(int received, int expected) {
     if (received != expected) {
       throw new UncheckedIOException(
           new IOException(

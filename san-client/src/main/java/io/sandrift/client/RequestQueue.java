@@ -23,7 +23,7 @@ final class RequestQueue {
 
   private final int depth;
   private final ArrayDeque<ScsiRequest> waiting = new ArrayDeque<>();
-  private final IntObjectMap<ScsiRequest> underWay = new IntObjectHashMap<>();
+  private final IntObjectMap<ScsiRequest> inFlight = new IntObjectHashMap<>();
 
   /**
    * @param depth the most requests in flight at a time
@@ -38,13 +38,13 @@ final class RequestQueue {
 
   /** Whether no request is in flight. */
   boolean isIdle() {
-    return underWay.isEmpty();
+    return inFlight.isEmpty();
   }
 
   /** Takes the next request to send; null if there is none, or the queue depth is reached. */
   @Nullable ScsiRequest poll() {
     ScsiRequest request = waiting.peek();
-    if (request == null || underWay.size() >= depth || request.isTooEarly(System.nanoTime())) {
+    if (request == null || inFlight.size() >= depth || request.isTooEarly(System.nanoTime())) {
       return null;
     }
     return waiting.remove();
@@ -54,17 +54,17 @@ final class RequestQueue {
   void sent(ScsiRequest request, int initiatorTaskTag) {
     request.initiatorTaskTag = initiatorTaskTag;
     request.received = 0;
-    underWay.put(initiatorTaskTag, request);
+    inFlight.put(initiatorTaskTag, request);
   }
 
   /** The request that was sent as this task; null if it was ended meanwhile. */
-  @Nullable ScsiRequest underWay(int initiatorTaskTag) {
-    return underWay.get(initiatorTaskTag);
+  @Nullable ScsiRequest inFlight(int initiatorTaskTag) {
+    return inFlight.get(initiatorTaskTag);
   }
 
   /** Completes an answered request, or queues it for a retry ahead of all others. */
-  void answered(ScsiRequest request, CommandAnswer answer) {
-    underWay.remove(request.initiatorTaskTag);
+  void answered(ScsiRequest request, CommandResult answer) {
+    inFlight.remove(request.initiatorTaskTag);
     if (answer.isGood()) {
       request.outcome.complete(request.received);
     } else if (answer.asksForRetry() && mayTryAgain(request, answer)) {
@@ -78,7 +78,7 @@ final class RequestQueue {
   }
 
   /** A busy target is retried until the request's deadline, as operating systems do. */
-  private static boolean mayTryAgain(ScsiRequest request, CommandAnswer answer) {
+  private static boolean mayTryAgain(ScsiRequest request, CommandResult answer) {
     return answer.isBusy()
         ? !request.isTooLate(System.nanoTime() + BUSY_PAUSE_NANOS)
         : request.retries < MAX_RETRIES;
@@ -89,8 +89,8 @@ final class RequestQueue {
    * order.
    */
   void requeue() {
-    List<ScsiRequest> unanswered = new ArrayList<>(underWay.values());
-    underWay.clear();
+    List<ScsiRequest> unanswered = new ArrayList<>(inFlight.values());
+    inFlight.clear();
     unanswered.sort(Comparator.comparingInt(request -> -request.initiatorTaskTag));
     unanswered.forEach(waiting::addFirst);
   }
@@ -102,20 +102,20 @@ final class RequestQueue {
    */
   boolean expire(long nowNanos, String reason) {
     List<ScsiRequest> late = new ArrayList<>();
-    for (ScsiRequest request : underWay.values()) {
+    for (ScsiRequest request : inFlight.values()) {
       if (request.isTooLate(nowNanos)) {
         late.add(request);
       }
     }
-    boolean isUnderWay = !late.isEmpty();
-    late.forEach(request -> underWay.remove(request.initiatorTaskTag));
+    boolean isInFlight = !late.isEmpty();
+    late.forEach(request -> inFlight.remove(request.initiatorTaskTag));
     waiting.removeIf(request -> request.isTooLate(nowNanos) && late.add(request));
     for (ScsiRequest request : late) {
-      CommandAnswer busy = request.busy;
+      CommandResult busy = request.busy;
       request.outcome.completeExceptionally(
           busy == null ? new IOException(reason) : busy.failure());
     }
-    return isUnderWay;
+    return isInFlight;
   }
 
   /** Fails all requests. */

@@ -29,7 +29,7 @@ final class ScsiRequest {
   int retries;
 
   /** The last answer, if it said that the target is busy. */
-  @Nullable CommandAnswer busy;
+  @Nullable CommandResult busy;
 
   /** The earliest time to send the request again to a busy target. */
   long notBeforeNanos;

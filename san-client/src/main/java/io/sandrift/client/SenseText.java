@@ -43,7 +43,7 @@ record SenseText(int key, int additional) {
   }
 
   /** Returns a readable description. */
-  String words() {
+  String describe() {
     String meaning =
         switch (additional) {
           case 0x2100 -> ": the address is beyond the end of the device";

@@ -9,17 +9,17 @@ import org.junit.jupiter.api.Test;
 
 class RequestQueueTest {
 
-  private static final CommandAnswer GOOD = new CommandAnswer(0x00, SenseText.NONE);
-  private static final CommandAnswer BUSY = new CommandAnswer(0x08, SenseText.NONE);
-  private static final CommandAnswer CONFLICT = new CommandAnswer(0x18, SenseText.NONE);
-  private static final CommandAnswer ATTENTION =
-      new CommandAnswer(0x02, new SenseText(SenseText.UNIT_ATTENTION, 0x2900));
+  private static final CommandResult GOOD = new CommandResult(0x00, SenseText.NONE);
+  private static final CommandResult BUSY = new CommandResult(0x08, SenseText.NONE);
+  private static final CommandResult CONFLICT = new CommandResult(0x18, SenseText.NONE);
+  private static final CommandResult ATTENTION =
+      new CommandResult(0x02, new SenseText(SenseText.UNIT_ATTENTION, 0x2900));
 
   private final RequestQueue queue = new RequestQueue(2);
   private int lastTag;
 
   @Test
-  void noMoreRequestsAreUnderWayThanTheDepthAllows() {
+  void noMoreRequestsAreInFlightThanTheDepthAllows() {
     add();
     add();
     add();

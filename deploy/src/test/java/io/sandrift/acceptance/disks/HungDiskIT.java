@@ -72,14 +72,14 @@ class HungDiskIT {
 
         System.out.printf("the host paused for %.1f s%n", (System.nanoTime() - began) / 1e9);
         disk.write(0, block(3));
-        cluster.disk(hung).mend();
+        cluster.disk(hung).repair();
         cluster.running().awaitWhole("db");
       }
       ByteBuffer read = ByteBuffer.allocate(4096);
       disk.read(0, read);
       assertThat(read.clear()).as("after the hung write has landed").isEqualTo(block(3));
     } finally {
-      cluster.disk(hung).mend();
+      cluster.disk(hung).repair();
     }
   }
 
@@ -101,10 +101,10 @@ class HungDiskIT {
           .untilAsserted(
               () ->
                   assertThat(hung.output().substring(logged)).contains("its disk doesn't answer"));
-      cluster.disk(hung).mend();
+      cluster.disk(hung).repair();
       cluster.running().awaitWhole("wide");
     } finally {
-      cluster.disk(hung).mend();
+      cluster.disk(hung).repair();
     }
   }
 

@@ -249,7 +249,7 @@ class ReplicatedDisksIT {
         () -> {
           wayOfB.cut();
           b.close();
-          wayOfB.mend();
+          wayOfB.repair();
           a.awaitGone(b);
         });
     a.run("disk drain a:d1");

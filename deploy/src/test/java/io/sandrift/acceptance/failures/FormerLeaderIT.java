@@ -81,7 +81,7 @@ class FormerLeaderIT {
     await()
         .atMost(TIMEOUT)
         .until(() -> logins.isDone() || leader.getActiveServer().getInProcess() > 0);
-    toLeader.mend();
+    toLeader.repair();
 
     assertThat(logins.get(TIMEOUT.toSeconds(), SECONDS).allows(NEXUS, epoch)).isFalse();
   }

@@ -53,7 +53,7 @@ final class LossDriver {
     load.awaitRequests(load.sessions(), 1 + random.nextInt(ROUND));
     load.await("all copies are in sync", cluster.copies()::areWhole);
     boolean isReplaced = takeAway(loss, random.nextBoolean());
-    (isReplaced || loss != Loss.EMPTIED_DISK ? loss : Loss.KILL).mend(cluster, victim);
+    (isReplaced || loss != Loss.EMPTIED_DISK ? loss : Loss.KILL).repair(cluster, victim);
     load.await(victim.id() + " joins again", cluster.copies()::areWhole);
     load.hold();
     say("  back, pause %d ms", pauses.take(loss, Seen.AT_ITS_RETURN, load.sessions()));

@@ -200,7 +200,7 @@ class ServerLossIT {
 
       untilGood(survivor, preemptAndAbort, keys(1, 2));
     } finally {
-      cluster.disk(hung).mend();
+      cluster.disk(hung).repair();
     }
   }
 
@@ -223,7 +223,7 @@ class ServerLossIT {
       running.awaitOutput("cluster status", "server-2 +failed", Duration.ofMinutes(1));
       running.awaitOutput("cluster alerts", "DiskHung.*server-2", Duration.ofMinutes(1));
     } finally {
-      cluster.disk(hung).mend();
+      cluster.disk(hung).repair();
     }
   }
 

@@ -233,7 +233,7 @@ class AlertRulesIT {
       try {
         awaitFiring(SLOW, SOON, () -> readInParallel(volume));
       } finally {
-        disk.mend();
+        disk.repair();
       }
     }
   }
@@ -248,7 +248,7 @@ class AlertRulesIT {
       try {
         awaitFiring(LAGGING, SOON, () -> volume.write(0, ByteBuffer.wrap(DATA)));
       } finally {
-        disk.mend();
+        disk.repair();
       }
     }
   }
@@ -271,7 +271,7 @@ class AlertRulesIT {
       try {
         awaitFiring(HUNG);
       } finally {
-        disk.mend();
+        disk.repair();
       }
       flushed.exceptionally(failure -> null).join();
     }

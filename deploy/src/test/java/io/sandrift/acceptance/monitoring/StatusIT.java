@@ -68,7 +68,7 @@ class StatusIT {
       assertThat(dependants.get().statusCode()).isEqualTo(503);
       assertThat(ready.get().statusCode()).isEqualTo(503);
     } finally {
-      cluster.wayToZooKeeper(1).mend();
+      cluster.wayToZooKeeper(1).repair();
     }
   }
 

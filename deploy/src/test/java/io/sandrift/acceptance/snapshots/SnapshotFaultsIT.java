@@ -137,7 +137,7 @@ class SnapshotFaultsIT {
         deleteSurplus(survivor);
         chain.awaitMore(20);
       }
-      (isReplaced || loss != Loss.EMPTIED_DISK ? loss : Loss.KILL).mend(cluster, victim);
+      (isReplaced || loss != Loss.EMPTIED_DISK ? loss : Loss.KILL).repair(cluster, victim);
       takeAndCheck(survivor);
       cluster.copies().awaitWhole();
       assertAllCopiesShowThem();

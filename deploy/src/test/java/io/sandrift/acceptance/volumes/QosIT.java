@@ -90,11 +90,11 @@ class QosIT {
   }
 
   @AfterEach
-  void mend() throws Exception {
+  void repair() throws Exception {
     List<Throwable> beforeClosing = List.copyOf(failures);
     cluster.delayLinks(Duration.ZERO);
     for (FaultyDisk disk : disks.values()) {
-      disk.mend();
+      disk.repair();
     }
     devices.forEach(BlockDevice::close);
     assertThat(beforeClosing).isEmpty();

@@ -30,7 +30,7 @@ public final class JscsiBlockDevice implements BlockDevice {
   private static final int CALL_BYTES = 256 * 1024;
 
   /** A target may ping a session that was idle for longer, and jSCSI fails on a ping. */
-  private static final long IDLE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final DeviceInfo info;
   private final TargetAddress portal;
@@ -214,7 +214,7 @@ public final class JscsiBlockDevice implements BlockDevice {
   /** Returns jSCSI's initiator, after logging in if necessary. Runs on the thread of {@code calls}. */
   private org.jscsi.initiator.Initiator engine() throws Exception {
     org.jscsi.initiator.Initiator open = engine;
-    if (open != null && System.nanoTime() - usedAtNanos > IDLE_LIMIT_NANOS) {
+    if (open != null && System.nanoTime() - usedAtNanos > IDLE_TIMEOUT_NANOS) {
       open.closeSession(JscsiConfiguration.TARGET_ID);
       open = null;
     }
@@ -240,20 +240,20 @@ public final class JscsiBlockDevice implements BlockDevice {
       return outcome.get(options.commandTimeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      giveUp();
+      abandonEngine();
       throw new IOException("interrupted while waiting for jSCSI", e);
     } catch (TimeoutException e) {
-      giveUp();
+      abandonEngine();
       throw new IOException(
           "no answer from jSCSI within " + options.commandTimeout().toSeconds() + " s", e);
     } catch (ExecutionException e) {
-      giveUp();
+      abandonEngine();
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       throw new IOException("jSCSI failed: " + cause, cause);
     }
   }
 
-  private void giveUp() {
+  private void abandonEngine() {
     engine = null;
     calls.shutdownNow();
     calls = Executors.newSingleThreadExecutor(JscsiBlockDevice::daemon);

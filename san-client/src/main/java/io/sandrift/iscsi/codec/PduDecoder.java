@@ -39,10 +39,10 @@ public final class PduDecoder extends ChannelInboundHandlerAdapter {
       BasicHeader.BYTES + BasicHeader.MAX_AHS_BYTES + Digests.BYTES;
 
   /** Room for a command with a block of 4 KiB. */
-  private static final int LEAST_RECEIVE_BYTES = 8 * 1024;
+  private static final int MIN_RECEIVE_BYTES = 8 * 1024;
 
   private final Sender sender;
-  private final ReceiveBuffers buffers = new ReceiveBuffers(LEAST_RECEIVE_BYTES);
+  private final ReceiveBuffers buffers = new ReceiveBuffers(MIN_RECEIVE_BYTES);
   private final Crc32c crc = new Crc32c();
   private Digests digests = Digests.NONE;
   private int maxDataSegmentLength;

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReceiveBuffers {
   /** Below this much free space, a copy costs less than an extra receive call. */
-  private static final int LEAST_ROOM = 16 * 1024;
+  private static final int MIN_FREE_BYTES = 16 * 1024;
 
   private static final int CACHE_LINE = 64;
-  private static final int MOST_BYTES_WHEN_SCARCE = 64 * 1024;
+  private static final int MAX_BYTES_WHEN_SCARCE = 64 * 1024;
 
   /** Memory is scarce once the pool has taken this much. */
   private static final long SCARCE_BYTES = PlatformDependent.maxDirectMemory() / 8;
@@ -37,7 +37,7 @@ public final class ReceiveBuffers {
   /**
    * How many bytes of a buffer each byte of data may keep alive, at least while memory is scarce.
    */
-  private static final int MOST_HELD_RATIO = 16;
+  private static final int MAX_HELD_RATIO = 16;
 
   private final int leastBytes;
   private int batchBytes;
@@ -71,8 +71,8 @@ public final class ReceiveBuffers {
   /** A good length for a fresh buffer, up to {@code mostBytes}. */
   public int freshBytes(int mostBytes) {
     batchBytes = Math.min(batchBytes, mostBytes);
-    if (batchBytes > MOST_BYTES_WHEN_SCARCE && isMemoryScarce()) {
-      batchBytes = MOST_BYTES_WHEN_SCARCE;
+    if (batchBytes > MAX_BYTES_WHEN_SCARCE && isMemoryScarce()) {
+      batchBytes = MAX_BYTES_WHEN_SCARCE;
     }
     int first = missing + headerLength;
     if (missing > 0 && first >= batchBytes) {
@@ -87,7 +87,7 @@ public final class ReceiveBuffers {
 
   /** The buffer for the next receive: the rest of the last one, or a fresh one. */
   public ByteBuf next(ByteBufAllocator allocator, int freshBytes) {
-    if (partial != null && partial.writableBytes() >= LEAST_ROOM && partial.hasMemoryAddress()) {
+    if (partial != null && partial.writableBytes() >= MIN_FREE_BYTES && partial.hasMemoryAddress()) {
       offered = partial.retainedSlice(partial.writerIndex(), partial.writableBytes()).clear();
     } else {
       offered = fresh(allocator, freshBytes);
@@ -102,7 +102,7 @@ public final class ReceiveBuffers {
    */
   private static ByteBuf fresh(ByteBufAllocator allocator, int bytes) {
     int padded = bytes + CACHE_LINE;
-    if (bytes < LEAST_ROOM
+    if (bytes < MIN_FREE_BYTES
         || Integer.highestOneBit(bytes - 1) != Integer.highestOneBit(padded - 1)) {
       return allocator.directBuffer(bytes, bytes);
     }
@@ -188,8 +188,8 @@ public final class ReceiveBuffers {
   }
 
   private boolean mayKeep(ByteBuf received) {
-    return (long) dataLength * MOST_HELD_RATIO
-        >= Math.min(received.capacity(), MOST_BYTES_WHEN_SCARCE);
+    return (long) dataLength * MAX_HELD_RATIO
+        >= Math.min(received.capacity(), MAX_BYTES_WHEN_SCARCE);
   }
 
   /**

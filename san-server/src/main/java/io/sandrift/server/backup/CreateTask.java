@@ -183,7 +183,7 @@ final class CreateTask implements JobTask {
                       .adopting(losses.count(), coverage.rules().toList())
                       .accepting(losses.count()));
       if (isDoubted(target, name)) {
-        sent.mend(root, pieces);
+        sent.repair(root, pieces);
       }
     }
     control.save(current(control, part).finished());

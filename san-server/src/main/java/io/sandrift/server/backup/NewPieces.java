@@ -52,7 +52,7 @@ record NewPieces(Repository repository, Supervisor supervisor, Executor threads)
   }
 
   /** Reads a whole backup, and sends its damaged pieces again under their names. */
-  void mend(Root backup, Pieces snapshot) {
+  void repair(Root backup, Pieces snapshot) {
     Instant lockedUntil = repository.lockedUntil(backup.name());
     List<BackupName> only = List.of(backup.name());
     PieceRanges damaged =

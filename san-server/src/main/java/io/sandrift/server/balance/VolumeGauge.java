@@ -56,7 +56,7 @@ final class VolumeGauge {
     Traffic rate = now.total().minus(before.total()).per(seconds);
     // Only a command that has ended is timed, so a stall would look like idleness.
     double waiting =
-        rate.commands() > 0 ? rate.busySeconds() : Math.min(before.underWay(), now.underWay());
+        rate.commands() > 0 ? rate.busySeconds() : Math.min(before.inFlight(), now.inFlight());
     return new VolumeLoad(
         now.name(),
         lineage,

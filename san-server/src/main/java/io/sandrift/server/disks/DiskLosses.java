@@ -40,7 +40,7 @@ public record DiskLosses(
   public void countLostWrites(Disk disk, BiPredicate<VolumeId, Integer> isOnIt) throws IOException {
     if (disk.store().run().hasUnreportedLoss()) {
       mirror.catchUp();
-      new SingleCopyLosses(self, zookeeper, isOnIt).count(mirror.volumes());
+      new SingleCopyLosses(self, zookeeper, isOnIt).recordUnsyncedLoss(mirror.volumes());
       refreshMaps.run();
       disk.store().run().noteLossReported();
     }

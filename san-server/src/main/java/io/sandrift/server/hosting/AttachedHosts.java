@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  */
 public final class AttachedHosts {
 
-  private static final Duration LIMIT = Duration.ofSeconds(2);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
   /** One session, and how long ago its host last sent anything. */
   public record Contact(String initiator, long silentMillis) {}
@@ -54,9 +54,9 @@ public final class AttachedHosts {
                 new Answer(contactsHere(targets, question.volume()))));
   }
 
-  public Survey survey(VolumeId volume) {
+  public Survey poll(VolumeId volume) {
     Set<ServerId> asked = servers.get();
-    Map<ServerId, Answer> answers = peers.askAll(asked, HEARD, new Question(volume), LIMIT).join();
+    Map<ServerId, Answer> answers = peers.askAll(asked, HEARD, new Question(volume), ANSWER_TIMEOUT).join();
     return new Survey(
         answers.values().stream().flatMap(answer -> answer.contacts().stream()).toList(),
         asked.stream().filter(server -> !answers.containsKey(server)).sorted().toList());

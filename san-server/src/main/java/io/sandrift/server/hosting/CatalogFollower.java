@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches the volume catalog and the lineages in ZooKeeper, and applies each change at this server: it presents new volumes to hosts, updates changed ones, and removes deleted ones. Changes are applied one at a time on the thread {@code volumes}.
  *
- * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or notification: {@link #look} periodically compares this server with the catalog, and applies missed changes.
+ * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or notification: {@link #reconcile} periodically compares this server with the catalog, and applies missed changes.
  */
 final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoCloseable {
 
@@ -49,7 +49,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   private final LineageLifecycle hosted;
   private final OnlineVolumes online;
   private final DeletedVolumes deleted;
-  private final Duration lookEvery;
+  private final Duration reconcileInterval;
   private final Worker thread;
 
   private volatile Consumer<VolumeId> beforeEmpty = volume -> {};
@@ -67,7 +67,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   private Set<VolumeName> suspects = Set.of();
 
   /** The last catalog listing that matched the local state. */
-  private long agreedWith = -1;
+  private long matchedListVersion = -1;
 
   CatalogFollower(
       VolumeCatalog catalog,
@@ -76,7 +76,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
       LineageLifecycle hosted,
       OnlineVolumes online,
       DeletedVolumes deleted,
-      Duration lookEvery) {
+      Duration reconcileInterval) {
     this.thread = online.runtime().worker("volumes");
     this.catalog = catalog;
     this.mirror = mirror;
@@ -84,16 +84,16 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
     this.hosted = hosted;
     this.online = online;
     this.deleted = deleted;
-    this.lookEvery = lookEvery;
+    this.reconcileInterval = reconcileInterval;
   }
 
   /** See {@link Hosting#start}. */
   void start(Consumer<VolumeId> beforeLaterEmpty, Runnable beforeLaterClones) {
-    agreedWith = catalog.listVersion();
+    matchedListVersion = catalog.listVersion();
     List<Volume> volumes = catalog.list();
     try {
       // Register all volumes first, since a lineage's spec depends on all of them.
-      thread.submit(() -> volumes.forEach(hosted::count)).get();
+      thread.submit(() -> volumes.forEach(hosted::register)).get();
       thread.submit(() -> volumes.forEach(this::update)).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -106,7 +106,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
     beforeClone = beforeLaterClones;
     catalog.watch(this);
     mirror.watchLineages(this::lineageChanged);
-    thread.every(lookEvery, this::look);
+    thread.every(reconcileInterval, this::reconcile);
   }
 
   @Override
@@ -217,12 +217,12 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   }
 
   /** Processes lineages one at a time, so that logins can run in between. */
-  void inTurn(Iterator<VolumeId> lineages, Consumer<VolumeId> work) {
+  void runSequentially(Iterator<VolumeId> lineages, Consumer<VolumeId> work) {
     if (lineages.hasNext()) {
       submit(
           () -> {
             work.accept(lineages.next());
-            inTurn(lineages, work);
+            runSequentially(lineages, work);
           });
     }
   }
@@ -236,14 +236,14 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
    * Compares online volumes with the catalog, and repairs differences: failed volumes, and missed
    * creations and deletions.
    */
-  private void look() {
-    hosted.endDeserted();
+  private void reconcile() {
+    hosted.removeEmptyLineages();
     try {
       long version = catalog.listVersion();
-      if (version == agreedWith && failed.isEmpty()) {
+      if (version == matchedListVersion && failed.isEmpty()) {
         return;
       }
-      Set<VolumeName> differing = version == agreedWith ? new HashSet<>() : compare();
+      Set<VolumeName> differing = version == matchedListVersion ? new HashSet<>() : compare();
       // For example, a volume that could not grow.
       differing.addAll(failed);
       // The notification of a recent change may still be on its way.
@@ -251,9 +251,9 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
       certain.retainAll(suspects);
       suspects = differing;
       if (differing.isEmpty()) {
-        agreedWith = version;
+        matchedListVersion = version;
       } else if (!certain.isEmpty()) {
-        makeGood(certain);
+        applyMissedChanges(certain);
       }
     } catch (CatalogException e) {
       log.debug("The volumes are compared with the catalog later: {}", e.getMessage());
@@ -303,9 +303,9 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
     }
   }
 
-  private void makeGood(Set<VolumeName> differing) {
-    Set<VolumeName> untold = new HashSet<>(differing);
-    untold.removeAll(failed);
+  private void applyMissedChanges(Set<VolumeName> differing) {
+    Set<VolumeName> missed = new HashSet<>(differing);
+    missed.removeAll(failed);
     for (VolumeName name : differing) {
       Volume volume = read(name, catalog::findByKey);
       if (volume == null) {
@@ -319,11 +319,11 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
         .filter(volume -> online.find(volume.id()).isEmpty())
         .map(Volume::key)
         .filter(name -> !failed.contains(name))
-        .forEach(untold::add);
-    if (!untold.isEmpty()) {
+        .forEach(missed::add);
+    if (!missed.isEmpty()) {
       log.warn(
           "Missed ZooKeeper's notification of the creation or deletion of {}; reading all volumes again",
-          untold);
+          missed);
       catalog.watch(this);
     }
   }
@@ -336,7 +336,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
           // The notification is out of date.
           return;
         }
-        others.forEach(this::makeWay);
+        others.forEach(this::withdrawConflicting);
       }
       if (arrivesWithData(volume)) {
         beforeClone.run();
@@ -354,7 +354,7 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   /**
    * Withdraws a volume whose key or target name now belongs to another volume, before the catalog's notification arrives.
    */
-  private void makeWay(Volume other) {
+  private void withdrawConflicting(Volume other) {
     current(other)
         .ifPresentOrElse(
             now -> {
@@ -382,11 +382,11 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
 
   private void hasFailed(Volume volume, Throwable cause) {
     FaultHandler.reportIfBug("Presenting a volume", cause);
-    boolean isNews = failed.add(volume.key());
+    boolean isFirstFailure = failed.add(volume.key());
     if (cause instanceof CatalogException) {
       log.warn("Volume '{}' isn't online yet: {}", volume.name(), cause.getMessage());
       retry(volume.key());
-    } else if (isNews) {
+    } else if (isFirstFailure) {
       log.error("Volume '{}' can't be presented; it is tried again", volume.name(), cause);
     } else {
       log.debug("Volume '{}' still can't be presented", volume.name(), cause);

@@ -24,7 +24,7 @@ public final class ColdResets {
   private static final Logger LOG = LoggerFactory.getLogger(ColdResets.class);
 
   private static final Topic<byte[], byte[]> TOPIC = Topic.binary("target.cold-reset");
-  private static final Duration LIMIT = Duration.ofSeconds(5);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
   private final ServerId self;
   private final Supplier<Collection<ServerId>> members;
@@ -44,7 +44,7 @@ public final class ColdResets {
    *
    * @param drop ends this server's sessions of a target
    */
-  public void hear(Function<String, CompletableFuture<Void>> drop) {
+  public void listen(Function<String, CompletableFuture<Void>> drop) {
     calls.serve(
         TOPIC,
         (from, target) ->
@@ -52,11 +52,11 @@ public final class ColdResets {
   }
 
   /** Notifies the other servers of a cold reset received here. */
-  public void tell(String target) {
+  public void broadcast(String target) {
     for (ServerId member : members.get()) {
       if (!member.equals(self)) {
         calls
-            .ask(member, TOPIC, target.getBytes(StandardCharsets.UTF_8), LIMIT)
+            .ask(member, TOPIC, target.getBytes(StandardCharsets.UTF_8), ANSWER_TIMEOUT)
             .exceptionally(
                 failure -> {
                   LOG.warn(

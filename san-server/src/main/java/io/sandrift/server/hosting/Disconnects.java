@@ -2,7 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ServerRuntime;
-import io.sandrift.server.hosting.fencing.CopyLogins;
+import io.sandrift.server.hosting.fencing.ExtendedCopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.hosting.fencing.Revocations;
@@ -39,11 +39,11 @@ import org.apache.curator.framework.CuratorFramework;
 public final class Disconnects {
 
   private static final Topic<byte[], byte[]> CATCH_UP = Topic.binary("access.catch-up");
-  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(2);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
   private static final byte[] NOTHING = {};
 
   /** Longer than a takeover. */
-  private static final Duration PRIMARY_PATIENCE = Duration.ofSeconds(6);
+  private static final Duration PRIMARY_TIMEOUT = Duration.ofSeconds(6);
 
   /**
    * A session, as its server lists it.
@@ -81,14 +81,14 @@ public final class Disconnects {
             zookeeper,
             peers,
             lost,
-            new CopyLogins(zookeeper, peers),
+            new ExtendedCopyLogins(zookeeper, peers),
             lineage -> primaries(mirror, lineage),
-            PRIMARY_PATIENCE,
+            PRIMARY_TIMEOUT,
             runtime);
   }
 
   /**
-   * Starts answering the requests that other servers send for {@link #spreadAccessLists} and {@link #fence}.
+   * Starts answering the requests that other servers send for {@link #syncAccessLists} and {@link #fence}.
    *
    * @param waiting an executor whose tasks may block
    */
@@ -119,8 +119,8 @@ public final class Disconnects {
    * Returns when all servers that answer know the current access lists. A host that is disconnected
    * afterwards can't log in again at one that is behind.
    */
-  public void spreadAccessLists() {
-    peers.askAll(servers.get(), CATCH_UP, NOTHING, CATCH_UP_LIMIT).join();
+  public void syncAccessLists() {
+    peers.askAll(servers.get(), CATCH_UP, NOTHING, CATCH_UP_TIMEOUT).join();
   }
 
   /**
@@ -138,7 +138,7 @@ public final class Disconnects {
     } finally {
       close.run();
     }
-    return disks.isEmpty() ? new TreeSet<>() : revocations.shutOut(disks.get(0).volume().lineage());
+    return disks.isEmpty() ? new TreeSet<>() : revocations.fenceAtPrimaries(disks.get(0).volume().lineage());
   }
 
   /**
@@ -162,7 +162,7 @@ public final class Disconnects {
     Set<NexusScope> scopes = new HashSet<>(disks.stream().map(LunSpec::nexuses).toList());
     scopes.add(NexusScope.of(volume.lineage(), volume.id()));
     revocations.revokeUnlisted(volume.lineage(), scopes, silent);
-    return revocations.shutOut(volume.lineage());
+    return revocations.fenceAtPrimaries(volume.lineage());
   }
 
   /**
@@ -178,7 +178,7 @@ public final class Disconnects {
     revocations.revokeAttachment(volume.lineage(), attachment.id());
     // Safety doesn't depend on the answers: a silent server's sessions are revoked already.
     drop(volume, attachment.initiator());
-    return revocations.shutOut(volume.lineage());
+    return revocations.fenceAtPrimaries(volume.lineage());
   }
 
   /**
@@ -189,7 +189,7 @@ public final class Disconnects {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public SortedSet<ServerId> fenceUnattached(Volume volume, Supplier<AttachedHosts.Survey> survey) {
-    spreadAccessLists();
+    syncAccessLists();
     if (!revocations.hasUnattachedLogins(
         volume.lineage(), NexusScope.of(volume.lineage(), volume.id()))) {
       return new TreeSet<>();
@@ -208,7 +208,7 @@ public final class Disconnects {
     Set<ServerId> silent = new HashSet<>(servers.get());
     silent.removeAll(
         peers
-            .askAll(silent, DROP, new Drop(volume.id(), initiator), CATCH_UP_LIMIT)
+            .askAll(silent, DROP, new Drop(volume.id(), initiator), CATCH_UP_TIMEOUT)
             .join()
             .keySet());
     return silent;

@@ -27,10 +27,10 @@ import java.util.function.Consumer;
 public final class Hosting implements ServedVolumes, AutoCloseable {
 
   /** Interval for comparing online volumes with the catalog; costs one small ZooKeeper request. */
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
+  private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(10);
 
   /** Timeout for opening a volume; most initiators allow a login 15 s. */
-  private static final Duration OPEN_LIMIT = Duration.ofSeconds(12);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(12);
 
   /**
    * After this time, another server that has asked for a volume is told that the opening is still queued. A primary that has just opened
@@ -60,7 +60,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       OnlineVolumes online,
       Consumer<Volume> onOnline,
       int keptOpen) {
-    this(opener, catalog, mirror, targets, online, onOnline, LOOK_EVERY, keptOpen);
+    this(opener, catalog, mirror, targets, online, onOnline, RECONCILE_INTERVAL, keptOpen);
   }
 
   Hosting(
@@ -70,7 +70,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       LunPresenter presentation,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
-      Duration lookEvery,
+      Duration reconcileInterval,
       int keptOpen) {
     this.opener = opener;
     this.disks = opener.disks();
@@ -81,13 +81,13 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     this.lifecycle =
         new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
-        new CatalogFollower(catalog, mirror, lifecycle, lineages, online, deleted, lookEvery);
+        new CatalogFollower(catalog, mirror, lifecycle, lineages, online, deleted, reconcileInterval);
     ServerRuntime runtime = online.runtime();
     this.openings =
         new OpeningQueue<>(
             follower,
             runtime.worker("volume-opening", OpeningQueue.MAX_BATCH),
-            OPEN_LIMIT,
+            OPEN_TIMEOUT,
             runtime::nanoTime,
             ProcessorLag.SYSTEM::stretch);
   }
@@ -107,7 +107,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     if (!keepsAllOpen()) {
       follower.submit(
           () ->
-              follower.inTurn(
+              follower.runSequentially(
                   opener.withLogins(lineages.ids()).iterator(), lineages::forgetEarlierLogins));
     }
   }
@@ -124,7 +124,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   /** Opens a lineage at this server if it is closed, and keeps it open for the given time. */
   public CompletableFuture<ClosableLineage> open(VolumeId id, Duration time) {
-    return open(id, time, OPEN_LIMIT);
+    return open(id, time, OPEN_TIMEOUT);
   }
 
   private CompletableFuture<ClosableLineage> open(VolumeId id, Duration time, Duration wait) {
@@ -173,16 +173,16 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   /**
    * Fences a volume's revoked logins, if its lineage is open. A lineage that is opened later reads the valid logins itself.
    */
-  public CompletableFuture<Void> shutOutRevoked(VolumeId volume, LostLogins lost) {
+  public CompletableFuture<Void> fenceRevoked(VolumeId volume, LostLogins lost) {
     VolumeId id = online.find(volume).map(disk -> disk.volume().lineage()).orElse(volume);
     CompletableFuture<Void> quiet =
         follower
             .call(id, () -> online.hosted(id))
             .thenCompose(
                 open ->
-                    open.map(lost::shutOutRevoked).orElse(CompletableFuture.completedFuture(null)));
+                    open.map(lost::fenceRevoked).orElse(CompletableFuture.completedFuture(null)));
     // The follower, too, may be waiting for the disk.
-    return online.mapOf(id).filter(lost::isOutOf).isPresent()
+    return online.mapOf(id).filter(lost::isHungAndOutOfSync).isPresent()
         ? CompletableFuture.completedFuture(null)
         : quiet;
   }

@@ -54,7 +54,7 @@ public final class InternalDisks {
             .viewNumber(lineage.lineage())
             .orElseThrow(() -> closed(volume));
     String nexus = NexusScope.of(volume.lineage(), volume.id()).name(name);
-    OpenLineage.Way way =
+    OpenLineage.LoginPath way =
         lineage.await(
             lineage.open(nexus, () -> view, WriteLease.NONE, Trace.NONE, loops.get(), () -> {}));
     StripeLayout layout =

@@ -30,7 +30,7 @@ final class LineageLifecycle {
   private static final Logger log = LoggerFactory.getLogger(LineageLifecycle.class);
 
   /** Minimum open time, so that the caller can start using the lineage. */
-  private static final Duration LEAST_OPEN = Duration.ofSeconds(1);
+  private static final Duration MIN_OPEN_TIME = Duration.ofSeconds(1);
 
   private final VolumeOpener opener;
   private final VolumeCatalog catalog;
@@ -46,7 +46,7 @@ final class LineageLifecycle {
    * Lineages without volumes, each with its last volume. A clone may be reported after its parent's
    * deletion.
    */
-  private final Map<VolumeId, Volume> deserted = new HashMap<>();
+  private final Map<VolumeId, Volume> emptyLineages = new HashMap<>();
 
   LineageLifecycle(
       VolumeOpener opener,
@@ -74,8 +74,8 @@ final class LineageLifecycle {
    * Includes a volume in its lineage's spec, unless a newer version of it is known. Returns the
    * version that is used.
    */
-  Volume count(Volume volume) {
-    deserted.remove(volume.lineage());
+  Volume register(Volume volume) {
+    emptyLineages.remove(volume.lineage());
     Map<VolumeId, Volume> its = members.computeIfAbsent(volume.lineage(), id -> new TreeMap<>());
     keepsAllOpen = members.size() <= keptOpen;
     Volume before = its.get(volume.id());
@@ -95,13 +95,13 @@ final class LineageLifecycle {
   /** The lineages that are open, or may still be opened. */
   Set<VolumeId> ids() {
     Set<VolumeId> ids = new HashSet<>(members.keySet());
-    ids.addAll(deserted.keySet());
+    ids.addAll(emptyLineages.keySet());
     return ids;
   }
 
   /** Registers a volume, makes sure that its partitions are placed, and returns its lineage's branches and snapshot points. */
   Lineage enter(Volume volume) throws StoreException {
-    count(volume);
+    register(volume);
     VolumeId id = volume.lineage();
     if (keepsAllOpen || online.lineage(id).isPresent() || online.hasFailedToOpen(id)) {
       return open(id).lineage();
@@ -123,7 +123,7 @@ final class LineageLifecycle {
     }
     try {
       OpenLineage opened = opener.open(spec(id));
-      opened.keepFor(LEAST_OPEN);
+      opened.keepFor(MIN_OPEN_TIME);
       online.put(opened);
       return opened;
     } catch (Throwable e) {
@@ -175,8 +175,8 @@ final class LineageLifecycle {
     if (its.isEmpty()) {
       members.remove(id);
       keepsAllOpen = members.size() <= keptOpen;
-      deserted.put(id, volume);
-      endIfOver(volume);
+      emptyLineages.put(id, volume);
+      removeIfDeleted(volume);
     } else {
       renewSpec(id);
       opener.forgetNexuses(volume);
@@ -184,23 +184,23 @@ final class LineageLifecycle {
   }
 
   /** Retries the removal of lineages that couldn't be removed together with their last volume. */
-  void endDeserted() {
-    List.copyOf(deserted.values()).forEach(this::endIfOver);
+  void removeEmptyLineages() {
+    List.copyOf(emptyLineages.values()).forEach(this::removeIfDeleted);
   }
 
-  private void endIfOver(Volume last) {
+  private void removeIfDeleted(Volume last) {
     VolumeId id = last.lineage();
-    if (isOver(last)) {
+    if (isFullyDeleted(last)) {
       online.lineage(id).ifPresent(OpenLineage::close);
       opener.forget(id);
       deleted.free(id);
       online.removeLineage(id);
-      deserted.remove(id);
+      emptyLineages.remove(id);
     }
   }
 
   /** Whether the whole lineage is deleted. A lineage with clones has a znode, which is deleted with its last volume. */
-  private boolean isOver(Volume last) {
+  private boolean isFullyDeleted(Volume last) {
     try {
       return catalog.isDeleted(last.lineage())
           || opener.lineages().read(last.lineage()).version() < 0;

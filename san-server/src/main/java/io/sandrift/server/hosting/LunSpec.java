@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.server.hosting.fencing.NexusScope;
-import io.sandrift.server.hosting.lun.UnitName;
+import io.sandrift.server.hosting.lun.LunName;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
@@ -61,8 +61,8 @@ record LunSpec(Volume volume, @Nullable Point snapshot) {
     return snapshot != null;
   }
 
-  UnitName unitName() {
-    return new UnitName(volume.key(), snapshot == null ? 0 : snapshot.number());
+  LunName unitName() {
+    return new LunName(volume.key(), snapshot == null ? 0 : snapshot.number());
   }
 
   NexusScope nexuses() {

@@ -44,9 +44,9 @@ import java.util.function.LongSupplier;
 final class OpenLineage implements ClosableLineage, AutoCloseable {
 
   /** How long a login waits for the primaries to fence the requests of an earlier login. */
-  private static final Duration FENCING_LIMIT = Duration.ofSeconds(1);
+  private static final Duration FENCING_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(10);
+  private static final Duration ZOOKEEPER_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * One login's route to the data of its view.
@@ -55,7 +55,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
    * @param settled completes after the release, when none of its writes can reach a primary any
    *     more
    */
-  record Way(Route route, NexusLogin login, Runnable release, CompletableFuture<Void> settled) {
+  record LoginPath(Route route, NexusLogin login, Runnable release, CompletableFuture<Void> settled) {
 
     long viewNumber() {
       return login.viewNumber();
@@ -63,7 +63,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   }
 
   /** What the routes of all lineages at this server have in common. */
-  record Routing(ServerId self, PeerLinks links, Duration patience, ServerRuntime runtime) {}
+  record Routing(ServerId self, PeerLinks links, Duration timeout, ServerRuntime runtime) {}
 
   private final ServerRuntime runtime;
   private final ServerId self;
@@ -75,7 +75,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   private final MapSource maps;
   private final PeerLinks links;
   private final NexusEpochs epochs;
-  private final Duration patience;
+  private final Duration timeout;
   private final ReadCounts reads = new ReadCounts();
   private volatile LineageSpec volume;
 
@@ -105,7 +105,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     this.maps = replicas.maps();
     this.links = routing.links();
     this.epochs = epochs;
-    this.patience = routing.patience();
+    this.timeout = routing.timeout();
   }
 
   /** The workers and the clock of this server. */
@@ -116,7 +116,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   /** Starts watching the partition map, and lets the gates reload the valid logins. */
   void start() {
     owned.readLoginsBy(
-        () -> epochs.logins(volume).orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+        () -> epochs.logins(volume).orTimeout(ZOOKEEPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     follower.start();
   }
 
@@ -146,7 +146,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
    * @throws CatalogException if the request fails or times out */
   <T> T await(CompletableFuture<T> answer) {
     try {
-      return answer.get(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      return answer.get(ZOOKEEPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UnavailableException(
@@ -220,12 +220,12 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
    * Opens this server's own route to a target, for reads and flushes. Blocks on ZooKeeper, but not
    * on other servers: they may be waiting for this one.
    */
-  Way openOwn(NexusScope scope, long viewNumber, EventLoop loop) {
-    return await(openFirst(scope.ownWay(self), viewNumber, WriteLease.NONE, loop));
+  LoginPath openOwn(NexusScope scope, long viewNumber, EventLoop loop) {
+    return await(openFirst(scope.ownNexus(self), viewNumber, WriteLease.NONE, loop));
   }
 
   /** Logs in a nexus that has no earlier login to fence, and so doesn't wait for other servers. */
-  CompletableFuture<Way> openFirst(
+  CompletableFuture<LoginPath> openFirst(
       String nexus, long viewNumber, WriteLease lease, EventLoop loop) {
     return begin(nexus, () -> viewNumber, lease, Trace.NONE, loop, () -> {})
         .thenApply(
@@ -240,7 +240,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
    *
    * @param viewNumber called after the nexus has got its epoch
    */
-  CompletableFuture<Way> open(
+  CompletableFuture<LoginPath> open(
       String nexus,
       LongSupplier viewNumber,
       WriteLease lease,
@@ -253,11 +253,11 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
             way ->
                 way.route()
                     .open()
-                    .completeOnTimeout(null, FENCING_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(null, FENCING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .thenApply(reached -> way));
   }
 
-  private CompletableFuture<Way> begin(
+  private CompletableFuture<LoginPath> begin(
       String nexus,
       LongSupplier viewNumber,
       WriteLease lease,
@@ -268,7 +268,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     // reconnect once more.
     return epochs
         .take(volume, nexus)
-        .orTimeout(LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(LoginZnodes.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(epoch -> openHere(nexus, epoch, onFenced))
         .thenApply(
             gate ->
@@ -298,7 +298,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     return opened;
   }
 
-  private Way way(
+  private LoginPath way(
       NexusLogin login, NexusGate gate, WriteLease lease, EventLoop loop, Runnable onFenced) {
     Route routed =
         new Route(
@@ -307,7 +307,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
             gate,
             server -> new PeerPrimary(links, loop, server, volume, login, epochs),
             loop,
-            patience,
+            timeout,
             lease,
             onFenced);
     logins.put(login, routed);
@@ -320,7 +320,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
               epochs.release(volume, login.nexus(), login.epoch());
             })
         .exceptionally(FaultHandler::endOfChain);
-    return new Way(
+    return new LoginPath(
         routed,
         login,
         () -> {

@@ -31,9 +31,9 @@ final class OpenLun implements AutoCloseable {
    * @param device reaches the disk's bytes
    * @param release ends the access; run once the nexus's I/O has ended
    */
-  record NexusDevice(StripedDevice device, OpenLineage.Way way, Runnable release) {}
+  record NexusDevice(StripedDevice device, OpenLineage.LoginPath way, Runnable release) {}
 
-  private record Login(OpenLineage.Way way, Runnable onFenced) {}
+  private record Login(OpenLineage.LoginPath way, Runnable onFenced) {}
 
   private final ServerRuntime runtime;
   private final OpenLineage lineage;
@@ -43,7 +43,7 @@ final class OpenLun implements AutoCloseable {
   private final PublishedLun online;
 
   /** This server's own route, for the flush of a snapshot and for copies from this disk. */
-  private volatile OpenLineage.Way own;
+  private volatile OpenLineage.LoginPath own;
 
   /** The logins that have begun and aren't released. Guarded by this, like the fields below. */
   private int users;
@@ -52,7 +52,7 @@ final class OpenLun implements AutoCloseable {
   private long ownOperations;
   private boolean isRetired;
 
-  private OpenLun(OpenLineage lineage, PublishedLun online, OpenLineage.Way own, EventLoop loop) {
+  private OpenLun(OpenLineage lineage, PublishedLun online, OpenLineage.LoginPath own, EventLoop loop) {
     this.runtime = lineage.runtime();
     this.usedAtNanos = runtime.nanoTime();
     LunSpec disk = online.disk();
@@ -231,7 +231,7 @@ final class OpenLun implements AutoCloseable {
    * @return whether there was a rollback
    */
   boolean followRollback() {
-    OpenLineage.Way before = own;
+    OpenLineage.LoginPath before = own;
     long view = newestView();
     if (view == before.viewNumber()) {
       return false;

@@ -17,7 +17,7 @@ final class PublishedLun {
    * How long after a rollback new logins get a unit attention for it. Sessions that the rollback ended may return at any
    * server, some under another ISID, so they can't be distinguished from new ones.
    */
-  private static final Duration ROLLBACK_TOLD = Duration.ofMinutes(10);
+  private static final Duration ROLLBACK_NOTICE_TIME = Duration.ofMinutes(10);
 
   private static final long NO_VIEW = -1;
 
@@ -29,11 +29,11 @@ final class PublishedLun {
   /** Guarded by this, like the next. */
   private long viewNumber = NO_VIEW;
 
-  private long rollbackToldUntilNanos;
+  private long rollbackNoticeUntilNanos;
 
   PublishedLun(LunSpec disk, SpaceReclaimer space, ServerRuntime runtime) {
     this.runtime = runtime;
-    this.rollbackToldUntilNanos = runtime.nanoTime();
+    this.rollbackNoticeUntilNanos = runtime.nanoTime();
     this.disk = disk;
     this.space = space;
   }
@@ -72,7 +72,7 @@ final class PublishedLun {
     long now = disk.viewNumber(lineage).orElse(viewNumber);
     if (now > viewNumber) {
       if (viewNumber != NO_VIEW) {
-        rollbackToldUntilNanos = runtime.nanoTime() + ROLLBACK_TOLD.toNanos();
+        rollbackNoticeUntilNanos = runtime.nanoTime() + ROLLBACK_NOTICE_TIME.toNanos();
       }
       viewNumber = now;
     }
@@ -80,6 +80,6 @@ final class PublishedLun {
   }
 
   synchronized boolean wasRolledBackLately() {
-    return rollbackToldUntilNanos - runtime.nanoTime() > 0;
+    return rollbackNoticeUntilNanos - runtime.nanoTime() > 0;
   }
 }

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.cache.CachedWrites;
 import io.sandrift.server.hosting.fencing.CacheMarkZnodes;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
-import io.sandrift.server.hosting.fencing.OwedNoticesZnode;
+import io.sandrift.server.hosting.fencing.PendingLossNoticesZnode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
@@ -58,7 +58,7 @@ public final class SingleCopyLosses {
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */
-  public void count(List<Volume> volumes) {
+  public void recordUnsyncedLoss(List<Volume> volumes) {
     Map<VolumeId, Volume> lineages = byLineage(volumes);
     List<String> paths = lineages.keySet().stream().map(NexusEpochZnodes::path).toList();
     Znodes.read(zookeeper, paths).stream()
@@ -83,7 +83,7 @@ public final class SingleCopyLosses {
   }
 
   /** Records the loss of the whole disk, which affects closed volumes too. Blocks on ZooKeeper. */
-  public void countAll(List<Volume> volumes) {
+  public void recordDiskLoss(List<Volume> volumes) {
     byLineage(volumes).values().forEach(volume -> record(volume, true));
   }
 
@@ -120,7 +120,7 @@ public final class SingleCopyLosses {
 
   private void listNexuses(Volume volume) {
     try {
-      new OwedNoticesZnode(zookeeper, volume.lineage()).addAll().join();
+      new PendingLossNoticesZnode(zookeeper, volume.lineage()).addAll().join();
     } catch (CompletionException e) {
       throw Znodes.unavailable(NexusEpochZnodes.path(volume.lineage()), e);
     }

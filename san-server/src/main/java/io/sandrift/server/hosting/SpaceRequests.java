@@ -55,15 +55,15 @@ public final class SpaceRequests implements SpaceReclaimer {
   /**
    * Starts answering other servers' requests for space.
    *
-   * @param ways each starts freeing space without blocking, and tells whether waiting may help
+   * @param reclaimers each starts freeing space without blocking, and tells whether waiting may help
    */
-  public static void serve(PeerRpc peers, List<Supplier<CompletableFuture<Boolean>>> ways) {
+  public static void serve(PeerRpc peers, List<Supplier<CompletableFuture<Boolean>>> reclaimers) {
     peers.serve(
         TOPIC,
         (from, question) ->
-            ways.stream()
+            reclaimers.stream()
                 .map(Supplier::get)
-                .map(way -> way.exceptionally(failure -> false))
+                .map(reclaimer -> reclaimer.exceptionally(failure -> false))
                 .reduce((one, other) -> one.thenCombine(other, Boolean::logicalOr))
                 .orElseThrow()
                 .completeOnTimeout(true, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
@@ -85,8 +85,8 @@ public final class SpaceRequests implements SpaceReclaimer {
   }
 
   private void askOnce(ServerId server) {
-    AtomicBoolean isUnderWay = isAsking.computeIfAbsent(server, first -> new AtomicBoolean());
-    if (isUnderWay.getAndSet(true)) {
+    AtomicBoolean isInFlight = isAsking.computeIfAbsent(server, first -> new AtomicBoolean());
+    if (isInFlight.getAndSet(true)) {
       return;
     }
     long sentNanos = runtime.nanoTime();
@@ -97,7 +97,7 @@ public final class SpaceRequests implements SpaceReclaimer {
               if (!isMakingRoom) {
                 declinedNanos.put(server, sentNanos);
               }
-              isUnderWay.set(false);
+              isInFlight.set(false);
             })
         .exceptionally(FaultHandler::endOfChain);
   }

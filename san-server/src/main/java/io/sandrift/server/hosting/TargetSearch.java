@@ -18,10 +18,10 @@ public final class TargetSearch {
    * Maximum concurrent searches, as unauthenticated clients can request any name. Further logins
    * are told to try again.
    */
-  static final int MAX_UNDER_WAY = 32;
+  static final int MAX_IN_FLIGHT = 32;
 
   private final Function<VolumeName, CompletableFuture<Void>> catchUp;
-  private final Semaphore places = new Semaphore(MAX_UNDER_WAY);
+  private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
 
   public TargetSearch(AccessLists access, Hosting hosting) {
     this(name -> access.caughtUp().thenCompose(synced -> hosting.catchUp(name)));
@@ -39,13 +39,13 @@ public final class TargetSearch {
     int snapshot = target.indexOf(':', VolumeName.TARGET_PREFIX.length());
     Optional<VolumeName> volume =
         VolumeName.ofTarget(snapshot < 0 ? target : target.substring(0, snapshot));
-    if (volume.isEmpty() || !places.tryAcquire()) {
+    if (volume.isEmpty() || !permits.tryAcquire()) {
       return CompletableFuture.completedFuture(volume.isEmpty());
     }
     return catchUp
         .apply(volume.get())
-        .whenComplete((done, failure) -> places.release())
+        .whenComplete((done, failure) -> permits.release())
         .handle((done, failure) -> failure == null)
-        .completeOnTimeout(false, LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(false, LoginZnodes.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

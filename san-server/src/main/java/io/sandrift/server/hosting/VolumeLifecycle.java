@@ -31,7 +31,7 @@ final class VolumeLifecycle {
   private static final Logger log = LoggerFactory.getLogger(VolumeLifecycle.class);
 
   /** How long the I/O of a withdrawn disk's sessions may take to end. */
-  private static final Duration WITHDRAWAL_LIMIT = Duration.ofSeconds(10);
+  private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(10);
 
   private final VolumeOpener opener;
   private final LineageLifecycle lineages;
@@ -56,8 +56,8 @@ final class VolumeLifecycle {
   }
 
   /** Applies a volume's catalog and lineage state at this server. Blocks on ZooKeeper. */
-  void bringUpToDate(Volume told) throws StoreException {
-    Volume volume = withdrawIfOutdated(told);
+  void bringUpToDate(Volume notified) throws StoreException {
+    Volume volume = withdrawIfOutdated(notified);
     Lineage lineage = enter(volume);
     PublishedLun disk = online.find(volume.id()).orElse(null);
     if (disk == null) {
@@ -78,8 +78,8 @@ final class VolumeLifecycle {
    *
    * @return the newest known state of the volume
    */
-  Volume withdrawIfOutdated(Volume told) {
-    Volume volume = lineages.count(told);
+  Volume withdrawIfOutdated(Volume notified) {
+    Volume volume = lineages.register(notified);
     Volume presented = online.find(volume.id()).map(PublishedLun::volume).orElse(volume);
     if (presented.isDeleted() != volume.isDeleted()
         || presented.isBeingCopied() != volume.isBeingCopied()
@@ -241,7 +241,7 @@ final class VolumeLifecycle {
     try {
       presentation
           .withdraw(disk.disk())
-          .orTimeout(WITHDRAWAL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .orTimeout(WITHDRAWAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {
       // Primaries refuse any later I/O.

@@ -48,9 +48,9 @@ public final class VolumeOpener {
    * How requests travel between this server and the others.
    *
    * @param loop the event loop for this server's own I/O to volumes
-   * @param patience how long a request may wait for a primary that can't be reached
+   * @param timeout how long a request may wait for a primary that can't be reached
    */
-  public record Network(PeerServer peers, PeerLinks links, EventLoop loop, Duration patience) {}
+  public record Network(PeerServer peers, PeerLinks links, EventLoop loop, Duration timeout) {}
 
   private final ServerRuntime runtime;
   private final ServerId self;
@@ -65,7 +65,7 @@ public final class VolumeOpener {
   private final Replication replication;
   private final EventLoop loop;
   private final VolumePlacer placer;
-  private final Duration patience;
+  private final Duration timeout;
   private final Consumer<Lineage> guard;
 
   /**
@@ -99,7 +99,7 @@ public final class VolumeOpener {
     this.replication = replication;
     this.loop = network.loop();
     this.placer = placer;
-    this.patience = network.patience();
+    this.timeout = network.timeout();
   }
 
   Disks disks() {
@@ -138,7 +138,7 @@ public final class VolumeOpener {
             replica,
             follower,
             epochs,
-            new OpenLineage.Routing(self, links, patience, runtime));
+            new OpenLineage.Routing(self, links, timeout, runtime));
     forgetEarlierLogins(volume.id());
     // Reload the valid logins: only the gates of an earlier opening knew which ones were fenced.
     share.admitOnly(opened.await(epochs.logins(volume)));

@@ -57,7 +57,7 @@ public final class VolumePlacer {
         .noneMatch(entry -> entry.isBlank() && !present.containsAll(entry.replicas()))) {
       return map;
     }
-    List<PartitionEntry> entries = withBlankOnesAnew(map, entries(volume));
+    List<PartitionEntry> entries = withBlankOnesReassigned(map, entries(volume));
     // After a restore of ZooKeeper, only the absent server may know that they aren't blank.
     if (entries.equals(map.entries())
         || !checks.beforeFreeing(map).handle((done, failure) -> failure == null).join()) {
@@ -73,7 +73,7 @@ public final class VolumePlacer {
   }
 
   /** A partition keeps its place if the new one has fewer copies. */
-  private static List<PartitionEntry> withBlankOnesAnew(
+  private static List<PartitionEntry> withBlankOnesReassigned(
       PartitionMap map, List<PartitionEntry> anew) {
     List<PartitionEntry> entries = new ArrayList<>(map.entries());
     for (int partition = 0; partition < entries.size(); partition++) {

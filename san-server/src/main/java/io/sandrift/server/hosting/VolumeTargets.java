@@ -12,9 +12,9 @@ import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.hosting.cache.CacheMarker;
 import io.sandrift.server.hosting.cache.CachedWrites;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
-import io.sandrift.server.hosting.fencing.CopyLogins;
+import io.sandrift.server.hosting.fencing.ExtendedCopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
-import io.sandrift.server.hosting.lun.ClusterUnits;
+import io.sandrift.server.hosting.lun.LogicalUnits;
 import io.sandrift.server.iscsi.Host;
 import io.sandrift.server.iscsi.NexusOpener;
 import io.sandrift.server.iscsi.OpenedNexus;
@@ -73,11 +73,11 @@ public final class VolumeTargets implements LunPresenter {
   /**
    * How long the first logins to a volume wait for its shared SCSI state, such as reservations. Commands get BUSY until that state is known.
    */
-  static final Duration UNIT_LIMIT = Duration.ofSeconds(5);
+  static final Duration LUN_STATE_TIMEOUT = Duration.ofSeconds(5);
 
   /** The records of logins that are lost, abandoned, used by a copy between volumes, or cached. */
   public record Logins(
-      LostLogins lost, AbandonedLogins abandoned, CopyLogins copies, CachedWrites cached) {}
+      LostLogins lost, AbandonedLogins abandoned, ExtendedCopyLogins copies, CachedWrites cached) {}
 
   private record Presented(
       PublishedLun online, Function<PublishedLun, CompletableFuture<?>> opener) {
@@ -90,7 +90,7 @@ public final class VolumeTargets implements LunPresenter {
   /**
    * The logical unit of a disk that is open.
    *
-   * @param known see {@link #UNIT_LIMIT}
+   * @param known see {@link #LUN_STATE_TIMEOUT}
    */
   private record Unit(
       OpenLun open, DiskDeviceServer disk, CompletableFuture<Void> known, CacheMarker marker) {}
@@ -98,10 +98,10 @@ public final class VolumeTargets implements LunPresenter {
   private final TargetServer server;
   private final PresentedTargets targets;
   private final Authentication authentication;
-  private final ClusterUnits units;
+  private final LogicalUnits units;
   private final LostLogins lost;
   private final AbandonedLogins abandoned;
-  private final CopyLogins copies;
+  private final ExtendedCopyLogins copies;
   private final CachedWrites cached;
   private final AccessLists access;
   private final Supplier<List<String>> portals;
@@ -123,7 +123,7 @@ public final class VolumeTargets implements LunPresenter {
       TargetServer server,
       PresentedTargets targets,
       Authentication authentication,
-      ClusterUnits units,
+      LogicalUnits units,
       Logins logins,
       AccessLists access,
       Supplier<List<String>> portals,
@@ -175,13 +175,13 @@ public final class VolumeTargets implements LunPresenter {
                     unit ->
                         opening(unit.open(), unit.disk())
                             .open(nexus, host, trace, loop, onFenced)
-                            .thenCombine(withoutGuestsKeys(unit), (opened, known) -> opened));
+                            .thenCombine(unregisterReadOnlyHosts(unit), (opened, known) -> opened));
           }
         });
   }
 
   /** Earlier versions let read-only attachments register and reserve. */
-  private static CompletableFuture<Void> withoutGuestsKeys(Unit unit) {
+  private static CompletableFuture<Void> unregisterReadOnlyHosts(Unit unit) {
     return unit.open().disk().isSnapshot()
         ? unit.known()
         : unit.known().thenCompose(known -> unit.disk().unregister(AttachmentName::isReadOnly));
@@ -246,7 +246,7 @@ public final class VolumeTargets implements LunPresenter {
               return flushed;
             });
     device.cacheUnder(marker::use);
-    Unit unit = new Unit(opened, device, units.whenKnown(disk.id(), UNIT_LIMIT), marker);
+    Unit unit = new Unit(opened, device, units.whenKnown(disk.id(), LUN_STATE_TIMEOUT), marker);
     openUnits.put(disk.id(), unit);
     settleMarks(unit);
   }
@@ -273,7 +273,7 @@ public final class VolumeTargets implements LunPresenter {
       String inLineage = opened.disk().nexuses().name(nexus.name());
       VolumeId lineage = opened.volume().lineage();
       CompletableFuture<Boolean> wasLost = lost.wasLost(lineage, inLineage);
-      CompletableFuture<Void> fenced = abandoned.endBefore(opened.lineage(), inLineage);
+      CompletableFuture<Void> fenced = abandoned.fenceBeforeLogin(opened.lineage(), inLineage);
       CompletableFuture<OpenLun.NexusDevice> opening =
           opened.open(nexus.name(), new SessionLease(host.lease()), trace, loop, onFenced);
       CompletableFuture<Boolean> mayWrite =
@@ -289,10 +289,10 @@ public final class VolumeTargets implements LunPresenter {
               (its, isAfterLoss) -> {
                 CopyDisks others =
                     new CopyDisks(
-                        new CopyingHost(
+                        new ExtendedCopyHost(
                             host,
                             mayWrite.join(),
-                            CopyLogins.Login.of(lineage, its.way().login()),
+                            ExtendedCopyLogins.Login.of(lineage, its.way().login()),
                             loop,
                             copies));
                 StripedDevice device = mayWrite.join() ? its.device() : its.device().readOnly();
@@ -490,9 +490,9 @@ public final class VolumeTargets implements LunPresenter {
   /** The other disks that a host's EXTENDED COPY may name: those that it could log in to. */
   private final class CopyDisks implements DiskDirectory {
 
-    private final CopyingHost host;
+    private final ExtendedCopyHost host;
 
-    CopyDisks(CopyingHost host) {
+    CopyDisks(ExtendedCopyHost host) {
       this.host = host;
     }
 

@@ -28,7 +28,7 @@ final class AddressQuota {
   }
 
   /** Whether there is a free slot for a client of that address. */
-  synchronized boolean hasPlace(InetAddress address) {
+  synchronized boolean hasSlot(InetAddress address) {
     int left = limit - taken;
     return left > 0
         && (isShared.test(address) || counts.getOrDefault(address, 0) < TIMES_LEFT * left);
@@ -36,7 +36,7 @@ final class AddressQuota {
 
   /** Takes a slot, if one is free. */
   synchronized boolean take(InetAddress address) {
-    if (!hasPlace(address)) {
+    if (!hasSlot(address)) {
       return false;
     }
     taken++;

@@ -85,10 +85,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private boolean isReading;
 
   /** Its slot among the unfinished logins. */
-  private final ConnectionSlots.Guest place;
+  private final ConnectionSlots.Slot slot;
 
   /** Its slot among logins with long texts, once it has sent that much. */
-  private ConnectionSlots.@Nullable Guest longPlace;
+  private ConnectionSlots.@Nullable Slot longLoginSlot;
 
   private int textBytes;
 
@@ -101,12 +101,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       PduDecoder decoder,
       LoginPhase login,
       PortalEnvironment environment,
-      ConnectionSlots.Guest place) {
+      ConnectionSlots.Slot slot) {
     this.server = server;
     this.decoder = decoder;
     this.login = login;
     this.environment = environment;
-    this.place = place;
+    this.slot = slot;
   }
 
   @Override
@@ -121,7 +121,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (phase == Phase.FULL_FEATURE && session != null) {
-      session.beginTurn();
+      session.beginBatch();
       tellLease(message);
       if (message instanceof InitiatorPdu pdu) {
         session.receive(pdu);
@@ -152,7 +152,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   public void channelReadComplete(ChannelHandlerContext ctx) {
     isReading = false;
     if (session != null && phase == Phase.FULL_FEATURE) {
-      session.endTurn();
+      session.endBatch();
     }
   }
 
@@ -191,14 +191,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void login(ChannelHandlerContext ctx, LoginRequest request) {
-    place.attend();
+    slot.requestReceived();
     textBytes += request.data().readableBytes();
-    if (textBytes > USUAL_TEXT_BYTES && longPlace == null && ctx.channel().isOpen()) {
-      longPlace = server.longLogins().enter(environment.client(), () -> evictAsLong(ctx));
+    if (textBytes > USUAL_TEXT_BYTES && longLoginSlot == null && ctx.channel().isOpen()) {
+      longLoginSlot = server.longLogins().enter(environment.client(), () -> evictAsLong(ctx));
     }
     InetAddress from = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
     if (!environment.client().equals(from)) {
-      server.carriedBy(from);
+      server.addRelay(from);
     }
     take(ctx, login.receive(request));
   }
@@ -213,7 +213,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   private void take(ChannelHandlerContext ctx, LoginStep step) {
     if (step instanceof LoginStep.Continue more) {
-      place.answered();
+      slot.answered();
       write(ctx, more.response());
     } else if (step instanceof LoginStep.Failed failed) {
       line()
@@ -279,10 +279,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   /** Relays the connection to another server, beginning with this request. */
   private void relay(ChannelHandlerContext ctx, LoginRequest request, TargetAddress address) {
-    ByteBuf said = ctx.alloc().buffer(encoder.sizeOf(request.data().readableBytes()));
-    encoder.encode(said, request);
+    ByteBuf received = ctx.alloc().buffer(encoder.sizeOf(request.data().readableBytes()));
+    encoder.encode(received, request);
     request.release();
-    Relay.begin(server.distribution(), environment.client(), ctx.channel(), address, said)
+    Relay.begin(server.distribution(), environment.client(), ctx.channel(), address, received)
         .whenComplete(
             (nothing, failure) -> {
               if (phase != Phase.DECISION) {
@@ -363,7 +363,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     // Only now: a login that reinstates a session needs no further slot.
-    if (!server.sessions().hasPlace(environment.client())) {
+    if (!server.sessions().hasSlot(environment.client())) {
       refuseAsTooMany(ctx, completed);
       return;
     }
@@ -575,7 +575,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   /** Discovery sessions are short, and have their own slots. */
   private void limitDiscovery(ChannelHandlerContext ctx, Session discovery) {
-    ConnectionSlots.Guest among =
+    ConnectionSlots.Slot among =
         server
             .discoveries()
             .enter(environment.client(), () -> discovery.drop("its slot is needed for a newer discovery session"));
@@ -656,9 +656,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       loginTimer.cancel(false);
       loginTimer = null;
     }
-    place.leave();
-    if (longPlace != null) {
-      longPlace.leave();
+    slot.leave();
+    if (longLoginSlot != null) {
+      longLoginSlot.leave();
     }
   }
 

@@ -21,14 +21,14 @@ final class ConnectionSlots {
 
   private final IntSupplier limit;
   private final Predicate<InetAddress> isShared;
-  private final Map<InetAddress, Party> parties = new HashMap<>();
+  private final Map<InetAddress, AddressGroup> groups = new HashMap<>();
 
   /** The addresses with idle connections, in eviction order. */
-  private final NavigableSet<Party> evictable =
+  private final NavigableSet<AddressGroup> evictable =
       new TreeSet<>(
-          Comparator.comparingInt(Party::weight)
+          Comparator.comparingInt(AddressGroup::weight)
               .reversed()
-              .thenComparingLong(party -> party.silentLongest().silentSince));
+              .thenComparingLong(group -> group.silentLongest().silentSince));
 
   private int size;
   private long sequence;
@@ -55,8 +55,8 @@ final class ConnectionSlots {
   }
 
   /** The connections from one address. */
-  private static final class Party {
-    private final Set<Guest> silent = new LinkedHashSet<>();
+  private static final class AddressGroup {
+    private final Set<Slot> silent = new LinkedHashSet<>();
     private int size;
     private boolean isShared;
 
@@ -64,25 +64,25 @@ final class ConnectionSlots {
       return isShared ? 0 : size;
     }
 
-    Guest silentLongest() {
+    Slot silentLongest() {
       return silent.iterator().next();
     }
   }
 
   /** The slot that one connection holds. */
-  final class Guest {
+  final class Slot {
     private final InetAddress address;
     private final Runnable eviction;
     private State state = State.OUTSIDE;
     private long silentSince;
 
-    private Guest(InetAddress address, Runnable eviction) {
+    private Slot(InetAddress address, Runnable eviction) {
       this.address = address;
       this.eviction = eviction;
     }
 
     /** The connection has sent a request, and waits for the response. */
-    void attend() {
+    void requestReceived() {
       become(State.WAITING);
     }
 
@@ -111,46 +111,46 @@ final class ConnectionSlots {
    * @param eviction called on the thread of the connection that takes the slot over
    * @return null if all slots are taken by connections that wait for this server
    */
-  @Nullable Guest enter(InetAddress address, Runnable eviction) {
-    Guest evicted = null;
-    Guest guest = new Guest(address, eviction);
-    int places = limit.getAsInt();
+  @Nullable Slot enter(InetAddress address, Runnable eviction) {
+    Slot evicted = null;
+    Slot slot = new Slot(address, eviction);
+    int maxSlots = limit.getAsInt();
     synchronized (this) {
-      if (size >= places) {
+      if (size >= maxSlots) {
         if (evictable.isEmpty()) {
           return null;
         }
         evicted = evictable.first().silentLongest();
         evicted.leave();
       }
-      transition(guest, State.SILENT);
+      transition(slot, State.SILENT);
     }
     if (evicted != null) {
       evicted.eviction.run();
     }
-    return guest;
+    return slot;
   }
 
-  private void transition(Guest guest, State next) {
-    Party party = parties.computeIfAbsent(guest.address, address -> new Party());
+  private void transition(Slot slot, State next) {
+    AddressGroup group = groups.computeIfAbsent(slot.address, address -> new AddressGroup());
     // Taken out while its sort key changes.
-    if (!party.silent.isEmpty()) {
-      evictable.remove(party);
+    if (!group.silent.isEmpty()) {
+      evictable.remove(group);
     }
-    int growth = (guest.state == State.OUTSIDE ? 1 : 0) - (next == State.OUTSIDE ? 1 : 0);
+    int growth = (slot.state == State.OUTSIDE ? 1 : 0) - (next == State.OUTSIDE ? 1 : 0);
     size += growth;
-    party.size += growth;
-    party.isShared = isShared.test(guest.address);
-    party.silent.remove(guest);
-    guest.state = next;
+    group.size += growth;
+    group.isShared = isShared.test(slot.address);
+    group.silent.remove(slot);
+    slot.state = next;
     if (next == State.SILENT) {
-      guest.silentSince = ++sequence;
-      party.silent.add(guest);
+      slot.silentSince = ++sequence;
+      group.silent.add(slot);
     }
-    if (party.size == 0) {
-      parties.remove(guest.address);
-    } else if (!party.silent.isEmpty()) {
-      evictable.add(party);
+    if (group.size == 0) {
+      groups.remove(slot.address);
+    } else if (!group.silent.isEmpty()) {
+      evictable.add(group);
     }
   }
 }

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 final class LoginQueue {
 
   /** A slower step continues, but releases its slot: a hung volume must not block all logins. */
-  static final Duration LONGEST_TURN = Duration.ofSeconds(5);
+  static final Duration MAX_SLOT_TIME = Duration.ofSeconds(5);
 
   enum Step {
     /** Choosing the server for the login. */
@@ -72,9 +72,9 @@ final class LoginQueue {
 
   private void holdUntil(CompletableFuture<?> result, Step step, EventLoop loop) {
     long began = System.nanoTime();
-    Runnable end = () -> passOn(step, Duration.ofNanos(System.nanoTime() - began));
+    Runnable end = () -> releaseSlot(step, Duration.ofNanos(System.nanoTime() - began));
     Future<?> timer =
-        loop.schedule(FaultHandler.guarded(end), LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS);
+        loop.schedule(FaultHandler.guarded(end), MAX_SLOT_TIME.toMillis(), TimeUnit.MILLISECONDS);
     result
         .whenComplete(
             (value, failure) -> {
@@ -99,7 +99,7 @@ final class LoginQueue {
     return waiting.remove(rank) != null;
   }
 
-  private synchronized void passOn(Step step, Duration time) {
+  private synchronized void releaseSlot(Step step, Duration time) {
     if (step == Step.OPEN) {
       window.observe(time);
     }

@@ -65,7 +65,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
    * @param from the client's address
    * @param client the initiator's channel; its handlers have been removed, or will be before its
    *     next read
-   * @param said the bytes received so far; ownership passes to the relay
+   * @param received the bytes received so far; ownership passes to the relay
    * @return completes on the channel's event loop when the relay is established; fails if the
    *     connection can't be made, leaving the client's channel unchanged
    */
@@ -74,7 +74,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
       InetAddress from,
       Channel client,
       TargetAddress address,
-      ByteBuf said) {
+      ByteBuf received) {
     CompletableFuture<Void> begun = new CompletableFuture<>();
     Relay fromDestination = new Relay(client);
     new Bootstrap()
@@ -89,7 +89,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
             (ChannelFutureListener)
                 connected -> {
                   if (!connected.isSuccess()) {
-                    said.release();
+                    received.release();
                     begun.completeExceptionally(connected.cause());
                     return;
                   }
@@ -97,7 +97,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
                   distribution
                       .announceRelay(address, (InetSocketAddress) destination.localAddress(), from)
                       .whenCompleteAsync(
-                          (told, failure) -> tie(client, destination, said, begun),
+                          (told, failure) -> tie(client, destination, received, begun),
                           client.eventLoop())
                       .exceptionally(FaultHandler::endOfChain);
                 });
@@ -105,14 +105,14 @@ final class Relay extends ChannelInboundHandlerAdapter {
   }
 
   private static void tie(
-      Channel client, Channel destination, ByteBuf said, CompletableFuture<Void> begun) {
+      Channel client, Channel destination, ByteBuf received, CompletableFuture<Void> begun) {
     if (!client.isActive() || !destination.isActive()) {
-      said.release();
+      received.release();
       destination.close();
       begun.completeExceptionally(new IOException("the client or the other server has closed the connection"));
       return;
     }
-    destination.writeAndFlush(said, destination.voidPromise());
+    destination.writeAndFlush(received, destination.voidPromise());
     begun.complete(null);
     Relay fromClient = new Relay(destination);
     fromClient.prepare(client);

@@ -23,14 +23,14 @@ final class SessionRegistry {
   /** The address of each initiator that holds a session slot. */
   private final Map<Integer, InetAddress> clients = new HashMap<>();
 
-  private final AddressQuota places;
+  private final AddressQuota quota;
   private int lastTsih;
 
   /**
-   * @param places for all but discovery sessions, whose number is limited elsewhere
+   * @param quota for all but discovery sessions, whose number is limited elsewhere
    */
-  SessionRegistry(AddressQuota places) {
-    this.places = places;
+  SessionRegistry(AddressQuota quota) {
+    this.quota = quota;
   }
 
   /** A TSIH that no session has, 1 to 65535; 0 when there is none. */
@@ -45,8 +45,8 @@ final class SessionRegistry {
   }
 
   /** Whether a client of that address may have another session, discovery aside. */
-  boolean hasPlace(InetAddress client) {
-    return places.hasPlace(client);
+  boolean hasSlot(InetAddress client) {
+    return quota.hasSlot(client);
   }
 
   /**
@@ -61,7 +61,7 @@ final class SessionRegistry {
       return false;
     }
     if (!session.identity().isDiscovery()) {
-      if (!places.take(client)) {
+      if (!quota.take(client)) {
         return false;
       }
       clients.put(tsih, client);
@@ -78,7 +78,7 @@ final class SessionRegistry {
     if (sessions.remove(tsih, session)) {
       InetAddress client = clients.remove(tsih);
       if (client != null) {
-        places.leave(client);
+        quota.leave(client);
         byTarget.computeIfPresent(
             session.identity().targetName(),
             (name, ofTarget) -> {

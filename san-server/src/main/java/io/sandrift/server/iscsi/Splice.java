@@ -27,7 +27,7 @@ final class Splice implements AutoCloseable {
   private static final int PIPE_BYTES = 64 * 1024;
 
   /** Bytes moved before yielding to the event loop's other channels. */
-  private static final int TURN_BYTES = 1024 * 1024;
+  private static final int MAX_BYTES_PER_RUN = 1024 * 1024;
 
   private final EpollSocketChannel from;
   private final EpollSocketChannel to;
@@ -68,7 +68,7 @@ final class Splice implements AutoCloseable {
     if (unsent == null || !unsent.isEmpty()) {
       return null;
     }
-    for (int moved = 0; moved < TURN_BYTES; ) {
+    for (int moved = 0; moved < MAX_BYTES_PER_RUN; ) {
       int taken = Native.splice(from.fd().intValue(), -1, in.intValue(), -1, PIPE_BYTES);
       if (taken <= 0) {
         // No more data for now, or end of stream: the channel's own read will tell which.

@@ -151,7 +151,7 @@ public final class TargetServer implements AutoCloseable {
     this.sessionLimits = sessionLimits;
     this.loginSettings = loginSettings;
     this.connections = new AddressQuota(limits.connections(), this::isShared);
-    this.logins = new ConnectionSlots(this::placesForLogins, this::isShared);
+    this.logins = new ConnectionSlots(this::maxUnfinishedLogins, this::isShared);
     this.discoveries = new ConnectionSlots(limits.discoveries(), this::isShared);
     this.sessions = new SessionRegistry(new AddressQuota(limits.sessions(), this::isShared));
     this.dataInFlight = new DataInFlight(limits.bytesInFlight());
@@ -164,32 +164,32 @@ public final class TargetServer implements AutoCloseable {
   /**
    * Begins to listen.
    *
-   * @param told the advertised address, if initiators connect through port forwarding or a load balancer; null if they connect directly
+   * @param advertised the advertised address, if initiators connect through port forwarding or a load balancer; null if they connect directly
    * @return the address that it listens on, with the port that the system chose if {@code address}
    *     has port 0
    * @throws IOException when it can't, with a message that says why and what to do
    */
-  public InetSocketAddress listen(InetSocketAddress address, @Nullable TargetAddress told)
+  public InetSocketAddress listen(InetSocketAddress address, @Nullable TargetAddress advertised)
       throws IOException {
     Channel portal = bind(address, "portal", "portal");
     synchronized (portals) {
       portals.add(portal);
     }
     InetSocketAddress listening = (InetSocketAddress) portal.localAddress();
-    openPortals.opened(listening, address, told);
+    openPortals.opened(listening, address, advertised);
     return listening;
   }
 
   /**
    * Begins to listen at a group portal, where logins are only redirected.
    *
-   * @param told as for {@link #listen(InetSocketAddress, TargetAddress)}
+   * @param advertised as for {@link #listen(InetSocketAddress, TargetAddress)}
    * @return ends the listening
    */
-  public Closeable listenForGroup(InetSocketAddress address, @Nullable TargetAddress told)
+  public Closeable listenForGroup(InetSocketAddress address, @Nullable TargetAddress advertised)
       throws IOException {
-    openPortals.openedForGroup(address, told);
-    if (told == null && openPortals.listensEverywhereAt(address.getPort())) {
+    openPortals.openedForGroup(address, advertised);
+    if (advertised == null && openPortals.listensEverywhereAt(address.getPort())) {
       return () -> {};
     }
     Channel portal = bind(address, "group portal", "address for it");
@@ -220,7 +220,7 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /** Sets the listener for refused logins. */
-  public void tellOfRefusals(RefusalListener listener) {
+  public void setRefusalListener(RefusalListener listener) {
     refusals = listener;
   }
 
@@ -326,11 +326,11 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /** Records the address of a server that relays clients here. */
-  void carriedBy(InetAddress relay) {
+  void addRelay(InetAddress relay) {
     relays.add(relay);
   }
 
-  private int placesForLogins() {
+  private int maxUnfinishedLogins() {
     return limits.unfinishedLoginsBeside(sessions.size());
   }
 
@@ -396,7 +396,7 @@ public final class TargetServer implements AutoCloseable {
             new Session.FirstNumbers(outcome.expCmdSn(), outcome.nextStatSn()),
             owner);
     if (!from.equals(((InetSocketAddress) channel.remoteAddress()).getAddress())) {
-      session.carriedFor(from);
+      session.relayedFor(from);
     }
     return session;
   }
@@ -434,12 +434,12 @@ public final class TargetServer implements AutoCloseable {
       return;
     }
     channel.closeFuture().addListener(closed -> connections.leave(from));
-    ConnectionSlots.Guest place = logins.enter(from, () -> makeWay(channel));
+    ConnectionSlots.Slot place = logins.enter(from, () -> evictIdleLogin(channel));
     if (place == null) {
       LOG.warn(
           "connection from {} is closed: {} unfinished logins are the limit",
           channel.remoteAddress(),
-          placesForLogins());
+          maxUnfinishedLogins());
       channel.close();
       return;
     }
@@ -464,12 +464,12 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /** From any thread. */
-  private void makeWay(SocketChannel channel) {
+  private void evictIdleLogin(SocketChannel channel) {
     LOG.info(
         "connection from {} is closed: it was silent, and others want to log in; {} unfinished"
             + " logins are the limit",
         channel.remoteAddress(),
-        placesForLogins());
+        maxUnfinishedLogins());
     channel.close();
   }
 }

@@ -5,7 +5,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ColdResets;
 import io.sandrift.server.hosting.VolumeTargets;
-import io.sandrift.server.hosting.lun.ClusterUnits;
+import io.sandrift.server.hosting.lun.LogicalUnits;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.net.zone.Zones;
@@ -30,7 +30,7 @@ record ClusterStage(
     Peers peers,
     PathWatch paths,
     Zones zones,
-    ClusterUnits units,
+    LogicalUnits units,
     ColdResets resets,
     ExecutorService longWork) {
 
@@ -49,8 +49,8 @@ record ClusterStage(
         parts.add(
             Peers.open(
                 settings, storage.self(), storage.zookeeper(), membership, portals.server()));
-    ClusterUnits units =
-        new ClusterUnits(
+    LogicalUnits units =
+        new LogicalUnits(
             storage.self(),
             peers.calls(),
             storage.zookeeper(),
@@ -63,7 +63,7 @@ record ClusterStage(
             storage.self(),
             () -> membership.members().stream().map(Member::id).toList(),
             peers.calls());
-    resets.hear(target -> portals.server().dropSessions(target, "the target was reset"));
+    resets.listen(target -> portals.server().dropSessions(target, "the target was reset"));
     PathWatch paths =
         parts.add(
             new PathWatch(
@@ -122,7 +122,7 @@ record ClusterStage(
     onMembersChanged(units::membersChanged);
     parts
         .add(units)
-        .start(volume -> volumes.hosting().shutOutRevoked(volume, volumes.access().lost()));
+        .start(volume -> volumes.hosting().fenceRevoked(volume, volumes.access().lost()));
     units.awaitKnown(UNITS_LIMIT);
   }
 }

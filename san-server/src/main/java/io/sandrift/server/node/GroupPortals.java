@@ -244,7 +244,7 @@ final class GroupPortals {
       throw new IOException(
           "portals.group-hook is '" + hook + "', expected a file that this user may execute");
     }
-    return new HookedAddress(hook.toAbsolutePath(), address, HookedAddress.TIME_LIMIT);
+    return new HookedAddress(hook.toAbsolutePath(), address, HookedAddress.TIMEOUT);
   }
 
   private static String mode(NodeSettings settings, HostPort portal, boolean isForwarded)

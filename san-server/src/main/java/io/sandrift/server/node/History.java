@@ -93,7 +93,7 @@ record History(
     cluster
         .portals()
         .server()
-        .tellOfRefusals(
+        .setRefusalListener(
             (client, initiator, target, reason) -> {
               refusals.inc();
               trail.refused(

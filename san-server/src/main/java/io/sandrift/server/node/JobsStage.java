@@ -5,7 +5,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.distribution.Distribution;
-import io.sandrift.server.hosting.VolumeCopies;
+import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.SnapshotSweeper;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
@@ -89,7 +89,7 @@ record JobsStage(
             new HistoryRounds(history, audit.trail(), storage, volumes, queries, findings, clock));
     parts
         .add(
-            new VolumeCopies(
+            new CloneCopier(
                 volumes.hosting(),
                 volumes.mirror(),
                 volumes.upkeep().snapshots(),

@@ -165,7 +165,7 @@ final class MeasuredNode implements MeasuredServer {
         counters.ended(),
         counters.bytesRead() + counters.bytesWritten(),
         counters.busyNanos(),
-        counters.underWay(),
+        counters.inFlight(),
         target == null
             ? Map.of()
             : targets.operations(target, session.identity().nexusId().name(), self),

@@ -152,7 +152,7 @@ public final class Node implements AutoCloseable {
     cluster
         .portals()
         .group()
-        .start(storage, cluster, admin, balancing.isolation()::standsAside, parts);
+        .start(storage, cluster, admin, balancing.isolation()::isIsolated, parts);
     jobs.queries().status().registered(self, cluster.membership());
     jobs.rounds().start();
     return new Running(

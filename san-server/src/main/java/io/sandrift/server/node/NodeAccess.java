@@ -8,7 +8,7 @@ import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.CacheMarkZnodes;
-import io.sandrift.server.hosting.fencing.CopyLogins;
+import io.sandrift.server.hosting.fencing.ExtendedCopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.iscsi.TargetGuard;
 import io.sandrift.server.iscsi.access.AccessLists;
@@ -57,7 +57,7 @@ record NodeAccess(
                 storage.zookeeper(),
                 ClusterSecret.find(settings, storage.zookeeper()),
                 settings.get(ServerSettings.ACCESS_OPEN)));
-    CopyLogins copies = new CopyLogins(storage.zookeeper(), cluster.peers().calls());
+    ExtendedCopyLogins copies = new ExtendedCopyLogins(storage.zookeeper(), cluster.peers().calls());
     VolumeTargets targets =
         new VolumeTargets(
             portals.server(),

@@ -65,7 +65,7 @@ record NodeData(
                 storage.self(),
                 cluster.peers().calls(),
                 storage.zookeeper(),
-                new SplitWatch.Surroundings(
+                new SplitWatch.Inputs(
                     cluster::servers,
                     online,
                     cluster.zones(),

@@ -50,6 +50,6 @@ record NodePaths(ServerId self, ClusterStage cluster, NodeData data, IsolationWa
 
   @Override
   public boolean standsAside() {
-    return isolation.standsAside();
+    return isolation.isIsolated();
   }
 }

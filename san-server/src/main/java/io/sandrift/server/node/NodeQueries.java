@@ -46,7 +46,7 @@ record NodeQueries(
             volumes.data().disks().open(),
             volumes.data().online()::trashBytes,
             cluster.portals()::sessions,
-            balancing.isolation()::obstacle,
+            balancing.isolation()::isolationReason,
             scrub::problem,
             volumes.data().disks().service()::deadDisks);
     ZooKeeperLink link =

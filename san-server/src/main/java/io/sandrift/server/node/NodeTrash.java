@@ -54,7 +54,7 @@ final class NodeTrash {
     purger.start();
     SpaceRequests.serve(
         new PeerRpc(cluster.peers().calls()),
-        List.of(purger::mayMakeRoom, data.disks().service()::freeUpSpace));
+        List.of(purger::mayFreeSpace, data.disks().service()::freeUpSpace));
     return trash;
   }
 

@@ -2,7 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.hosting.snapshot.CutLineages;
+import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.hosting.trash.Trash;
@@ -71,12 +71,12 @@ record NodeUpkeep(
                 storage.zookeeper(),
                 catalog,
                 new Holds(storage.mirror(), lineages),
-                new CutLineages(
+                new LocalLineageAccess(
                     online,
                     disks.open(),
                     lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage))),
                 cluster.peers().calls(),
-                trash::giveWayIn,
+                trash::purgeOldestIn,
                 storage.runtime()));
     snapshots.start(guard::beforeCollecting);
     DiskScrubs scrubs =

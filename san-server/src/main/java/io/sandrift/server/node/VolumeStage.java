@@ -102,7 +102,7 @@ record VolumeStage(
             PortalGroup.of(storage.self()),
             access.qos(),
             data.load().commands(),
-            cluster.resets()::tell);
+            cluster.resets()::broadcast);
     portals.listen();
     Disconnects disconnects =
         new Disconnects(

@@ -27,13 +27,13 @@ class ColdResetsTest {
   void aTargetIsResetAtEveryOtherServerThatIsReached() {
     ColdResets atA = resets(A);
     resets(C);
-    atA.tell("iqn.2026-11.io.sandrift:v");
+    atA.broadcast("iqn.2026-11.io.sandrift:v");
     assertThat(dropped).containsExactly("iqn.2026-11.io.sandrift:v at c");
   }
 
   private ColdResets resets(ServerId self) {
     ColdResets resets = new ColdResets(self, () -> List.of(A, B, C), new Calls(self));
-    resets.hear(
+    resets.listen(
         target -> {
           dropped.add(target + " at " + self);
           return CompletableFuture.completedFuture(null);

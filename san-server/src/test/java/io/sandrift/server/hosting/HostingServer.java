@@ -9,7 +9,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.WriteLease;
-import io.sandrift.server.hosting.snapshot.CutLineages;
+import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.net.DiskLoop;
@@ -52,7 +52,7 @@ import org.apache.curator.framework.CuratorFramework;
  * An in-process test server with all layers from the disks up to the volumes, including snapshots and repairs. It can stop abruptly, like a process that is killed.
  */
 public final class HostingServer implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration UNSURE_WAIT = Duration.ofSeconds(3);
 
   /**
@@ -125,7 +125,7 @@ public final class HostingServer implements AutoCloseable {
             id,
             disks,
             zookeeper,
-            new VolumeOpener.Network(peers, links, io.next(), PATIENCE),
+            new VolumeOpener.Network(peers, links, io.next(), TIMEOUT),
             replication,
             new VolumePlacer(zookeeper, List::of, cluster::places, new TrustedCatalog()),
             lineage -> {},
@@ -149,7 +149,7 @@ public final class HostingServer implements AutoCloseable {
             zookeeper,
             catalog,
             new Holds(mirror, new Lineages(zookeeper, Clock.systemUTC())),
-            new CutLineages(online, disks, hosting::flush),
+            new LocalLineageAccess(online, disks, hosting::flush),
             calls,
             lineage -> false,
             new ServerRuntime());

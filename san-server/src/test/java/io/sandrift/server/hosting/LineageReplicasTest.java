@@ -265,7 +265,7 @@ class LineageReplicasTest {
   }
 
   @Test
-  void aJoinGoesOnAfterAWriteForWhichItsSourceHasNoSpace() throws Exception {
+  void aJoinContinuesAfterAWriteForWhichItsSourceHasNoSpace() throws Exception {
     restart(A, 2 * UNIT);
     write(0, 2 * UNIT);
     Replication source = servers.get(A).replication;

@@ -41,21 +41,21 @@ class TargetSearchTest {
 
   @Test
   void aSearchOutlastsAPresentationButNotALogin() {
-    assertThat(LoginZnodes.PATIENCE)
-        .isGreaterThan(VolumeTargets.UNIT_LIMIT)
+    assertThat(LoginZnodes.TIMEOUT)
+        .isGreaterThan(VolumeTargets.LUN_STATE_TIMEOUT)
         .isLessThan(TargetLimits.DEFAULT.loginTimeout());
   }
 
   @Test
-  void onlySoManySearchesAreUnderWay() {
-    for (int i = 0; i <= TargetSearch.MAX_UNDER_WAY; i++) {
+  void onlySoManySearchesAreInFlight() {
+    for (int i = 0; i <= TargetSearch.MAX_IN_FLIGHT; i++) {
       search.search(DB.targetName());
     }
-    assertThat(asked).hasSize(TargetSearch.MAX_UNDER_WAY);
+    assertThat(asked).hasSize(TargetSearch.MAX_IN_FLIGHT);
 
     answer.completeExceptionally(new UnavailableException("ZooKeeper is away"));
 
     assertThat(search.search(DB.targetName())).isCompletedWithValue(false);
-    assertThat(asked).hasSize(TargetSearch.MAX_UNDER_WAY + 1);
+    assertThat(asked).hasSize(TargetSearch.MAX_IN_FLIGHT + 1);
   }
 }

@@ -29,11 +29,11 @@ class ConnectionSlotsTest {
 
   @Test
   void recentlyActiveConnectionIsEvictedLater() {
-    ConnectionSlots.Guest first = enter(1, "first");
+    ConnectionSlots.Slot first = enter(1, "first");
     enter(1, "second");
     enter(1, "third");
     enter(1, "fourth");
-    first.attend();
+    first.requestReceived();
     first.answered();
     enter(1, "fifth");
     assertThat(dismissed).containsExactly("second");
@@ -42,7 +42,7 @@ class ConnectionSlotsTest {
   @Test
   void connectionWaitingForTheServerIsNotEvicted() {
     for (int i = 0; i < 4; i++) {
-      enter(1, "waits").attend();
+      enter(1, "waits").requestReceived();
     }
     assertThat(slots.enter(address(2), () -> dismissed.add("nobody"))).isNull();
     assertThat(dismissed).isEmpty();
@@ -60,7 +60,7 @@ class ConnectionSlotsTest {
 
   @Test
   void aPlaceThatWasGivenBackIsFree() {
-    List<ConnectionSlots.Guest> guests = new ArrayList<>();
+    List<ConnectionSlots.Slot> guests = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       guests.add(enter(1, "guest"));
     }
@@ -69,8 +69,8 @@ class ConnectionSlotsTest {
     assertThat(dismissed).isEmpty();
   }
 
-  private ConnectionSlots.Guest enter(int address, String name) {
-    ConnectionSlots.Guest guest = slots.enter(address(address), () -> dismissed.add(name));
+  private ConnectionSlots.Slot enter(int address, String name) {
+    ConnectionSlots.Slot guest = slots.enter(address(address), () -> dismissed.add(name));
     assertThat(guest).as(name).isNotNull();
     return guest;
   }

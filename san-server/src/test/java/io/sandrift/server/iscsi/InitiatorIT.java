@@ -210,7 +210,7 @@ class InitiatorIT {
   }
 
   @Test
-  void closingADeviceFailsWhatIsUnderWayAndLeavesNoSession() throws Exception {
+  void closingADeviceFailsWhatIsInFlightAndLeavesNoSession() throws Exception {
     BlockDevice device = initiator.open(target.url());
     device.close();
     assertThatThrownBy(() -> device.write(0, stamped(1))).isInstanceOf(IOException.class);

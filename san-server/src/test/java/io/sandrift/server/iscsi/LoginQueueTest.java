@@ -23,7 +23,7 @@ class LoginQueueTest {
   @BeforeEach
   void takeAllTurns() {
     EmbeddedChannel others = new EmbeddedChannel();
-    for (int i = 1; i < LoginWindow.LEAST; i++) {
+    for (int i = 1; i < LoginWindow.MIN_SIZE; i++) {
       queue.submit(others, Step.ROUTE, CompletableFuture::new);
     }
     channel.freezeTime();
@@ -72,7 +72,7 @@ class LoginQueueTest {
           return new CompletableFuture<>();
         });
     submit(Step.OPEN, "third");
-    channel.advanceTimeBy(LoginQueue.LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS);
+    channel.advanceTimeBy(LoginQueue.MAX_SLOT_TIME.toMillis(), TimeUnit.MILLISECONDS);
     channel.runScheduledPendingTasks();
     channel.runPendingTasks();
     assertThat(begun).containsExactly("second");

@@ -9,25 +9,25 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class LoginWindowTest {
   private final LoginWindow window = new LoginWindow();
-  private int underWay;
+  private int inFlight;
 
   @Test
   void windowGrowsThoughLoginsWaitForASilentServer() {
-    assertThat(stormOf(Duration.ofMillis(1050))).isEqualTo(LoginWindow.MOST);
+    assertThat(stormOf(Duration.ofMillis(1050))).isEqualTo(LoginWindow.MAX_SIZE);
   }
 
   @Test
   void windowShrinksWhenLoginsBecomeSlow() {
     stormOf(Duration.ZERO);
-    assertThat(stormOf(Duration.ofSeconds(3))).isEqualTo(LoginWindow.LEAST);
+    assertThat(stormOf(Duration.ofSeconds(3))).isEqualTo(LoginWindow.MIN_SIZE);
   }
 
   @Test
   void theNextStormBeginsSmall() {
-    for (stormOf(Duration.ZERO); underWay > 0; underWay--) {
+    for (stormOf(Duration.ZERO); inFlight > 0; inFlight--) {
       window.giveBack();
     }
-    assertThat(fill()).isEqualTo(LoginWindow.LEAST);
+    assertThat(fill()).isEqualTo(LoginWindow.MIN_SIZE);
   }
 
   private int stormOf(Duration each) {
@@ -35,15 +35,15 @@ class LoginWindowTest {
       fill();
       window.observe(each);
       window.giveBack();
-      underWay--;
+      inFlight--;
     }
     return fill();
   }
 
   private int fill() {
     while (window.take()) {
-      underWay++;
+      inFlight++;
     }
-    return underWay;
+    return inFlight;
   }
 }

@@ -29,9 +29,9 @@ public final class SessionEnding {
     this.disconnects = disconnects;
   }
 
-  /** See {@link Disconnects#spreadAccessLists}. */
+  /** See {@link Disconnects#syncAccessLists}. */
   public void spreadAccessLists() {
-    disconnects.spreadAccessLists();
+    disconnects.syncAccessLists();
   }
 
   /**

@@ -103,7 +103,7 @@ public final class AttachmentsResource implements AdminResource {
     ObjectNode answer = Json.MAPPER.createObjectNode().put("volume", volume.name().value());
     ArrayNode views = answer.putArray("attachments");
     if (!all.isEmpty()) {
-      AttachedHosts.Survey survey = hosts.survey(volume.id());
+      AttachedHosts.Survey survey = hosts.poll(volume.id());
       all.forEach(each -> views.add(withContacts(view(volume, each), each, survey)));
       SessionsResource.tellSilent(answer, survey.silent());
     }
@@ -188,7 +188,7 @@ public final class AttachmentsResource implements AdminResource {
    * beside an exclusive one, those of exports and imports. These return read-only.
    */
   private AttachedHosts.Survey unattached(Volume volume, Attachment attached) {
-    AttachedHosts.Survey all = hosts.survey(volume.id());
+    AttachedHosts.Survey all = hosts.poll(volume.id());
     return new AttachedHosts.Survey(
         all.contacts().stream()
             .filter(each -> AttachmentName.idOf(each.initiator()).isEmpty())
@@ -200,7 +200,7 @@ public final class AttachmentsResource implements AdminResource {
   /** A host stays logged in when the rule that let it in is removed, so all servers are asked. */
   private void requireNoOtherHosts(Volume volume) {
     AccessList list = lists.of(volume.id());
-    AttachedHosts.Survey survey = hosts.survey(volume.id());
+    AttachedHosts.Survey survey = hosts.poll(volume.id());
     boolean admitsOthers =
         list.attachments().isEmpty() && (list.isOpen() || !list.rules().isEmpty());
     if (admitsOthers && !survey.silent().isEmpty()) {

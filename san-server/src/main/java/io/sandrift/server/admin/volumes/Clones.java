@@ -5,7 +5,7 @@ import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.backup.CutGuards;
-import io.sandrift.server.hosting.VolumeCopies;
+import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.volume.catalog.CatalogException;
@@ -120,7 +120,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
 
   private boolean lacksSource(Volume clone) {
     PendingCopy copy = clone.status().copy();
-    return copy != null && !copy.hasCopiedAll() && VolumeCopies.sourceOf(copy, mirror).isEmpty();
+    return copy != null && !copy.hasCopiedAll() && CloneCopier.sourceOf(copy, mirror).isEmpty();
   }
 
   /**

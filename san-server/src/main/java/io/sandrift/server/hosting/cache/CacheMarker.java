@@ -167,7 +167,7 @@ public final class CacheMarker {
     CompletableFuture<Void> settled =
         now == CacheMode.WRITE_THROUGH
             ? settleWithoutCache()
-            : marks.era().thenCompose(era -> settleWithCache(era, now));
+            : marks.generation().thenCompose(generation -> settleWithCache(generation, now));
     return settled.exceptionallyCompose(
         failure -> timer.after(PAUSE).thenCompose(paused -> settle(attempts - 1)));
   }
@@ -195,8 +195,8 @@ public final class CacheMarker {
 
   /** Leaves the marks of other servers, which may cache even while they seem dead. */
   private synchronized CompletableFuture<Void> settleWithCache(
-      Optional<String> era, CacheMode now) {
-    if (era.isEmpty()) {
+      Optional<String> generation, CacheMode now) {
+    if (generation.isEmpty()) {
       // This mark covers older servers that don't set marks, in case the cache mode changes after a power cut.
       if (status.state() == State.UNMARKED) {
         beginUse();
@@ -207,20 +207,20 @@ public final class CacheMarker {
       transition(State.UNMARKED);
     }
     return marks
-        .wasFlushedIn(era.get(), volume.lineage())
-        .thenCompose(was -> was ? completedFuture(null) : flushIn(era.get(), now))
+        .wasFlushedIn(generation.get(), volume.lineage())
+        .thenCompose(was -> was ? completedFuture(null) : flushIn(generation.get(), now))
         .thenCompose(known -> formerMarks())
         .thenCompose(former -> flushAndRemove(former.stream().filter(this::isOwn).toList(), now));
   }
 
   /** Until the flush has succeeded, a placeholder mark covers the writes that were cached before this generation. */
-  private CompletableFuture<Void> flushIn(String era, CacheMode now) {
+  private CompletableFuture<Void> flushIn(String generation, CacheMode now) {
     Mark standIn = new Mark(self, UUID.randomUUID().toString());
     return formerMarks()
         .thenCompose(
             former -> former.isEmpty() ? marks.add(volume, standIn) : completedFuture(null))
         .thenCompose(marked -> flushed(now))
-        .thenCompose(done -> marks.noteFlushIn(era, volume.lineage()));
+        .thenCompose(done -> marks.noteFlushIn(generation, volume.lineage()));
   }
 
   private CompletableFuture<Void> flushAndRemove(List<Mark> former, CacheMode now) {
@@ -259,10 +259,10 @@ public final class CacheMarker {
     Mark last = mark(status.number());
     transition(State.UNMARKED);
     return CompletableFuture.anyOf(
-        timer.after(CachedWrites.ANSWER_LIMIT),
+        timer.after(CachedWrites.ANSWER_TIMEOUT),
         marks
-            .era()
-            .thenCompose(era -> era.isEmpty() ? completedFuture(IoStatus.UNAVAILABLE) : flush.get())
+            .generation()
+            .thenCompose(generation -> generation.isEmpty() ? completedFuture(IoStatus.UNAVAILABLE) : flush.get())
             .thenCompose(result -> remove(result == IoStatus.OK ? List.of(last) : List.of()))
             .exceptionally(failure -> null));
   }

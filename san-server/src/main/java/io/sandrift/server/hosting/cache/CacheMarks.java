@@ -30,11 +30,11 @@ public interface CacheMarks {
   CompletableFuture<?> remove(Volume volume, Mark mark);
 
   /** Returns the current generation: the id of a period in which all servers set cache marks. Empty while a server runs a release that doesn't. */
-  CompletableFuture<Optional<String>> era();
+  CompletableFuture<Optional<String>> generation();
 
-  CompletableFuture<Boolean> wasFlushedIn(String era, VolumeId lineage);
+  CompletableFuture<Boolean> wasFlushedIn(String generation, VolumeId lineage);
 
-  CompletableFuture<Void> noteFlushIn(String era, VolumeId lineage);
+  CompletableFuture<Void> noteFlushIn(String generation, VolumeId lineage);
 
   CompletableFuture<Boolean> isBeingRestored(Volume volume);
 

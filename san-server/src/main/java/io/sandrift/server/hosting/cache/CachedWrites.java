@@ -19,11 +19,11 @@ import java.util.function.Supplier;
  *
  * <p>A server's {@link CacheMarker} marks a volume before a write is acknowledged from the cache, and removes the mark after a flush. No flush succeeds before a loss has been recorded.
  *
- * <p>Earlier releases cache writes without a mark. So if a volume's mode allows caching, the absence of marks counts only if the lineage was flushed in the current {@linkplain CacheMarks#era generation}.
+ * <p>Earlier releases cache writes without a mark. So if a volume's mode allows caching, the absence of marks counts only if the lineage was flushed in the current {@linkplain CacheMarks#generation generation}.
  */
 public final class CachedWrites {
 
-  static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
   private final CacheMarks marks;
   private final Timer timer;
@@ -56,7 +56,7 @@ public final class CachedWrites {
                             mayBeUnmarked(volumes), (a, b) -> a.thenCombine(b, Boolean::logicalOr)))
             .exceptionally(unknown -> true);
     timer
-        .after(ANSWER_LIMIT)
+        .after(ANSWER_TIMEOUT)
         .thenRun(() -> answer.complete(true))
         .exceptionally(FaultHandler::endOfChain);
     return answer;
@@ -75,9 +75,9 @@ public final class CachedWrites {
     }
     VolumeId lineage = volumes.get(0).lineage();
     return marks
-        .era()
+        .generation()
         .thenCompose(
-            era -> era.isEmpty() ? completedFuture(false) : marks.wasFlushedIn(era.get(), lineage))
+            generation -> generation.isEmpty() ? completedFuture(false) : marks.wasFlushedIn(generation.get(), lineage))
         .thenApply(was -> !was);
   }
 

@@ -44,12 +44,12 @@ public final class AbandonedLogins {
 
   private static final Topic<byte[], byte[]> TOPIC = Topic.binary("logins.shut-out");
   private static final Topic<byte[], byte[]> REVOKE_CLOSED = Topic.binary("logins.revoke-closed");
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
   /** Up to this number of logins, all are read for each new login. */
-  static final int FEW = 16;
+  static final int FULL_SCAN_THRESHOLD = 16;
 
-  private static final Duration READING_VALID = Duration.ofMinutes(1);
+  private static final Duration SCAN_VALIDITY = Duration.ofMinutes(1);
 
   private record TargetId(VolumeId lineage, NexusScope scope) {}
 
@@ -59,15 +59,15 @@ public final class AbandonedLogins {
    * @param membersChange ZooKeeper's number of the last change of members before the read
    * @param places the servers where the target can have logins as long as the members stay the same
    */
-  private record Reading(long membersChange, Set<LoginRecord> places) {}
+  private record LoginScan(long membersChange, Set<LoginRecord> places) {}
 
   /** A target with many logins. */
-  private static final class Crowd {
+  private static final class BusyTarget {
     private final SharedLoginCheck check = new SharedLoginCheck();
-    private volatile @Nullable Reading reading;
+    private volatile @Nullable LoginScan reading;
   }
 
-  private final Map<TargetId, Crowd> crowds = new ConcurrentHashMap<>();
+  private final Map<TargetId, BusyTarget> busyTargets = new ConcurrentHashMap<>();
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
   private final LostLogins lost;
@@ -91,7 +91,7 @@ public final class AbandonedLogins {
         (from, lineage) ->
             volumes
                 .apply(VolumeId.parse(new String(lineage, StandardCharsets.UTF_8)))
-                .map(lost::shutOutRevoked)
+                .map(lost::fenceRevoked)
                 .orElse(completedFuture(null))
                 .thenApply(shut -> new byte[0]));
     peers.serve(
@@ -105,8 +105,8 @@ public final class AbandonedLogins {
   }
 
   /** Makes a server fence a lineage's revoked logins, and wait for their requests in flight. */
-  static CompletableFuture<byte[]> shutOutAt(PeerRpc peers, ServerId server, VolumeId lineage) {
-    return peers.ask(server, TOPIC, bytes(lineage), ANSWER_LIMIT);
+  static CompletableFuture<byte[]> fenceAt(PeerRpc peers, ServerId server, VolumeId lineage) {
+    return peers.ask(server, TOPIC, bytes(lineage), ANSWER_TIMEOUT);
   }
 
   /** Makes servers revoke their logins whose connections are closed; completes with whether there were any. Never fails. */
@@ -116,7 +116,7 @@ public final class AbandonedLogins {
         .map(
             server ->
                 peers
-                    .ask(server, REVOKE_CLOSED, bytes(lineage), ANSWER_LIMIT)
+                    .ask(server, REVOKE_CLOSED, bytes(lineage), ANSWER_TIMEOUT)
                     .handle((answer, failure) -> failure == null && answer.length > 0))
         .reduce(completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr));
   }
@@ -141,7 +141,7 @@ public final class AbandonedLogins {
   }
 
   /** If the nexus is new, fences the abandoned logins. Call this just before the nexus's epoch is taken; it fails without ZooKeeper. */
-  public CompletableFuture<Void> endBefore(HostedLineage volume, String nexus) {
+  public CompletableFuture<Void> fenceBeforeLogin(HostedLineage volume, String nexus) {
     VolumeId lineage = volume.spec().id();
     CompletableFuture<CuratorEvent> own =
         LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage, nexus));
@@ -156,42 +156,42 @@ public final class AbandonedLogins {
                                 volume,
                                 NexusScope.ofName(nexus),
                                 parent.getStat().getNumChildren())))
-        .orTimeout(LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(LoginZnodes.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private CompletableFuture<Void> end(HostedLineage volume, NexusScope scope, int logins) {
-    if (logins <= FEW) {
+    if (logins <= FULL_SCAN_THRESHOLD) {
       return readAndEnd(volume, scope, new ConcurrentHashMap<>());
     }
-    Crowd crowd = crowds.computeIfAbsent(new TargetId(volume.spec().id(), scope), this::newCrowd);
-    return crowd.check.join(
+    BusyTarget busyTarget = busyTargets.computeIfAbsent(new TargetId(volume.spec().id(), scope), this::newBusyTarget);
+    return busyTarget.check.join(
         () ->
             LoginZnodes.ask(zookeeper.getChildren(), Membership.SERVERS)
-                .thenCompose(members -> endInCrowd(volume, scope, crowd, members))
-                .orTimeout(LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+                .thenCompose(members -> endAtBusyTarget(volume, scope, busyTarget, members))
+                .orTimeout(LoginZnodes.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  private Crowd newCrowd(TargetId target) {
+  private BusyTarget newBusyTarget(TargetId target) {
     CompletableFuture.delayedExecutor(
-            READING_VALID.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(() -> crowds.remove(target));
-    return new Crowd();
+            SCAN_VALIDITY.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> busyTargets.remove(target));
+    return new BusyTarget();
   }
 
-  private CompletableFuture<Void> endInCrowd(
-      HostedLineage volume, NexusScope scope, Crowd crowd, CuratorEvent members) {
+  private CompletableFuture<Void> endAtBusyTarget(
+      HostedLineage volume, NexusScope scope, BusyTarget busyTarget, CuratorEvent members) {
     Map<LoginRecord, CompletableFuture<Boolean>> areLost = new ConcurrentHashMap<>();
     if (members.getStat() == null) {
       return readAndEnd(volume, scope, areLost);
     }
     long membersChange = members.getStat().getPzxid();
-    return holds(crowd.reading, membersChange, areLost)
+    return holds(busyTarget.reading, membersChange, areLost)
         .thenCompose(
             holds -> {
               if (holds) {
-                return shutOut(volume, areLost);
+                return fenceRevoked(volume, areLost);
               }
-              crowd.reading = null;
+              busyTarget.reading = null;
               return readAndEnd(volume, scope, areLost)
                   .thenRun(
                       () -> {
@@ -199,14 +199,14 @@ public final class AbandonedLogins {
                         members
                             .getChildren()
                             .forEach(id -> places.add(new LoginRecord(new ServerId(id), false)));
-                        crowd.reading = new Reading(membersChange, places);
+                        busyTarget.reading = new LoginScan(membersChange, places);
                       });
             });
   }
 
   /** Whether no login can be at a silent server. */
   private CompletableFuture<Boolean> holds(
-      @Nullable Reading reading,
+      @Nullable LoginScan reading,
       long membersChange,
       Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
     if (reading == null || reading.membersChange() != membersChange) {
@@ -233,7 +233,7 @@ public final class AbandonedLogins {
                     logins.stream()
                         .map(login -> revokeIfSilent(login, areLost))
                         .toArray(CompletableFuture<?>[]::new)))
-        .thenCompose(revoked -> shutOut(volume, areLost));
+        .thenCompose(revoked -> fenceRevoked(volume, areLost));
   }
 
   private CompletableFuture<Boolean> isLost(
@@ -255,7 +255,7 @@ public final class AbandonedLogins {
       ChildData login, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
 
     LoginRecord place = LoginRecord.decode(login.getData());
-    if (NexusEpochZnodes.isOwnWay(login.getPath(), place.server())) {
+    if (NexusEpochZnodes.isOwnNexus(login.getPath(), place.server())) {
       return completedFuture(null);
     }
     if (place.isLost() && NexusEpochZnodes.isOverdue(login, earliest.instant())) {
@@ -271,7 +271,7 @@ public final class AbandonedLogins {
   }
 
   /** Makes the live servers revoke their closed logins, and then fences all revoked logins. */
-  private CompletableFuture<Void> shutOut(
+  private CompletableFuture<Void> fenceRevoked(
       HostedLineage volume, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
     List<ServerId> living = places(areLost, false).stream().map(LoginRecord::server).toList();
     List<LoginRecord> ended = places(areLost, true);
@@ -279,7 +279,7 @@ public final class AbandonedLogins {
         .thenCompose(
             wasAny ->
                 wasAny || !ended.isEmpty()
-                    ? shutOutEverywhere(volume, ended)
+                    ? fenceEverywhere(volume, ended)
                     : completedFuture(null));
   }
 
@@ -287,10 +287,10 @@ public final class AbandonedLogins {
    * Fences the revoked logins at all of the lineage's servers. One that doesn't answer loses its
    * primary roles, and its successor reads the logins.
    */
-  private CompletableFuture<Void> shutOutEverywhere(HostedLineage volume, List<LoginRecord> ended) {
+  private CompletableFuture<Void> fenceEverywhere(HostedLineage volume, List<LoginRecord> ended) {
     List<CompletableFuture<byte[]>> awaited = new ArrayList<>();
     for (ServerId server : volume.map().servers()) {
-      CompletableFuture<byte[]> answer = shutOutAt(peers, server, volume.spec().id());
+      CompletableFuture<byte[]> answer = fenceAt(peers, server, volume.spec().id());
       boolean wasSilentJustNow = ended.contains(new LoginRecord(server, false));
       if (!wasSilentJustNow) {
         awaited.add(answer);

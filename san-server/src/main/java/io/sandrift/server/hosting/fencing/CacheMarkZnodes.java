@@ -67,19 +67,19 @@ public final class CacheMarkZnodes implements CacheMarks {
   }
 
   @Override
-  public CompletableFuture<Optional<String>> era() {
-    return MarkingEra.read(zookeeper);
+  public CompletableFuture<Optional<String>> generation() {
+    return CacheMarkGeneration.read(zookeeper);
   }
 
   @Override
-  public CompletableFuture<Boolean> wasFlushedIn(String era, VolumeId lineage) {
+  public CompletableFuture<Boolean> wasFlushedIn(String generation, VolumeId lineage) {
     return ask(zookeeper.getData(), path(lineage))
-        .thenApply(read -> Arrays.equals(era.getBytes(UTF_8), read.getData()));
+        .thenApply(read -> Arrays.equals(generation.getBytes(UTF_8), read.getData()));
   }
 
   @Override
-  public CompletableFuture<Void> noteFlushIn(String era, VolumeId lineage) {
-    return write(path(lineage), era);
+  public CompletableFuture<Void> noteFlushIn(String generation, VolumeId lineage) {
+    return write(path(lineage), generation);
   }
 
   @Override
@@ -90,8 +90,8 @@ public final class CacheMarkZnodes implements CacheMarks {
 
   @Override
   public CompletableFuture<Boolean> isOpenAt(ServerId server, Volume volume) {
-    String ownWay = NexusScope.of(volume.lineage(), volume.id()).ownWay(server);
-    return ask(zookeeper.getData(), NexusEpochZnodes.path(volume.lineage(), ownWay))
+    String ownNexus = NexusScope.of(volume.lineage(), volume.id()).ownNexus(server);
+    return ask(zookeeper.getData(), NexusEpochZnodes.path(volume.lineage(), ownNexus))
         .thenApply(
             login -> login.getStat() != null && !LoginRecord.decode(login.getData()).isLost());
   }

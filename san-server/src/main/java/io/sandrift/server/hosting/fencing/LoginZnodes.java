@@ -35,7 +35,7 @@ import org.apache.zookeeper.OpResult;
 public record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements ValidLogins {
 
   /** How long a login waits for ZooKeeper: through an election, and less than initiators wait. */
-  public static final Duration PATIENCE = Duration.ofSeconds(10);
+  public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final int READS_IN_ONE = 1000;
   private static final int READ_ATTEMPTS = 3;

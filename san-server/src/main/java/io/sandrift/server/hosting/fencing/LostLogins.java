@@ -33,9 +33,9 @@ public final class LostLogins {
   private static final byte[] NOTHING = {};
 
   /** Maximum wait for a login: a spurious unit attention costs only one retried command. */
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration ZOOKEEPER_TIMEOUT = Duration.ofSeconds(5);
 
   private final ServerId self;
   private final CuratorFramework zookeeper;
@@ -80,7 +80,7 @@ public final class LostLogins {
                 found.getStat() == null
                     ? completedFuture(false)
                     : isLost(LoginRecord.decode(found.getData())))
-        .orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(ZOOKEEPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(unknown -> true);
   }
 
@@ -101,9 +101,9 @@ public final class LostLogins {
       return completedFuture(last.isLost());
     }
     return peers
-        .ask(last.server(), TOPIC, NOTHING, ANSWER_LIMIT)
+        .ask(last.server(), TOPIC, NOTHING, ANSWER_TIMEOUT)
         .thenApply(alive -> false)
-        .completeOnTimeout(true, ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(true, ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The fence of one target's logical unit. */
@@ -125,19 +125,19 @@ public final class LostLogins {
       }
 
       @Override
-      public CompletableFuture<Void> shutOutRevoked() {
-        return LostLogins.this.shutOutRevoked(volume);
+      public CompletableFuture<Void> fenceRevoked() {
+        return LostLogins.this.fenceRevoked(volume);
       }
     };
   }
 
-  /** See {@link LoginFence#shutOutRevoked}. */
-  public CompletableFuture<Void> shutOutRevoked(HostedLineage volume) {
+  /** See {@link LoginFence#fenceRevoked}. */
+  public CompletableFuture<Void> fenceRevoked(HostedLineage volume) {
     return LoginZnodes.read(zookeeper, NexusEpochZnodes.path(volume.spec().id()))
         .thenCompose(
             valid -> {
               CompletableFuture<Void> quiet = volume.gates().admitOnly(valid);
-              return isOutOf(volume.map()) ? completedFuture(null) : quiet;
+              return isHungAndOutOfSync(volume.map()) ? completedFuture(null) : quiet;
             });
   }
 
@@ -146,7 +146,7 @@ public final class LostLogins {
    * set. Its writes in flight then change no replica that counts, and it reads the logins before it
    * becomes primary again.
    */
-  public boolean isOutOf(PartitionMap map) {
+  public boolean isHungAndOutOfSync(PartitionMap map) {
     return isDiskHung.getAsBoolean()
         && map.entries().stream().noneMatch(entry -> entry.inSync().contains(self));
   }
@@ -164,6 +164,6 @@ public final class LostLogins {
     LoginRecord place = LoginRecord.decode(login.getData());
     return place.isLost()
         || spared.contains(place.server())
-        || NexusEpochZnodes.isOwnWay(login.getPath(), place.server());
+        || NexusEpochZnodes.isOwnNexus(login.getPath(), place.server());
   }
 }

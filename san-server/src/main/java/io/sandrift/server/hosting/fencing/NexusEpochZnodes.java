@@ -50,7 +50,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   /** How long the nexus of a lost login is expected back, at least. */
   static final Duration LOST_KEPT = Duration.ofHours(1);
 
-  private static final Duration FORGETTING_LIMIT = Duration.ofMinutes(1);
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
 
   private final CuratorFramework zookeeper;
   private final byte[] server;
@@ -106,7 +106,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
 
   @Override
   public PendingLossNotices notices(LineageSpec volume) {
-    return new OwedNoticesZnode(zookeeper, volume.id());
+    return new PendingLossNoticesZnode(zookeeper, volume.id());
   }
 
   @Override
@@ -127,7 +127,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
                       logins.stream()
                           .map(login -> forgetOurs(login, now))
                           .toArray(CompletableFuture<?>[]::new)))
-          .get(FORGETTING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+          .get(CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (Exception e) {
       FaultHandler.reportIfBug("Deleting earlier nexuses", e);
       ZnodeRequests.keepInterrupt(e);
@@ -253,8 +253,8 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   /** Whether the znode at a path is that of a server's own nexus. */
-  static boolean isOwnWay(String path, ServerId server) {
-    return path.endsWith(name(NexusScope.ofName(path).ownWay(server)));
+  static boolean isOwnNexus(String path, ServerId server) {
+    return path.endsWith(name(NexusScope.ofName(path).ownNexus(server)));
   }
 
   /** The name of a nexus's znode. It begins with its attachment's id, by which a fence finds it. */

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class NexusReleases {
   private static final Logger LOG = LoggerFactory.getLogger(NexusReleases.class);
 
-  private static final int MAX_IN_ROUND = 500;
+  private static final int MAX_BATCH = 500;
 
   /**
    * The maximum number of queued deletions. Beyond that, znodes are left behind, as after a crash.
@@ -40,7 +40,7 @@ final class NexusReleases {
   /** Guarded by this, like the field below. */
   private final Queue<Login> waiting = new ArrayDeque<>();
 
-  private boolean isRoundUnderWay;
+  private boolean isBatchInProgress;
 
   NexusReleases(CuratorFramework zookeeper) {
     this.zookeeper = zookeeper;
@@ -52,15 +52,15 @@ final class NexusReleases {
       if (waiting.size() < MAX_WAITING) {
         waiting.add(new Login(path, epoch));
       }
-      if (isRoundUnderWay) {
+      if (isBatchInProgress) {
         return;
       }
-      isRoundUnderWay = true;
+      isBatchInProgress = true;
     }
-    nextRound();
+    nextBatch();
   }
 
-  private void nextRound() {
+  private void nextBatch() {
     Map<String, Long> epochs = takeWaiting();
     if (!epochs.isEmpty()) {
       attempt(epochs, MAX_ATTEMPTS);
@@ -74,10 +74,10 @@ final class NexusReleases {
         .whenComplete(
             (areGone, failure) -> {
               if (failure == null && areGone) {
-                nextRound();
+                nextBatch();
               } else if (left == 1 || zookeeper.getState() != CuratorFrameworkState.STARTED) {
                 LOG.debug("{} nexuses were not released", epochs.size(), failure);
-                nextRound();
+                nextBatch();
               } else if (failure == null) {
                 attempt(epochs, left - 1);
               } else {
@@ -89,11 +89,11 @@ final class NexusReleases {
 
   private synchronized Map<String, Long> takeWaiting() {
     Map<String, Long> epochs = new HashMap<>();
-    while (epochs.size() < MAX_IN_ROUND && !waiting.isEmpty()) {
+    while (epochs.size() < MAX_BATCH && !waiting.isEmpty()) {
       Login login = waiting.remove();
       epochs.merge(login.path, login.epoch, Math::max);
     }
-    isRoundUnderWay = !epochs.isEmpty();
+    isBatchInProgress = !epochs.isEmpty();
     return epochs;
   }
 

@@ -45,7 +45,7 @@ public record NexusScope(String suffix) {
   }
 
   /** The name of a server's own nexus to this target. */
-  public String ownWay(ServerId server) {
+  public String ownNexus(ServerId server) {
     return name("server/" + server);
   }
 

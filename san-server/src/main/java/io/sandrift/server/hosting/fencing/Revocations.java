@@ -36,28 +36,28 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  */
 public final class Revocations {
 
-  private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration ZOOKEEPER_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final ServerRuntime runtime;
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
   private final LostLogins lost;
-  private final CopyLogins copies;
+  private final ExtendedCopyLogins copies;
   private final Function<VolumeId, Set<ServerId>> primaries;
-  private final Duration patience;
+  private final Duration timeout;
 
   /**
    * @param primaries reads a lineage's primaries from ZooKeeper
-   * @param patience how long to wait for an unresponsive primary; long enough for a takeover
+   * @param timeout how long to wait for an unresponsive primary; long enough for a takeover
    */
   public Revocations(
       CuratorFramework zookeeper,
       PeerCalls peers,
       LostLogins lost,
-      CopyLogins copies,
+      ExtendedCopyLogins copies,
       Function<VolumeId, Set<ServerId>> primaries,
-      Duration patience,
+      Duration timeout,
       ServerRuntime runtime) {
     this.runtime = runtime;
     this.zookeeper = zookeeper;
@@ -65,7 +65,7 @@ public final class Revocations {
     this.lost = lost;
     this.copies = copies;
     this.primaries = primaries;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
@@ -102,7 +102,7 @@ public final class Revocations {
         .stream()
         .anyMatch(
             login ->
-                !NexusEpochZnodes.isOwnWay(
+                !NexusEpochZnodes.isOwnNexus(
                     login.getPath(), LoginRecord.decode(login.getData()).server()));
   }
 
@@ -118,7 +118,7 @@ public final class Revocations {
     List<CompletableFuture<Void>> revoked = new ArrayList<>();
     for (ChildData login : logins(lineage, isOfDisk)) {
       LoginRecord place = LoginRecord.decode(login.getData());
-      if (!place.isLost() && !NexusEpochZnodes.isOwnWay(login.getPath(), place.server())) {
+      if (!place.isLost() && !NexusEpochZnodes.isOwnNexus(login.getPath(), place.server())) {
         revoked.add(
             areLost
                 .computeIfAbsent(place, asked -> isLost(asked, silent))
@@ -143,10 +143,10 @@ public final class Revocations {
    *
    * @return the primaries that haven't confirmed it; if there is none, no write of those logins can reach a disk
    */
-  public SortedSet<ServerId> shutOut(VolumeId lineage) {
+  public SortedSet<ServerId> fenceAtPrimaries(VolumeId lineage) {
     Set<VolumeId> lineages = new HashSet<>(await(copies.revokeOrphans(lineage)));
     lineages.add(lineage);
-    long end = runtime.nanoTime() + patience.toNanos();
+    long end = runtime.nanoTime() + timeout.toNanos();
     SortedSet<ServerId> missing = askPrimaries(lineages);
     while (!missing.isEmpty() && end - runtime.nanoTime() > 0) {
       LockSupport.parkNanos(PAUSE.toNanos());
@@ -162,9 +162,9 @@ public final class Revocations {
     for (VolumeId lineage : lineages) {
       for (ServerId primary : primaries.apply(lineage)) {
         answers.add(
-            AbandonedLogins.shutOutAt(peers, primary, lineage)
+            AbandonedLogins.fenceAt(peers, primary, lineage)
                 // Its own timeout may be stretched beyond the one of awaitAll.
-                .orTimeout(ZOOKEEPER_LIMIT.toMillis() * 4 / 5, TimeUnit.MILLISECONDS)
+                .orTimeout(ZOOKEEPER_TIMEOUT.toMillis() * 4 / 5, TimeUnit.MILLISECONDS)
                 .handle((answer, failure) -> failure != null && missing.add(primary)));
       }
     }
@@ -191,7 +191,7 @@ public final class Revocations {
 
   private static <T> T await(CompletableFuture<T> work) {
     try {
-      return work.orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      return work.orTimeout(ZOOKEEPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
       throw new UnavailableException("ZooKeeper doesn't answer (" + e.getCause() + ")", e);
     }

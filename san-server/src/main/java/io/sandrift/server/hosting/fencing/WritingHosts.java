@@ -50,7 +50,7 @@ final class WritingHosts {
   /** Guarded by this, like the next field. */
   private final List<Change> waiting = new ArrayList<>();
 
-  private boolean isRoundUnderWay;
+  private boolean isBatchInProgress;
 
   WritingHosts(CuratorFramework zookeeper, VolumeId lineage) {
     this.zookeeper = zookeeper;
@@ -77,7 +77,7 @@ final class WritingHosts {
     change(nexus, losses, false);
   }
 
-  void noteTold(String nexus, long losses) {
+  void noteNotified(String nexus, long losses) {
     change(nexus, losses, true);
   }
 
@@ -87,15 +87,15 @@ final class WritingHosts {
         waiting.add(
             new Change(path(lineage, NexusScope.ofName(nexus)), host(nexus), losses, isTold));
       }
-      if (isRoundUnderWay) {
+      if (isBatchInProgress) {
         return;
       }
-      isRoundUnderWay = true;
+      isBatchInProgress = true;
     }
-    nextRound();
+    nextBatch();
   }
 
-  private void nextRound() {
+  private void nextBatch() {
     List<Change> changes = takeChangesOfOneVolume();
     if (!changes.isEmpty()) {
       attempt(changes, ATTEMPTS);
@@ -103,8 +103,8 @@ final class WritingHosts {
   }
 
   private synchronized List<Change> takeChangesOfOneVolume() {
-    isRoundUnderWay = !waiting.isEmpty();
-    String path = isRoundUnderWay ? waiting.get(0).path() : "";
+    isBatchInProgress = !waiting.isEmpty();
+    String path = isBatchInProgress ? waiting.get(0).path() : "";
     List<Change> taken = waiting.stream().filter(change -> change.path().equals(path)).toList();
     waiting.removeIf(change -> change.path().equals(path));
     return taken;
@@ -123,7 +123,7 @@ final class WritingHosts {
               if ((failure == null && isWritten)
                   || left == 1
                   || zookeeper.getState() != CuratorFrameworkState.STARTED) {
-                nextRound();
+                nextBatch();
               } else if (failure == null) {
                 attempt(changes, left - 1);
               } else {

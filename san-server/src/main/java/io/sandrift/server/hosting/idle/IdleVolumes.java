@@ -48,16 +48,16 @@ public final class IdleVolumes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IdleVolumes.class);
   private static final Topic<Open, Boolean> OPEN =
       Topic.json("volume.open", Open.class, Boolean.class);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
   /** The maximum number of volumes that are open only for background work, and also of volumes that are being closed. */
-  private static final int AT_ONCE = 16;
+  private static final int MAX_CONCURRENT = 16;
 
   /** The maximum number of volumes that are still open after being opened to drop replicas on a lost disk. Limits heap use. */
-  private static final int MOST_AFTER_DISK_LOSS = 512;
+  private static final int MAX_AFTER_DISK_LOSS = 512;
 
   /** The number of blank volumes that one run reassigns, before it turns to the other work. */
-  private static final int BLANK_AT_ONCE = 64;
+  private static final int MAX_BLANK_PER_RUN = 64;
 
   private static final Duration AFTER_CHANGE = Duration.ofMillis(50);
   private static final Duration WHILE_WORKING = Duration.ofMillis(300);
@@ -98,7 +98,7 @@ public final class IdleVolumes implements AutoCloseable {
   private final WorkBacklog backlog;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isRoundDue = new AtomicBoolean();
-  private volatile ReconcileInputs outlook = ReconcileInputs.NONE;
+  private volatile ReconcileInputs inputs = ReconcileInputs.NONE;
   private volatile int waiting;
 
   /** Owned by the caller of {@link #follow}. */
@@ -134,7 +134,7 @@ public final class IdleVolumes implements AutoCloseable {
     this.closeAfter = closeAfter;
     this.opening = new PeerRpc(calls);
     this.closing = new LineageClosing(hosting, volumes, new PeerRpc(calls, thread), this::isIdle);
-    this.backlog = new WorkBacklog(self, volumes, new LocalCopies(self, disks));
+    this.backlog = new WorkBacklog(self, volumes, new LocalReplicaCheck(self, disks));
     disks.onChange(
         () ->
             thread.execute(
@@ -164,12 +164,12 @@ public final class IdleVolumes implements AutoCloseable {
 
   /** Must be called every few seconds. Each call triggers a round, if there may be work. */
   public void follow(ReconcileInputs current) {
-    boolean isNews = !current.equals(outlook);
-    outlook = current;
-    if (isNews
+    boolean hasChanged = !current.equals(inputs);
+    inputs = current;
+    if (hasChanged
         || hasDiskFailed.getAsBoolean()
         || (!hosting.keepsAllOpen() && !volumes.allHosted().isEmpty() && idleChecks.isDue())) {
-      roundAfter(isNews ? AFTER_CHANGE : WHILE_WORKING);
+      roundAfter(hasChanged ? AFTER_CHANGE : WHILE_WORKING);
     }
   }
 
@@ -192,13 +192,13 @@ public final class IdleVolumes implements AutoCloseable {
   private void round() {
     isRoundDue.set(false);
     try {
-      Set<VolumeId> ids = outlook.equals(ReconcileInputs.NONE) ? Set.of() : new HashSet<>(changed);
+      Set<VolumeId> ids = inputs.equals(ReconcileInputs.NONE) ? Set.of() : new HashSet<>(changed);
       ids.forEach(changed::remove);
-      backlog.follow(ids, outlook, hasDiskFailed.getAsBoolean());
+      backlog.follow(ids, inputs, hasDiskFailed.getAsBoolean());
       closeUnused();
       leaveLostDisks();
       openForWork();
-      if (backlog.placeBlankVolumes(BLANK_AT_ONCE, this::placeAnew)) {
+      if (backlog.placeBlankVolumes(MAX_BLANK_PER_RUN, this::reassign)) {
         roundAfter(Duration.ZERO);
       }
     } catch (CatalogException e) {
@@ -214,7 +214,7 @@ public final class IdleVolumes implements AutoCloseable {
     }
   }
 
-  private boolean placeAnew(LineageSpec volume) {
+  private boolean reassign(LineageSpec volume) {
     try {
       return members.get().containsAll(placer.placeOnPresentServers(volume).servers());
     } catch (CatalogException e) {
@@ -237,16 +237,16 @@ public final class IdleVolumes implements AutoCloseable {
                         .filter(volume -> !volume.gates().hasNexuses())
                         .isEmpty());
     int leaving =
-        (int) openedAfterDiskLoss.keySet().stream().filter(backlog::countsOnLostDisk).count();
-    int most = Math.min(AT_ONCE - leaving, MOST_AFTER_DISK_LOSS - openedAfterDiskLoss.size());
+        (int) openedAfterDiskLoss.keySet().stream().filter(backlog::reliesOnLostDisk).count();
+    int most = Math.min(MAX_CONCURRENT - leaving, MAX_AFTER_DISK_LOSS - openedAfterDiskLoss.size());
     open(backlog.nextOnLostDisk(most), openedAfterDiskLoss);
   }
 
   private void openForWork() {
     openedForWork
         .entrySet()
-        .removeIf(opened -> opened.getValue().isDone() && !takesATurn(opened.getKey()));
-    open(backlog.next(AT_ONCE - openedForWork.size()), openedForWork);
+        .removeIf(opened -> opened.getValue().isDone() && !occupiesSlot(opened.getKey()));
+    open(backlog.next(MAX_CONCURRENT - openedForWork.size()), openedForWork);
   }
 
   private void open(List<VolumeId> next, Map<VolumeId, CompletableFuture<?>> opened) {
@@ -263,7 +263,7 @@ public final class IdleVolumes implements AutoCloseable {
    * Whether a volume counts against the limit of those opened for background work. It does until it
    * is closed, unless it stays open for another reason.
    */
-  private boolean takesATurn(VolumeId id) {
+  private boolean occupiesSlot(VolumeId id) {
     ClosableLineage volume = volumes.closable(id).orElse(null);
     return volume != null
         && !hosting.keepsAllOpen()
@@ -294,7 +294,7 @@ public final class IdleVolumes implements AutoCloseable {
         others.stream()
             .map(
                 server ->
-                    opening.ask(server, OPEN, new Open(id.value(), time.toMillis()), ANSWER_LIMIT))
+                    opening.ask(server, OPEN, new Open(id.value(), time.toMillis()), ANSWER_TIMEOUT))
             .toArray(CompletableFuture<?>[]::new);
     return openHere(id, time)
         .thenCombine(
@@ -330,7 +330,7 @@ public final class IdleVolumes implements AutoCloseable {
     VolumeId id = volume.spec().id();
     // The longer others refuse, the less often they are asked.
     boolean isTooSoon = now - watch.triedAt < Math.min((now - watch.busyAt) / 4, STUCK.toNanos());
-    if (isTooSoon || beingClosed.size() >= AT_ONCE || beingClosed.containsKey(id)) {
+    if (isTooSoon || beingClosed.size() >= MAX_CONCURRENT || beingClosed.containsKey(id)) {
       return;
     }
     if (!isIdle(volume)) {

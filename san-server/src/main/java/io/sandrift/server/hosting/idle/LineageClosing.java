@@ -34,7 +34,7 @@ final class LineageClosing {
 
   private static final Topic<Order, CloseReadiness> TOPIC =
       Topic.json("volume.close", Order.class, CloseReadiness.class);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
   enum Step {
     ASK,
@@ -92,7 +92,7 @@ final class LineageClosing {
   }
 
   private CompletableFuture<CloseReadiness> tell(Set<ServerId> servers, Order order) {
-    return rpc.askAll(servers, TOPIC, order, ANSWER_LIMIT)
+    return rpc.askAll(servers, TOPIC, order, ANSWER_TIMEOUT)
         .thenApply(
             answers ->
                 answers.size() < servers.size()

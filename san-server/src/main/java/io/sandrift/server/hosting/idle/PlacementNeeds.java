@@ -29,26 +29,26 @@ import java.util.stream.IntStream;
 final class PlacementNeeds {
 
   /** A cache key: most partitions of most volumes have the same inputs. */
-  private record Question(List<ServerId> replicas, List<ServerId> inSync, int wanted) {}
+  private record CacheKey(List<ServerId> replicas, List<ServerId> inSync, int wanted) {}
 
-  private static final int MOST_ANSWERS = 20_000;
+  private static final int MAX_ANSWERS = 20_000;
 
-  private final ReconcileInputs outlook;
+  private final ReconcileInputs inputs;
   private final PlacementTopology servers;
   private final Ranking ranking;
-  private final Map<Question, PlacementStep> answers = new HashMap<>();
+  private final Map<CacheKey, PlacementStep> answers = new HashMap<>();
 
-  PlacementNeeds(ReconcileInputs outlook) {
-    this.outlook = outlook;
-    this.servers = outlook.servers();
-    this.ranking = servers.ranking(outlook.space());
+  PlacementNeeds(ReconcileInputs inputs) {
+    this.inputs = inputs;
+    this.servers = inputs.servers();
+    this.ranking = servers.ranking(inputs.space());
   }
 
   /**
    * @param sizes the sizes of the partitions here; called only if a copy could change its zone
    */
   boolean needsWork(PackedMap map, int wanted, Supplier<IntFunction<CopySize>> sizes) {
-    if (answers.size() > MOST_ANSWERS) {
+    if (answers.size() > MAX_ANSWERS) {
       answers.clear();
     }
     if (hasPendingMove(map)) {
@@ -84,12 +84,12 @@ final class PlacementNeeds {
 
   private PlacementStep answer(PackedMap map, PartitionEntry entry, int wanted) {
     return answers.computeIfAbsent(
-        new Question(entry.replicas(), entry.inSync(), wanted),
+        new CacheKey(entry.replicas(), entry.inSync(), wanted),
         first -> step(map.volume(), entry, wanted));
   }
 
   private boolean hasPendingMove(PackedMap packed) {
-    List<Move> moves = outlook.moves().get(packed.volume());
+    List<Move> moves = inputs.moves().get(packed.volume());
     if (moves == null) {
       return false;
     }
@@ -115,7 +115,7 @@ final class PlacementNeeds {
                 .toList());
     // The copy counts as empty, so that answers can be shared. Zones are checked again with sizes.
     return ReplicaPolicy.next(
-        new PartitionPlacementState(0, led, wanted, outlook.overdue(), true, List.of()),
+        new PartitionPlacementState(0, led, wanted, inputs.overdue(), true, List.of()),
         servers,
         new ReplicaShares(
             new PartitionMap(volume, 0, List.of(led)), wanted, servers, ClusterSpace.UNKNOWN),

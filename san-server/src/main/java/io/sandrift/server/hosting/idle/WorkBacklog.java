@@ -25,7 +25,7 @@ final class WorkBacklog {
 
   private final ServerId self;
   private final OnlineVolumes volumes;
-  private final LocalCopies copies;
+  private final LocalReplicaCheck copies;
   private final Set<VolumeId> due = new LinkedHashSet<>();
 
   /** The queued volumes that still have an in-sync replica on a lost disk here. */
@@ -37,12 +37,12 @@ final class WorkBacklog {
   /** Blank volumes for which that has failed. */
   private final Set<VolumeId> unplaced = new HashSet<>();
 
-  private final Set<VolumeId> withLeftovers = new HashSet<>();
-  private ReconcileInputs outlook = ReconcileInputs.NONE;
-  private PlacementNeeds placement = new PlacementNeeds(outlook);
+  private final Set<VolumeId> withOrphanedExtents = new HashSet<>();
+  private ReconcileInputs inputs = ReconcileInputs.NONE;
+  private PlacementNeeds placement = new PlacementNeeds(inputs);
   private boolean hasDiskFailed;
 
-  WorkBacklog(ServerId self, OnlineVolumes volumes, LocalCopies copies) {
+  WorkBacklog(ServerId self, OnlineVolumes volumes, LocalReplicaCheck copies) {
     this.self = self;
     this.volumes = volumes;
     this.copies = copies;
@@ -53,8 +53,8 @@ final class WorkBacklog {
    */
   void follow(Set<VolumeId> changed, ReconcileInputs current, boolean isDiskFailed) {
     Set<VolumeId> concerned = new LinkedHashSet<>();
-    if (!current.equals(outlook) || isDiskFailed != hasDiskFailed) {
-      outlook = current;
+    if (!current.equals(inputs) || isDiskFailed != hasDiskFailed) {
+      inputs = current;
       placement = new PlacementNeeds(current);
       hasDiskFailed = isDiskFailed;
       // After a server's loss, volumes with data must not wait behind empty ones.
@@ -72,7 +72,7 @@ final class WorkBacklog {
   /** Checks a volume again, and returns whether it needs work. */
   boolean needsWork(VolumeId id) {
     review(id, true);
-    return due.contains(id) || volumes.known().find(id).filter(copies::hasLeftovers).isPresent();
+    return due.contains(id) || volumes.known().find(id).filter(copies::hasOrphanedExtents).isPresent();
   }
 
   /**
@@ -88,7 +88,7 @@ final class WorkBacklog {
     return next(onLostDisk, most);
   }
 
-  boolean countsOnLostDisk(VolumeId id) {
+  boolean reliesOnLostDisk(VolumeId id) {
     return onLostDisk.contains(id);
   }
 
@@ -144,12 +144,12 @@ final class WorkBacklog {
         .isPresent();
   }
 
-  private void review(VolumeId id, boolean mayHaveLeftovers) {
+  private void review(VolumeId id, boolean mayHaveOrphans) {
     KnownLineage volume = volumes.known().find(id).orElse(null);
     boolean isOpen = volumes.hosted(id).isPresent();
-    if (mayHaveLeftovers || isOpen) {
+    if (mayHaveOrphans || isOpen) {
       // The reconciler sweeps open volumes by itself.
-      keep(withLeftovers, id, !isOpen && volume != null && copies.hasLeftovers(volume));
+      keep(withOrphanedExtents, id, !isOpen && volume != null && copies.hasOrphanedExtents(volume));
     }
     if (volume == null) {
       due.remove(id);
@@ -161,8 +161,8 @@ final class WorkBacklog {
     }
     PackedMap map = volume.map();
     boolean isHolder = map.replicasAt(self) > 0;
-    LocalCopies.Finding found =
-        copies.examine(map, isOpen, outlook.servers()::isPresent, hasDiskFailed);
+    LocalReplicaCheck.Finding found =
+        copies.examine(map, isOpen, inputs.servers()::isPresent, hasDiskFailed);
     volumes.setUsable(id, found.isUsable());
     keep(onLostDisk, id, found.mustLeaveASet());
     boolean isMisplaced =
@@ -170,18 +170,18 @@ final class WorkBacklog {
     keep(unplaced, id, isMisplaced && unplaced.contains(id));
     boolean needsNoOpening =
         isMisplaced && !isOpen && !unplaced.contains(id) && isBlankWithAbsentServer(map);
-    keep(blank, id, needsNoOpening && isTurnOfSelf(map));
+    keep(blank, id, needsNoOpening && isResponsibleFor(map));
     keep(
         due,
         id,
         found.needsWork()
-            || withLeftovers.contains(id)
+            || withOrphanedExtents.contains(id)
             || (isHolder && !volume.lineage().beingTaken().isEmpty())
             || (isMisplaced && !needsNoOpening));
   }
 
   private boolean isBlankWithAbsentServer(PackedMap map) {
-    return !map.servers().stream().allMatch(outlook.servers()::isPresent)
+    return !map.servers().stream().allMatch(inputs.servers()::isPresent)
         && map.distinctEntries().stream().allMatch(PartitionEntry::isBlank);
   }
 
@@ -189,8 +189,8 @@ final class WorkBacklog {
    * Whether this server is responsible for the volume. Its holders divide the volumes among them,
    * so that they don't compete for a map.
    */
-  private boolean isTurnOfSelf(PackedMap map) {
-    List<ServerId> present = map.servers().stream().filter(outlook.servers()::isPresent).toList();
+  private boolean isResponsibleFor(PackedMap map) {
+    List<ServerId> present = map.servers().stream().filter(inputs.servers()::isPresent).toList();
     return !present.isEmpty()
         && present.get(Math.floorMod(map.volume().hashCode(), present.size())).equals(self);
   }

@@ -5,9 +5,9 @@ import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.hosting.isolation.Isolation.Heard;
-import io.sandrift.server.hosting.isolation.Isolation.Verdict;
-import io.sandrift.server.hosting.isolation.SplitRule.Standing;
+import io.sandrift.server.hosting.isolation.IsolationRule.ProbeResult;
+import io.sandrift.server.hosting.isolation.IsolationRule.Verdict;
+import io.sandrift.server.hosting.isolation.SplitRule.SplitStatus;
 import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.store.DiskHealth;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops sessions and refuses logins while this server is cut off, has a hung disk, is unstable, or is on the losing side of a network split, so that hosts fail over to another server. {@link Isolation} and {@link SplitRule} make the decisions. Any thread may query it.
+ * Drops sessions and refuses logins while this server is cut off, has a hung disk, is unstable, or is on the losing side of a network split, so that hosts fail over to another server. {@link IsolationRule} and {@link SplitRule} make the decisions. Any thread may query it.
  */
 public final class IsolationWatch implements AutoCloseable {
 
@@ -35,7 +35,7 @@ public final class IsolationWatch implements AutoCloseable {
   private static final String PAUSING = "this server keeps pausing";
   private static final String HUNG = "this server's disk doesn't answer";
 
-  private final Isolation rule;
+  private final IsolationRule rule;
   private final PeerProbes probes;
   private final SplitWatch splits;
   private final Supplier<Set<ServerId>> servers;
@@ -48,8 +48,8 @@ public final class IsolationWatch implements AutoCloseable {
   private final DiskHealth disk;
   private volatile boolean isStarted;
   private volatile Verdict verdict = Verdict.SERVES;
-  private volatile Standing split = Standing.WHOLE;
-  private boolean isTurningAway;
+  private volatile SplitStatus split = SplitStatus.WHOLE;
+  private boolean isRefusingHosts;
 
   /** The sessions that were dropped. The target server lists them until their I/O has ended. */
   private Set<Session> dropped = Set.of();
@@ -72,7 +72,7 @@ public final class IsolationWatch implements AutoCloseable {
     this.rounds = thread.whileNeeded(this::pause, this::round);
     this.disk = disk;
     this.isAlone = isAlone;
-    this.rule = new Isolation(self);
+    this.rule = new IsolationRule(self);
     this.probes = probes;
     this.servers = servers;
     this.volumes = volumes;
@@ -91,12 +91,12 @@ public final class IsolationWatch implements AutoCloseable {
     }
   }
 
-  public boolean standsAside() {
+  public boolean isIsolated() {
     return verdict != Verdict.SERVES;
   }
 
   /** Why this server has stopped serving replicated volumes, and what to do; empty while it serves. */
-  public Optional<String> obstacle() {
+  public Optional<String> isolationReason() {
     return switch (verdict) {
       case SERVES -> Optional.empty();
       case LEFT_BEHIND ->
@@ -126,7 +126,7 @@ public final class IsolationWatch implements AutoCloseable {
 
   /** All its timeouts are counted in rounds, so longer rounds stretch them. */
   private Duration pause() {
-    return Isolation.ROUND.multipliedBy(splits.stretch().own());
+    return IsolationRule.ROUND.multipliedBy(splits.stretch().own());
   }
 
   private boolean round() {
@@ -136,7 +136,7 @@ public final class IsolationWatch implements AutoCloseable {
     // A loop can also hang in a mapped page, which the disk's watch doesn't see.
     boolean isLoopBlocked = needsOthers && targets.eventLoops().probe();
     boolean hasHungForLong = disk.hasHungForLong() || isLoopBlocked;
-    rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, hasHungForLong);
+    rule.endRound(needsOthers ? probes.nextRound(registered) : ProbeResult.A_SERVER, hasHungForLong);
     boolean isUnstable = splits.keepsPausing() && rule.isBehind(partitions()) && isSpare();
     boolean flaps =
         flapRule.staysOut(
@@ -154,15 +154,15 @@ public final class IsolationWatch implements AutoCloseable {
     Verdict bySplit = split.isAside() ? Verdict.SPLIT : Verdict.SERVES;
     Verdict aside = flaps ? Verdict.FLAPS : isUnstable ? Verdict.PAUSES : bySplit;
     transition(alone == Verdict.SERVES ? aside : alone);
-    boolean wasTurningAway = isTurningAway;
-    isTurningAway = standsAside() || !split.givenUp().isEmpty();
-    if (isTurningAway || wasTurningAway) {
-      turnAway();
+    boolean wasRefusingHosts = isRefusingHosts;
+    isRefusingHosts = isIsolated() || !split.givenUp().isEmpty();
+    if (isRefusingHosts || wasRefusingHosts) {
+      dropSessions();
     }
     if (verdict == Verdict.DISK_HANGS) {
       targets.eventLoops().abandonBlocked();
     }
-    return needsOthers || hasHungForLong || isTurningAway || !isAlone.getAsBoolean();
+    return needsOthers || hasHungForLong || isRefusingHosts || !isAlone.getAsBoolean();
   }
 
   private boolean isSpare() {
@@ -186,14 +186,14 @@ public final class IsolationWatch implements AutoCloseable {
   private void transition(Verdict to) {
     if (to != verdict) {
       verdict = to;
-      obstacle()
+      isolationReason()
           .ifPresentOrElse(
               why -> LOG.warn("This server steps aside, as {}", why),
               () -> LOG.info("This server serves replicated volumes again"));
     }
   }
 
-  private void follow(Standing now) {
+  private void follow(SplitStatus now) {
     if (!split.splitFrom().containsAll(now.splitFrom())) {
       LOG.warn(
           "This server is split from {}; check the network at peer.address",
@@ -202,19 +202,19 @@ public final class IsolationWatch implements AutoCloseable {
     split = now;
   }
 
-  private boolean givesUp(HostedLineage volume) {
+  private boolean stopsServing(HostedLineage volume) {
     return split.givenUp().contains(volume.spec().id())
-        || (standsAside() && verdict != Verdict.SPLIT && rule.givesUp(entries(volume)));
+        || (isIsolated() && verdict != Verdict.SPLIT && rule.stopsServing(entries(volume)));
   }
 
   /**
    * Drops the affected sessions. It runs in every round, since a login may have been in progress
    * during the last.
    */
-  private void turnAway() {
+  private void dropSessions() {
     Set<VolumeId> lineages =
         volumes.allHosted().stream()
-            .filter(this::givesUp)
+            .filter(this::stopsServing)
             .map(hosted -> hosted.spec().id())
             .collect(Collectors.toSet());
     Set<String> names = volumes.targetsOf(lineages);

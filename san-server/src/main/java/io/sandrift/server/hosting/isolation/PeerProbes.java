@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.isolation;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.isolation.Isolation.Heard;
+import io.sandrift.server.hosting.isolation.IsolationRule.ProbeResult;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -28,7 +28,7 @@ public final class PeerProbes {
   private static final Logger LOG = LoggerFactory.getLogger(PeerProbes.class);
   static final Topic<byte[], byte[]> PING = Topic.binary("isolation.ping");
   private static final byte[] NOTHING = {};
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
   private final ServerId self;
   private final PeerRpc peers;
@@ -43,24 +43,24 @@ public final class PeerProbes {
   }
 
   /** Probes again, and returns the answers since the last call. */
-  Heard nextRound(Set<ServerId> servers) {
+  ProbeResult nextRound(Set<ServerId> servers) {
     ServerId last = answered.getAndSet(null);
     boolean hasZooKeeper = hasZooKeeperAnswered.getAndSet(false);
     if (last != null) {
       ask(last);
-      return Heard.A_SERVER;
+      return ProbeResult.A_SERVER;
     }
     List<ServerId> others = new ArrayList<>(servers);
     others.remove(self);
     Collections.shuffle(others);
-    others.stream().limit(Links.MOST_PINGS).forEach(this::ask);
+    others.stream().limit(PeerLinkStates.MAX_PINGS).forEach(this::ask);
     askZooKeeper();
-    return hasZooKeeper ? Heard.ONLY_ZOOKEEPER : Heard.NOBODY;
+    return hasZooKeeper ? ProbeResult.ONLY_ZOOKEEPER : ProbeResult.NOBODY;
   }
 
   private void ask(ServerId server) {
     peers
-        .ask(server, PING, NOTHING, ANSWER_LIMIT)
+        .ask(server, PING, NOTHING, ANSWER_TIMEOUT)
         .thenRun(() -> answered.set(server))
         .exceptionally(FaultHandler::endOfChain);
   }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Decides, for one server, which side of a network split keeps serving, and what this server must stop serving. A dead server can't be told from one behind a broken link, so both are treated alike:
  *
  * <ol>
- *   <li>A server that can't reach others of its side <i>claims</i> that side: it moves them to the next side in {@link Sides}. ZooKeeper accepts only the first of two competing claims.
- *   <li>The side that should keep serving claims sooner; see {@link #patience}.
+ *   <li>A server that can't reach others of its side <i>claims</i> that side: it moves them to the next side in {@link SplitVerdict}. ZooKeeper accepts only the first of two competing claims.
+ *   <li>The side that should keep serving claims sooner; see {@link #claimDelay}.
  *   <li>A server removes an unreachable server's replicas from the in-sync sets only as the sides allow.
  *   <li>A server that finds itself on a losing side records that it is running, and hands over the volumes that it can't serve. It rejoins an earlier side once it can reach all servers there.
  * </ol>
@@ -60,7 +60,7 @@ final class SplitRule {
     /** The registered servers, as of the last contact with ZooKeeper. */
     Set<ServerId> servers();
 
-    Sides sides();
+    SplitVerdict sides();
 
     boolean hasZooKeeper();
 
@@ -81,15 +81,15 @@ final class SplitRule {
    * @param groups who serves each volume that is open here, if anybody can
    * @param givenUp the volumes whose hosts must look for another server
    */
-  record Standing(
+  record SplitStatus(
       Set<ServerId> splitFrom,
       Set<ServerId> ahead,
       Map<VolumeId, Group> groups,
       Set<VolumeId> givenUp,
       boolean servesAny,
       boolean isAside) {
-    static final Standing WHOLE =
-        new Standing(Set.of(), Set.of(), Map.of(), Set.of(), false, false);
+    static final SplitStatus WHOLE =
+        new SplitStatus(Set.of(), Set.of(), Map.of(), Set.of(), false, false);
 
     boolean givesWayToAny(ServerId self) {
       return !ahead.isEmpty()
@@ -115,7 +115,7 @@ final class SplitRule {
     static final Group NONE = new Group(Set.of(), Set.of());
   }
 
-  final Links links = new Links();
+  final PeerLinkStates links = new PeerLinkStates();
 
   private final ServerId self;
   private final Facts facts;
@@ -128,10 +128,10 @@ final class SplitRule {
     this.facts = facts;
   }
 
-  void pass(long millis) {
+  void advance(long millis) {
     Set<ServerId> others = new HashSet<>(facts.servers());
     others.remove(self);
-    links.pass(millis, others);
+    links.advance(millis, others);
     if (facts.hasZooKeeper() && withoutZooKeeper >= WITHOUT_ZOOKEEPER) {
       links.forget(); // The others have only now noticed this server's absence, and should claim first.
     }
@@ -147,24 +147,24 @@ final class SplitRule {
 
   /** Whether this server's side has, for all it knows, only members that can take over together. */
   boolean isSettled() {
-    return missedOnOwnSide(facts.sides()).isEmpty();
+    return unreachableOnOwnSide(facts.sides()).isEmpty();
   }
 
   /** The change of the sides that is due. It does nothing if this server has been moved since. */
-  Optional<UnaryOperator<Sides>> proposal() {
-    Sides seen = facts.sides();
+  Optional<UnaryOperator<SplitVerdict>> proposal() {
+    SplitVerdict seen = facts.sides();
     int own = seen.of(self);
     if (!facts.hasZooKeeper() || !facts.servers().contains(self)) {
       return Optional.empty();
     }
-    Set<ServerId> missed = missedOnOwnSide(seen);
+    Set<ServerId> missed = unreachableOnOwnSide(seen);
     OptionalInt earlier = sideToRejoin(seen);
-    UnaryOperator<Sides> change;
+    UnaryOperator<SplitVerdict> change;
     // During a split, a rejoin can give another side all partitions of a volume. A takeover should have ended by then.
     long calm = links.where(links::isDown).isEmpty() ? BEFORE_REJOINING : LONGEST_SEARCH;
     Set<ServerId> older =
         links.where(each -> seen.of(each) > own && links.isOlder(each) && links.works(each));
-    Set<ServerId> signed = own == 0 ? Set.of() : missedInRecord(seen);
+    Set<ServerId> signed = own == 0 ? Set.of() : unreachableToRecord(seen);
     if (earlier.isPresent() && readyToRejoin >= calm) {
       change = sides -> sides.with(self, earlier.getAsInt());
     } else if (!older.isEmpty()) {
@@ -180,33 +180,33 @@ final class SplitRule {
   }
 
   /** The unreachable servers that this one names in the verdict: at most a few, of the first sides. */
-  private Set<ServerId> missedInRecord(Sides sides) {
+  private Set<ServerId> unreachableToRecord(SplitVerdict sides) {
     return links.where(links::isConfirmedDown).stream()
         .sorted(sides.order())
-        .limit(Links.MOST_PINGS)
+        .limit(PeerLinkStates.MAX_PINGS)
         .collect(Collectors.toSet());
   }
 
   /**
    * A server that finds ZooKeeper a moment after this one must stay, or its copies would be lost.
    */
-  private boolean isClaimDue(Set<ServerId> missed, Sides sides) {
+  private boolean isClaimDue(Set<ServerId> missed, SplitVerdict sides) {
     Predicate<ServerId> hasHadTime =
         each -> withZooKeeper >= LONGEST_SEARCH && links.lacksZooKeeper(each, LONGEST_SEARCH);
     return missed.stream().allMatch(hasHadTime.or(links::isDown))
         && (missed.stream().noneMatch(links::isDown)
-            || links.downFor(missed) >= patience(missed, sides));
+            || links.downFor(missed) >= claimDelay(missed, sides));
   }
 
-  private static Sides claim(Sides before, int side, Set<ServerId> missed) {
-    Sides after = before;
+  private static SplitVerdict claim(SplitVerdict before, int side, Set<ServerId> missed) {
+    SplitVerdict after = before;
     for (ServerId server : missed) {
       after = before.of(server) == side ? after.with(server, side + 1) : after;
     }
     return after;
   }
 
-  private OptionalInt sideToRejoin(Sides sides) {
+  private OptionalInt sideToRejoin(SplitVerdict sides) {
     for (int side = 0; side < sides.of(self); side++) {
       int earlier = side;
       if (links.where(each -> sides.of(each) == earlier && links.isDown(each)).isEmpty()) {
@@ -217,7 +217,7 @@ final class SplitRule {
   }
 
   /** A server without ZooKeeper can't take over, so a claim doesn't count on it. */
-  private Set<ServerId> missedOnOwnSide(Sides sides) {
+  private Set<ServerId> unreachableOnOwnSide(SplitVerdict sides) {
     Predicate<ServerId> isBeside = each -> sides.of(each) == sides.of(self);
     Set<ServerId> missed = links.where(isBeside.and(links::isDown));
     if (!links.where(links::isDown).isEmpty()) {
@@ -230,7 +230,7 @@ final class SplitRule {
    * How long this server waits before its claim. A server that has lost only one peer goes first, so a
    * bad network card costs one server, and a dead server costs no time.
    */
-  private long patience(Set<ServerId> missed, Sides sides) {
+  private long claimDelay(Set<ServerId> missed, SplitVerdict sides) {
     Set<ServerId> heard =
         links.where(each -> sides.of(each) == sides.of(self) && links.isHeard(each));
     heard.removeAll(missed);
@@ -255,8 +255,8 @@ final class SplitRule {
   /** Whether the own side should win. Compares, in order: the volumes that each side can serve alone, the preferred zone, the number of servers, and the lowest server id. */
   private boolean isFavoured(Set<ServerId> own, Set<ServerId> other, boolean byData) {
     // In a larger cluster, the two sets are only samples.
-    boolean knowsAll = facts.servers().size() <= Links.MOST_PINGS + 1;
-    long lead = byData && knowsAll ? wholeVolumes(own) - wholeVolumes(other) : 0;
+    boolean knowsAll = facts.servers().size() <= PeerLinkStates.MAX_PINGS + 1;
+    long lead = byData && knowsAll ? coveredVolumes(own) - coveredVolumes(other) : 0;
     if (lead == 0) {
       lead = Boolean.compare(hasPreferred(own), hasPreferred(other));
     }
@@ -266,9 +266,9 @@ final class SplitRule {
     return lead != 0 ? lead > 0 : Collections.min(own).compareTo(Collections.min(other)) < 0;
   }
 
-  private long wholeVolumes(Set<ServerId> side) {
+  private long coveredVolumes(Set<ServerId> side) {
     return facts.volumes().values().stream()
-        .filter(volume -> volume.get(0).isReplicated() && Sides.isWhole(volume, side::contains))
+        .filter(volume -> volume.get(0).isReplicated() && SplitVerdict.coversAllPartitions(volume, side::contains))
         .count();
   }
 
@@ -282,7 +282,7 @@ final class SplitRule {
     if (!registered.contains(server) || links.works(server)) {
       return true;
     }
-    Sides sides = facts.sides();
+    SplitVerdict sides = facts.sides();
     Set<ServerId> serving = sides.serving(registered).apply(volume);
     boolean goesFirst =
         !serving.contains(server) && (serving.contains(self) || sides.of(self) < sides.of(server));
@@ -300,10 +300,10 @@ final class SplitRule {
   /**
    * A partial takeover stops a volume on both sides. So this side must have an in-sync replica of every partition. If the other side has that too, this side must first have a ready server for every partition.
    */
-  private boolean canTakeAll(List<PartitionEntry> volume, Sides sides, int otherSide) {
-    return Sides.isWhole(volume, each -> sides.of(each) == otherSide)
-        ? Sides.isWhole(volume, each -> each.equals(self) || links.isReady(each, 0))
-        : Sides.isWhole(volume, each -> sides.of(each) == sides.of(self));
+  private boolean canTakeAll(List<PartitionEntry> volume, SplitVerdict sides, int otherSide) {
+    return SplitVerdict.coversAllPartitions(volume, each -> sides.of(each) == otherSide)
+        ? SplitVerdict.coversAllPartitions(volume, each -> each.equals(self) || links.isReady(each, 0))
+        : SplitVerdict.coversAllPartitions(volume, each -> sides.of(each) == sides.of(self));
   }
 
   /** A primary without ZooKeeper can't remove a lost member, so it hands over to servers that can reach ZooKeeper. */
@@ -313,12 +313,12 @@ final class SplitRule {
         : links.where(each -> links.hasZooKeeper(each, LONGEST_SEARCH));
   }
 
-  Standing standing() {
+  SplitStatus standing() {
     boolean isGuess = withoutZooKeeper >= WITHOUT_ZOOKEEPER;
-    Sides sides = isGuess ? worstCase() : facts.sides();
+    SplitVerdict sides = isGuess ? worstCase() : facts.sides();
     Set<ServerId> splitFrom = splitFrom(sides, false);
     if (splitFrom.isEmpty() && Collections.disjoint(sides.running().keySet(), facts.servers())) {
-      return Standing.WHOLE;
+      return SplitStatus.WHOLE;
     }
     Set<ServerId> registered = new HashSet<>(facts.servers());
     registered.add(self);
@@ -340,7 +340,7 @@ final class SplitRule {
     boolean isBehind = !splitFrom(sides, true).isEmpty();
     boolean servesAny = groups.values().stream().anyMatch(each -> each.serving().contains(self));
     boolean isServedElsewhere = givenUp.stream().anyMatch(groups::containsKey);
-    return new Standing(
+    return new SplitStatus(
         isGuess && givenUp.isEmpty() ? Set.of() : splitFrom,
         links.where(each -> isBehind && sides.of(each) < sides.of(self)),
         groups,
@@ -351,7 +351,7 @@ final class SplitRule {
 
   /** Most volumes share their group, which is worked out once. */
   private static Map<VolumeId, Group> groups(
-      Map<VolumeId, List<PartitionEntry>> volumes, Sides sides, Set<ServerId> registered) {
+      Map<VolumeId, List<PartitionEntry>> volumes, SplitVerdict sides, Set<ServerId> registered) {
     Function<List<PartitionEntry>, Set<ServerId>> serving = sides.serving(registered);
     Function<Set<ServerId>, Group> groupOf =
         servers -> new Group(servers, sides.cutFrom(servers, registered));
@@ -364,15 +364,15 @@ final class SplitRule {
   }
 
   /** Without ZooKeeper, this server assumes that the servers it can't reach are running, and keep serving without it. */
-  private Sides worstCase() {
+  private SplitVerdict worstCase() {
     Set<ServerId> behind =
         links.where(each -> !links.isDown(each) && !links.isReady(each, LONGEST_SEARCH));
     behind.add(self);
-    return claim(Sides.ONE, 0, behind);
+    return claim(SplitVerdict.ONE, 0, behind);
   }
 
   /** The servers ahead have shown by their claim that they are running. */
-  private Set<ServerId> splitFrom(Sides sides, boolean onlyAhead) {
+  private Set<ServerId> splitFrom(SplitVerdict sides, boolean onlyAhead) {
     int own = sides.of(self);
     Set<ServerId> servers = new TreeSet<>(links.where(links::isConfirmedDown));
     servers.removeIf(
@@ -383,7 +383,7 @@ final class SplitRule {
   }
 
   /** The servers that keep their copies of a partition; without a group, the earliest side's. */
-  private static Stream<ServerId> staying(PartitionEntry entry, Group group, Sides sides) {
+  private static Stream<ServerId> staying(PartitionEntry entry, Group group, SplitVerdict sides) {
     int earliest = entry.inSync().stream().mapToInt(sides::of).min().orElseThrow();
     return entry.inSync().stream()
         .filter(

@@ -14,7 +14,7 @@ import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.hosting.isolation.SplitRule.Standing;
+import io.sandrift.server.hosting.isolation.SplitRule.SplitStatus;
 import io.sandrift.server.net.path.PathFault;
 import io.sandrift.server.net.path.Split;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -50,7 +50,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects network splits and applies {@link SplitRule} to them. It pings the other servers, with frames as large as those that carry data, and stores the resulting {@link Sides} in ZooKeeper.
+ * Detects network splits and applies {@link SplitRule} to them. It pings the other servers, with frames as large as those that carry data, and stores the resulting {@link SplitVerdict} in ZooKeeper.
  *
  * <p>The thread {@code splits} owns the state, and {@code splits-zk} waits for ZooKeeper. The public methods are safe for all threads, and never block.
  */
@@ -59,8 +59,8 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
   private static final int FORMAT = 1;
   private static final String KEY = "verdict";
-  private static final long ROUND = Isolation.ROUND.toMillis();
-  private static final Duration PING_LIMIT = Duration.ofSeconds(2);
+  private static final long ROUND = IsolationRule.ROUND.toMillis();
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
   /** The time that a server on a winning side gets to remove this one from their shared in-sync sets. */
   private static final Duration HEAD_START = Duration.ofSeconds(10);
@@ -80,7 +80,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
    * @param hasNarrowPort whether hosts have stopped getting this server's large frames
    * @param flaps whether a link between this server and another keeps going down
    */
-  public record Surroundings(
+  public record Inputs(
       Supplier<Set<ServerId>> servers,
       HostedLineages volumes,
       Zones zones,
@@ -93,11 +93,11 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
   private final ServerRuntime runtime;
   private final ServerId self;
-  private final Surroundings around;
+  private final Inputs inputs;
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
   private final PeerRpc largeFrames;
-  private final ZnodeTable<Sides> table;
+  private final ZnodeTable<SplitVerdict> table;
   private final Worker thread;
   private final Worker waiting;
   private final Facts facts = new Facts();
@@ -122,30 +122,30 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   private volatile boolean givesWayToAny;
   private volatile Set<ServerId> silent = Set.of();
   private volatile Set<ServerId> betterPrimaries = Set.of();
-  private volatile Standing standing = Standing.WHOLE;
+  private volatile SplitStatus standing = SplitStatus.WHOLE;
   private volatile Map<ServerId, PathFault> faults = Map.of();
 
   public SplitWatch(
       ServerId self,
       PeerCalls calls,
       CuratorFramework zookeeper,
-      Surroundings around,
+      Inputs inputs,
       ServerRuntime runtime) {
     this.runtime = runtime;
     this.thread = runtime.worker("splits");
     this.waiting = runtime.worker("splits-zk");
     this.ticks = thread.whileNeeded(() -> Duration.ofMillis(this.pause), this::tick);
-    this.provedAtNanos = runtime.nanoTime() - PING_LIMIT.toNanos();
+    this.provedAtNanos = runtime.nanoTime() - PING_TIMEOUT.toNanos();
     this.self = self;
-    this.around = around;
+    this.inputs = inputs;
     this.zookeeper = zookeeper;
     this.peers = new PeerRpc(calls);
     this.largeFrames = peers.withLargeFrames();
     this.rule = new SplitRule(self, facts);
     this.lag =
         new LagReports(
-            around.stretch(),
-            around.rebuildAfter(),
+            inputs.stretch(),
+            inputs.rebuildAfter(),
             runtime::nanoTime,
             RunningClock.SYSTEM::paused);
     this.table =
@@ -163,9 +163,9 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   }
 
   /** A verdict that can't be read must not hold up failovers, so the next claim replaces it. */
-  private static @Nullable Sides decode(byte[] stored) {
+  private static @Nullable SplitVerdict decode(byte[] stored) {
     try {
-      return Json.readStored(stored, FORMAT, Sides.class);
+      return Json.readStored(stored, FORMAT, SplitVerdict.class);
     } catch (IOException e) {
       LOG.warn("The verdict on splits in ZooKeeper can't be read: {}", e.getMessage());
       return null;
@@ -182,16 +182,16 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
     staysOut = isOut;
   }
 
-  Standing standing() {
+  SplitStatus standing() {
     return standing;
   }
 
   TimeoutStretch stretch() {
-    return around.stretch();
+    return inputs.stretch();
   }
 
   boolean flaps() {
-    return around.flaps().getAsBoolean();
+    return inputs.flaps().getAsBoolean();
   }
 
   boolean isConnected() {
@@ -205,7 +205,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
   /** If the cluster is split, describes which servers keep serving and which are excluded. */
   public Optional<Split> split() {
-    Sides sides = facts.sides();
+    SplitVerdict sides = facts.sides();
     Set<ServerId> first = new TreeSet<>(facts.servers());
     Set<ServerId> aside = new TreeSet<>(first);
     first.removeIf(server -> sides.of(server) > 0);
@@ -222,8 +222,8 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   }
 
   private String named(Set<ServerId> servers) {
-    String zone = around.zones().of(servers.iterator().next());
-    return List.copyOf(servers).equals(around.zones().servers().get(zone))
+    String zone = inputs.zones().of(servers.iterator().next());
+    return List.copyOf(servers).equals(inputs.zones().servers().get(zone))
         ? "zone %s (%s)".formatted(zone, Words.listed(servers))
         : Words.listed(servers);
   }
@@ -250,7 +250,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
   @Override
   public boolean isCutFrom(ServerId server) {
-    Standing now = standing;
+    SplitStatus now = standing;
     return now.ahead().contains(server) && now.splitFrom().contains(server);
   }
 
@@ -271,7 +271,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   }
 
   private CompletableFuture<Void> begin(Removal removal) {
-    rule.pass(0);
+    rule.advance(0);
     if (!rule.links.awaitsAnswer(removal.server())) {
       rule.links.pinged(removal.server());
       ping(removal.server());
@@ -288,15 +288,15 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
   /** A tick counts as its planned pause, so a stall of this server makes no other look silent. */
   private boolean tick() {
-    rule.pass(pause);
-    rule.links.discount(pause, around.stretch()::of);
+    rule.advance(pause);
+    rule.links.discount(pause, inputs.stretch()::of);
     sinceRound += pause;
     sinceRequest = request.isDone() ? 0 : sinceRequest + pause;
-    isZooKeeperLate = sinceRequest > 2 * ROUND * around.stretch().own();
+    isZooKeeperLate = sinceRequest > 2 * ROUND * inputs.stretch().own();
     boolean isNeeded =
         facts.sides().of(self) > 0
             || !removals.isEmpty()
-            || !around.volumes().allHosted().isEmpty();
+            || !inputs.volumes().allHosted().isEmpty();
     if (!isNeeded) {
       rule.links.forget();
     }
@@ -316,7 +316,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
         || !request.isDone()
         || isZooKeeperLate
         || givesWayToAny
-        || !standing.equals(Standing.WHOLE);
+        || !standing.equals(SplitStatus.WHOLE);
   }
 
   private void act() {
@@ -334,7 +334,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   /** A removal that the other side has overtaken is let through, and fails in ZooKeeper. */
   private boolean isAllowed(Removal removal) {
     List<PartitionEntry> entries =
-        around.volumes().mapOf(removal.volume()).map(PartitionMap::entries).orElse(List.of());
+        inputs.volumes().mapOf(removal.volume()).map(PartitionMap::entries).orElse(List.of());
     List<ServerId> both = List.of(self, removal.server());
     return entries.stream().noneMatch(entry -> entry.inSync().containsAll(both))
         || rule.mayRemove(removal.server(), entries);
@@ -357,11 +357,11 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   }
 
   /** A server whose own answers to pings hang must not take the others for silent. */
-  private void change(UnaryOperator<Sides> change) {
+  private void change(UnaryOperator<SplitVerdict> change) {
     request(
         () ->
             peers
-                .ask(self, PeerProbes.PING, new byte[0], PING_LIMIT)
+                .ask(self, PeerProbes.PING, new byte[0], PING_TIMEOUT)
                 .thenCompose(answered -> waiting.submit(() -> store(change))));
   }
 
@@ -384,12 +384,12 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
     }
   }
 
-  private void store(UnaryOperator<Sides> change) {
+  private void store(UnaryOperator<SplitVerdict> change) {
     table.update(
         KEY,
         before ->
-            Optional.of(change.apply(before.orElse(Sides.ONE)))
-                .filter(after -> before.isPresent() || !after.equals(Sides.ONE)));
+            Optional.of(change.apply(before.orElse(SplitVerdict.ONE)))
+                .filter(after -> before.isPresent() || !after.equals(SplitVerdict.ONE)));
   }
 
   private byte[] largePing() {
@@ -402,12 +402,12 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
   private void ping(ServerId server) {
     largeFrames
-        .ask(server, PeerProbes.PING, largePing(), PING_LIMIT)
+        .ask(server, PeerProbes.PING, largePing(), PING_TIMEOUT)
         .whenCompleteAsync((answer, failure) -> pingEnded(server, answer, failure), thread)
         .exceptionally(FaultHandler::endOfChain);
     if (rule.links.isSilent(server)) {
       peers
-          .ask(server, PeerProbes.PING, new byte[0], PING_LIMIT)
+          .ask(server, PeerProbes.PING, new byte[0], PING_TIMEOUT)
           .whenCompleteAsync(
               (answer, failure) -> rule.links.smallPingEnded(server, failure == null), thread)
           .exceptionally(FaultHandler::endOfChain);
@@ -428,7 +428,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
       int flags = answer == null || answer.length == 0 ? 0 : answer[0];
       rule.links.answered(
           server,
-          new Links.Reply(
+          new PeerLinkStates.Reply(
               (flags & MISSES_CALLER) != 0,
               (flags & LACKS_ZOOKEEPER) != 0,
               (flags & IS_READY) != 0,
@@ -442,7 +442,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   /** A server that was killed need not wait for the next round. */
   private void hurry(ServerId closed) {
     if (rule.links.isClosed(closed) && rule.links.downFor(List.of(closed)) == 0) {
-      rule.pass(SplitRule.TICK);
+      rule.advance(SplitRule.TICK);
       act();
     }
   }
@@ -450,10 +450,10 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   private byte[] replyTo(ServerId caller, byte[] ping) {
     lag.read(caller, ping);
     boolean isReady =
-        isSettled && runtime.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
+        isSettled && runtime.nanoTime() - provedAtNanos < 2 * IsolationRule.ROUND.toNanos();
     if (ping.length > 0
         && ping[0] != 0
-        && runtime.nanoTime() - provedAtNanos > Isolation.ROUND.toNanos() / 2) {
+        && runtime.nanoTime() - provedAtNanos > IsolationRule.ROUND.toNanos() / 2) {
       thread.execute(this::askZooKeeper);
     }
     return lag.write(
@@ -465,12 +465,12 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   private final class Facts implements SplitRule.Facts {
     @Override
     public Set<ServerId> servers() {
-      return around.servers().get();
+      return inputs.servers().get();
     }
 
     @Override
-    public Sides sides() {
-      return table.cached(KEY).orElse(Sides.ONE);
+    public SplitVerdict sides() {
+      return table.cached(KEY).orElse(SplitVerdict.ONE);
     }
 
     @Override
@@ -481,7 +481,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
     @Override
     public Map<VolumeId, List<PartitionEntry>> volumes() {
       Map<VolumeId, List<PartitionEntry>> all = new HashMap<>();
-      for (HostedLineage each : around.volumes().allHosted()) {
+      for (HostedLineage each : inputs.volumes().allHosted()) {
         all.put(each.spec().id(), each.map().entries());
       }
       return all;
@@ -489,13 +489,13 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
     @Override
     public boolean isInPreferredZone(ServerId server) {
-      String zone = around.zones().of(server);
-      return !zone.isEmpty() && zone.equals(around.zones().preferred());
+      String zone = inputs.zones().of(server);
+      return !zone.isEmpty() && zone.equals(inputs.zones().preferred());
     }
 
     @Override
     public boolean hasNarrowPort() {
-      return around.hasNarrowPort().getAsBoolean();
+      return inputs.hasNarrowPort().getAsBoolean();
     }
   }
 }

@@ -20,17 +20,17 @@ import java.util.function.LongSupplier;
  */
 public final class UnresponsiveServers {
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
   /** How long a result is cached, so that volumes that are created in a row share their pings. */
-  static final Duration ANSWER_HOLDS = Duration.ofMillis(250);
+  static final Duration RESULT_TTL = Duration.ofMillis(250);
 
-  private record Heard(boolean hasAnswered, long until) {}
+  private record PingResult(boolean hasAnswered, long until) {}
 
   private final ServerId self;
   private final PeerRpc peers;
   private final LongSupplier nanoTime;
-  private final Map<ServerId, Heard> heard = new HashMap<>();
+  private final Map<ServerId, PingResult> heard = new HashMap<>();
 
   public UnresponsiveServers(ServerId self, PeerCalls peers, LongSupplier nanoTime) {
     this.self = self;
@@ -60,8 +60,8 @@ public final class UnresponsiveServers {
         (server, answer) -> {
           boolean hasAnswered = answer.join();
           long now = nanoTime.getAsLong();
-          long holds = ANSWER_HOLDS.toNanos() + (hasAnswered ? 0 : 2 * (now - began));
-          heard.put(server, new Heard(hasAnswered, now + holds));
+          long holds = RESULT_TTL.toNanos() + (hasAnswered ? 0 : 2 * (now - began));
+          heard.put(server, new PingResult(hasAnswered, now + holds));
         });
   }
 
@@ -71,7 +71,7 @@ public final class UnresponsiveServers {
    */
   private CompletableFuture<Boolean> answers(ServerId server) {
     return peers
-        .ask(server, PeerProbes.PING, new byte[0], ANSWER_LIMIT)
+        .ask(server, PeerProbes.PING, new byte[0], ANSWER_TIMEOUT)
         .handle((answer, failure) -> failure == null || !isSilence(failure));
   }
 

@@ -12,7 +12,7 @@ interface ClusterMembers {
 
   /**
    * The members, each with its membership number: its start time, on the clock of {@link
-   * UnitRegister.Entry#changedAt}. A returning server starts a new membership.
+   * LunStateStore.Entry#changedAt}. A returning server starts a new membership.
    */
   CompletableFuture<Map<ServerId, Long>> list();
 

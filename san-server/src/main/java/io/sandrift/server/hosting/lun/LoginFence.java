@@ -22,5 +22,5 @@ public interface LoginFence {
    *
    * @return completes when none of those logins' requests is in flight any more
    */
-  CompletableFuture<Void> shutOutRevoked();
+  CompletableFuture<Void> fenceRevoked();
 }

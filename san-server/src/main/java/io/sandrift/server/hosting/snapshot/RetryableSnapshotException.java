@@ -42,9 +42,9 @@ final class RetryableSnapshotException extends RuntimeException {
    *
    * @param failure the start of the error message on timeout
    */
-  static <T> T overcome(
-      ServerRuntime runtime, Duration limit, String failure, Supplier<T> attempt) {
-    long deadline = runtime.nanoTime() + limit.toNanos();
+  static <T> T retry(
+      ServerRuntime runtime, Duration timeout, String failure, Supplier<T> attempt) {
+    long deadline = runtime.nanoTime() + timeout.toNanos();
     for (long pause = FIRST_PAUSE.toMillis();
         ;
         pause = Math.min(2 * pause, LONGEST_PAUSE.toMillis())) {

@@ -58,10 +58,10 @@ public final class Snapshots implements AutoCloseable {
    * How long an operation is retried: longer than a takeover, and than the ZooKeeper session of a
    * coordinator that has died.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(20);
 
   /** Sizes are left out rather than waited for. */
-  private static final Duration PATIENCE_WITH_SIZES = Duration.ofMillis(500);
+  private static final Duration SIZE_QUERY_TIMEOUT = Duration.ofMillis(500);
 
   private static final Duration HOLD = Duration.ofMillis(100);
 
@@ -72,7 +72,7 @@ public final class Snapshots implements AutoCloseable {
   private static final int SHORT_HOLDS = 5;
 
   /** A store that needs longer continues merging, and is asked again. */
-  private static final Duration FOLD_ANSWER_LIMIT = Duration.ofSeconds(15);
+  private static final Duration FOLD_ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration ROUND = Duration.ofSeconds(2);
 
@@ -83,15 +83,15 @@ public final class Snapshots implements AutoCloseable {
   private final VolumeCatalog catalog;
   private final Lineages lineages;
   private final Holds holds;
-  private final CutLineages hosted;
+  private final LocalLineageAccess hosted;
   private final PeerCalls calls;
   private final PeerRpc rpc;
-  private final Predicate<VolumeId> trashGivesWay;
-  private final IndexSurveyCalls surveys;
+  private final Predicate<VolumeId> purgeFromTrash;
+  private final SnapshotIndexClient indexQueries;
   private final OrphanedSnapshots orphans;
   private final Collection<VolumeId> beingCut = new ConcurrentLinkedQueue<>();
   private final Worker timer;
-  private final Worker surveying;
+  private final Worker querying;
   private final Worker counting;
   private final Worker housekeeping;
   private final Worker collecting;
@@ -99,31 +99,31 @@ public final class Snapshots implements AutoCloseable {
   private volatile @Nullable BranchFolding branches;
 
   /**
-   * @param trashGivesWay purges one of a lineage's volumes from the trash; false if there is none
+   * @param purgeFromTrash purges one of a lineage's volumes from the trash; false if there is none
    */
   public Snapshots(
       CuratorFramework zookeeper,
       VolumeCatalog catalog,
       Holds holds,
-      CutLineages hosted,
+      LocalLineageAccess hosted,
       PeerCalls calls,
-      Predicate<VolumeId> trashGivesWay,
+      Predicate<VolumeId> purgeFromTrash,
       ServerRuntime runtime) {
     this.runtime = runtime;
     this.timer = runtime.worker("cuts");
-    this.surveying = runtime.worker("index-survey", 2);
+    this.querying = runtime.worker("index-survey", 2);
     this.counting = runtime.worker("index-sizes", 2);
     this.housekeeping = runtime.worker("snapshots");
     this.collecting = runtime.worker("snapshots");
     this.folding = runtime.worker("snapshots");
-    this.trashGivesWay = trashGivesWay;
+    this.purgeFromTrash = purgeFromTrash;
     this.catalog = catalog;
     this.lineages = holds.lineages();
     this.holds = holds;
     this.hosted = hosted;
     this.calls = calls;
     this.rpc = new PeerRpc(this.calls);
-    this.surveys = new IndexSurveyCalls(hosted, rpc);
+    this.indexQueries = new SnapshotIndexClient(hosted, rpc);
     this.orphans = new OrphanedSnapshots(zookeeper, lineages, hosted.volumes(), beingCut::contains);
   }
 
@@ -133,10 +133,10 @@ public final class Snapshots implements AutoCloseable {
    * @param guard runs before anything of a lineage is freed, and throws to refuse it
    */
   public void start(Consumer<Lineage> guard) {
-    new WriteHolds(hosted, timer).serve(rpc);
-    new IndexSurvey(hosted, runtime).serve(new PeerRpc(calls, surveying), counting);
-    CollectionScheduler collector =
-        new CollectionScheduler(hosted, guard, () -> !collecting.isClosed(), runtime);
+    new SnapshotBarrierHandler(hosted, timer).serve(rpc);
+    new SnapshotIndexQueries(hosted, runtime).serve(new PeerRpc(calls, querying), counting);
+    SnapshotGcScheduler collector =
+        new SnapshotGcScheduler(hosted, guard, () -> !collecting.isClosed(), runtime);
     new PeerRpc(calls, collecting)
         .serve(
             BranchFolding.EMPTY_BRANCHES,
@@ -190,17 +190,17 @@ public final class Snapshots implements AutoCloseable {
       throw new RetryableSnapshotException("this server is starting");
     }
     if (!foldable.isEmpty()) {
-      stores.empty(id, foldable, FOLD_ANSWER_LIMIT);
+      stores.empty(id, foldable, FOLD_ANSWER_TIMEOUT);
       lineages.fold(id, foldable);
     }
   }
 
   /** Folds now if the background work has fallen so far behind that a branch would be refused. */
-  private void makeRoomForBranch(Lineage lineage, long origin) {
+  private void foldIfAtBranchLimit(Lineage lineage, long origin) {
     if (FoldRules.isNeededFor(lineage, origin)) {
-      RetryableSnapshotException.overcome(
+      RetryableSnapshotException.retry(
           runtime,
-          PATIENCE,
+          RETRY_TIMEOUT,
           "the data of deleted clones and rollbacks must be merged before another is made",
           () -> {
             foldWhatIsDue(lineage.id());
@@ -231,9 +231,9 @@ public final class Snapshots implements AutoCloseable {
   public List<Point> take(
       List<SnapshotName> names,
       String schedule,
-      Consumer<Volume> roomCheck,
+      Consumer<Volume> spaceCheck,
       Consumer<Volume> guard) {
-    return take(names, schedule, Labels.NONE, roomCheck, guard);
+    return take(names, schedule, Labels.NONE, spaceCheck, guard);
   }
 
   /** The same, with labels that all of the snapshots get. */
@@ -241,31 +241,31 @@ public final class Snapshots implements AutoCloseable {
       List<SnapshotName> names,
       String schedule,
       Labels labels,
-      Consumer<Volume> roomCheck,
+      Consumer<Volume> spaceCheck,
       Consumer<Volume> guard) {
     List<Volume> volumes = names.stream().map(this::volume).toList();
-    volumes.forEach(roomCheck);
-    return despiteTrash(
-        volumes, () -> takeWithoutRoomCheck(names, volumes, schedule, labels, guard));
+    volumes.forEach(spaceCheck);
+    return purgingTrashIfNeeded(
+        volumes, () -> takeWithoutSpaceCheck(names, volumes, schedule, labels, guard));
   }
 
   /**
    * Retries a change that hits a lineage's limit, as long as one of its volumes can be purged from
    * the trash.
    */
-  private <T> T despiteTrash(List<Volume> volumes, Supplier<T> change) {
+  private <T> T purgingTrashIfNeeded(List<Volume> volumes, Supplier<T> change) {
     while (true) {
       try {
         return change.get();
       } catch (LineageException e) {
-        if (!e.isAtLimit() || volumes.stream().map(Volume::lineage).noneMatch(trashGivesWay)) {
+        if (!e.isAtLimit() || volumes.stream().map(Volume::lineage).noneMatch(purgeFromTrash)) {
           throw e;
         }
       }
     }
   }
 
-  private List<Point> takeWithoutRoomCheck(
+  private List<Point> takeWithoutSpaceCheck(
       List<SnapshotName> names,
       List<Volume> volumes,
       String schedule,
@@ -290,9 +290,9 @@ public final class Snapshots implements AutoCloseable {
       Function<PendingCut, T> finish) {
     Set<VolumeId> ids = volumes.stream().map(Volume::lineage).collect(Collectors.toSet());
     AtomicInteger cuts = new AtomicInteger();
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.retry(
         runtime,
-        PATIENCE,
+        RETRY_TIMEOUT,
         "no snapshot was taken",
         () -> cutOnce(names, schedule, guard, ids, cuts, finish));
   }
@@ -304,12 +304,12 @@ public final class Snapshots implements AutoCloseable {
       Set<VolumeId> ids,
       AtomicInteger cuts,
       Function<PendingCut, T> finish) {
-    Cut cut = new Cut(ids, hosted, rpc);
+    SnapshotBarrier cut = new SnapshotBarrier(ids, hosted, rpc);
     PendingCut taking = unlessBusy(() -> lineages.begin(names, schedule, guard));
     beingCut.addAll(ids);
     try {
       cut.announce(taking.lineages());
-      cut.make(cuts.incrementAndGet() <= SHORT_HOLDS ? HOLD : WriteHolds.LONGEST);
+      cut.make(cuts.incrementAndGet() <= SHORT_HOLDS ? HOLD : SnapshotBarrierHandler.LONGEST);
       // An import begins without changing the lineage, and may have written before the cut.
       recheck(names, guard, taking);
       return unlessBusy(() -> finish.apply(taking));
@@ -363,7 +363,7 @@ public final class Snapshots implements AutoCloseable {
   public VolumeCatalog.Creation clone(
       VolumeName from, @Nullable String snapshot, NewClone wanted, Consumer<Volume> guard) {
     Volume parent = catalog.find(from).orElseThrow(() -> noVolume(from));
-    return despiteTrash(
+    return purgingTrashIfNeeded(
         List.of(parent),
         () ->
             snapshot == null
@@ -382,7 +382,7 @@ public final class Snapshots implements AutoCloseable {
         new SnapshotName(parent.name(), snapshot == null ? "clone-" + wanted.id() : snapshot);
     return snapshot != null
         ? lineages.copy(null, from, wanted)
-        : despiteTrash(
+        : purgingTrashIfNeeded(
             List.of(parent),
             () ->
                 cut(
@@ -397,14 +397,14 @@ public final class Snapshots implements AutoCloseable {
     Lineage lineage = lineage(parent);
     lineage
         .snapshot(parent.id(), snapshot)
-        .ifPresent(origin -> makeRoomForBranch(lineage, origin.number()));
+        .ifPresent(origin -> foldIfAtBranchLimit(lineage, origin.number()));
     return lineages.clone(new SnapshotName(parent.name(), snapshot), wanted);
   }
 
   private VolumeCatalog.Creation cloneVolume(
       Volume parent, NewClone wanted, Consumer<Volume> guard) {
     Lineage lineage = lineage(parent);
-    lineage.branchOf(parent.id()).ifPresent(branch -> makeRoomForBranch(lineage, branch.number()));
+    lineage.branchOf(parent.id()).ifPresent(branch -> foldIfAtBranchLimit(lineage, branch.number()));
     SnapshotName passing = new SnapshotName(parent.name(), "clone-" + wanted.id());
     return cut(
         List.of(passing),
@@ -431,26 +431,26 @@ public final class Snapshots implements AutoCloseable {
       SnapshotName name, boolean keepsStateBefore, Consumer<Volume> guard) {
     Volume volume = volume(name).requireLive();
     volume.requireUnprotected("rolled back");
-    return despiteTrash(List.of(volume), () -> rollBack(volume, name, keepsStateBefore, guard));
+    return purgingTrashIfNeeded(List.of(volume), () -> rollBack(volume, name, keepsStateBefore, guard));
   }
 
   private Optional<Point> rollBack(
       Volume volume, SnapshotName name, boolean keepsStateBefore, Consumer<Volume> guard) {
     Lineage lineage = lineage(volume);
-    makeRoomForBranch(lineage, point(lineage, volume, name).number());
+    foldIfAtBranchLimit(lineage, point(lineage, volume, name).number());
     SnapshotName kept =
         new SnapshotName(name.volume(), nameOfStateBefore(lineage.snapshotsOf(volume.id())));
     Optional<Point> before =
         keepsStateBefore
             ? Optional.of(
-                takeWithoutRoomCheck(List.of(kept), List.of(volume), "", Labels.NONE, guard).get(0))
+                takeWithoutSpaceCheck(List.of(kept), List.of(volume), "", Labels.NONE, guard).get(0))
             : Optional.empty();
     Lineage restored;
     try {
       restored =
-          RetryableSnapshotException.overcome(
+          RetryableSnapshotException.retry(
               runtime,
-              PATIENCE,
+              RETRY_TIMEOUT,
               "the volume wasn't rolled back",
               () -> unlessBusy(() -> lineages.rollback(name, guard)));
     } catch (LineageException | VolumeRefusal refused) {
@@ -462,12 +462,12 @@ public final class Snapshots implements AutoCloseable {
         volume.name(),
         name,
         keepsStateBefore ? "in " + kept : "dropped");
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.retry(
         runtime,
-        PATIENCE,
+        RETRY_TIMEOUT,
         "the volume is rolled back, but don't mount it before all its servers answer",
         () -> {
-          new Cut(Set.of(restored.id()), hosted, rpc).announce(List.of(restored));
+          new SnapshotBarrier(Set.of(restored.id()), hosted, rpc).announce(List.of(restored));
           return before;
         });
   }
@@ -487,15 +487,15 @@ public final class Snapshots implements AutoCloseable {
    * @param since null for all that {@code to} holds
    */
   public ChangedRanges changes(@Nullable SnapshotName since, SnapshotName to, long offset) {
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.retry(
         runtime,
-        PATIENCE,
+        RETRY_TIMEOUT,
         "the changes can't be listed",
         () -> {
           Volume volume = volume(to);
           Lineage lineage = lineage(volume);
           Point point = point(lineage, volume, to);
-          return surveys.changes(
+          return indexQueries.changes(
               lineage,
               since == null ? null : point(lineage, volume(since), since),
               point.number(),
@@ -506,9 +506,9 @@ public final class Snapshots implements AutoCloseable {
 
   /** All that a snapshot holds, from an offset on. It is found by number, as names may change. */
   public ChangedRanges changes(VolumeId id, long number, long offset) {
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.retry(
         runtime,
-        PATIENCE,
+        RETRY_TIMEOUT,
         "the snapshot's data can't be listed",
         () -> {
           Lineage lineage = lineages.read(id);
@@ -520,19 +520,19 @@ public final class Snapshots implements AutoCloseable {
                       () ->
                           new LineageException(
                               LineageException.Reason.NOT_FOUND, "the snapshot was deleted"));
-          return surveys.changes(lineage, null, number, point.sizeBytes(), offset);
+          return indexQueries.changes(lineage, null, number, point.sizeBytes(), offset);
         });
   }
 
   /** As {@link #changes}, up to a volume as it is now. Writes in flight may be missed. */
   public ChangedRanges changesUntilNow(@Nullable SnapshotName since, Volume volume, long offset) {
-    return RetryableSnapshotException.overcome(
+    return RetryableSnapshotException.retry(
         runtime,
-        PATIENCE,
+        RETRY_TIMEOUT,
         "the changes can't be listed",
         () -> {
           Lineage lineage = lineage(volume);
-          return surveys.changes(
+          return indexQueries.changes(
               lineage,
               since == null ? null : point(lineage, volume(since), since),
               lineage.branchOf(volume.id()).orElseThrow(() -> noVolume(volume.name())).number(),
@@ -543,8 +543,8 @@ public final class Snapshots implements AutoCloseable {
 
   /** The space that each volume and snapshot of a volume's lineage takes, by {@linkplain Lineage#views view}, for one copy. */
   public Map<Long, ViewUsage> usage(Volume volume) {
-    return RetryableSnapshotException.overcome(
-        runtime, PATIENCE_WITH_SIZES, "sizes aren't known", () -> surveys.usage(lineage(volume)));
+    return RetryableSnapshotException.retry(
+        runtime, SIZE_QUERY_TIMEOUT, "sizes aren't known", () -> indexQueries.usage(lineage(volume)));
   }
 
   private Volume volume(SnapshotName name) {
@@ -591,10 +591,10 @@ public final class Snapshots implements AutoCloseable {
   /** Stops the threads without an interrupt, which would close the store's files. */
   @Override
   public void close() {
-    List<Worker> all = List.of(timer, surveying, counting, housekeeping, folding, collecting);
+    List<Worker> all = List.of(timer, querying, counting, housekeeping, folding, collecting);
     all.forEach(Worker::finish);
     for (Worker worker : all) {
-      if (!worker.awaitEnd(PATIENCE)) {
+      if (!worker.awaitEnd(RETRY_TIMEOUT)) {
         LOG.warn("Work on snapshots is still in progress as the server stops");
       }
     }

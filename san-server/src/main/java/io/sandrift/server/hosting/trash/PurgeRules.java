@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class PurgeRules {
   /** The maximum number of volumes in the trash. Each costs the servers as much as a closed volume. */
-  static final int MOST_VOLUMES = 1000;
+  static final int MAX_VOLUMES = 1000;
 
   private PurgeRules() {}
 
@@ -41,7 +41,7 @@ final class PurgeRules {
   }
 
   /**
-   * The volumes whose retention has expired, and those beyond {@link #MOST_VOLUMES}.
+   * The volumes whose retention has expired, and those beyond {@link #MAX_VOLUMES}.
    *
    * @param platformOf names the platform that a volume belongs to
    */
@@ -64,7 +64,7 @@ final class PurgeRules {
    */
   private static List<Volume> surplus(
       List<Volume> oldestFirst, Function<Volume, String> platformOf) {
-    if (oldestFirst.size() <= MOST_VOLUMES) {
+    if (oldestFirst.size() <= MAX_VOLUMES) {
       return List.of();
     }
     Collection<Deque<Volume>> platforms =
@@ -77,7 +77,7 @@ final class PurgeRules {
             .values();
     return Stream.generate(
             () -> Collections.max(platforms, Comparator.comparingInt(Deque::size)).remove())
-        .limit(oldestFirst.size() - MOST_VOLUMES)
+        .limit(oldestFirst.size() - MAX_VOLUMES)
         .toList();
   }
 

@@ -148,7 +148,7 @@ public final class Trash {
   }
 
   /** Purges a lineage's oldest volume in the trash; false if it has none there. */
-  public boolean giveWayIn(VolumeId lineage) {
+  public boolean purgeOldestIn(VolumeId lineage) {
     Optional<Volume> oldest =
         unheld(list()).stream().filter(volume -> volume.lineage().equals(lineage)).findFirst();
     oldest.ifPresent(volume -> purge(volume, "the volumes that share its data have reached a limit of snapshots or clones"));

@@ -32,7 +32,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   private static final Duration LATELY = Duration.ofSeconds(5);
 
   /** The maximum number of expired volumes that one run purges, so that purging for waiting writes isn't delayed. */
-  private static final int MOST_EXPIRED = 100;
+  private static final int MAX_EXPIRED = 100;
 
   private final Trash trash;
   private final TrashSpace space;
@@ -92,7 +92,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   }
 
   /** Tells whether the trash may soon give space back to a disk that has refused a write. */
-  public CompletableFuture<Boolean> mayMakeRoom() {
+  public CompletableFuture<Boolean> mayFreeSpace() {
     return thread.submit(
         () ->
             disks.get().stream()
@@ -103,10 +103,10 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   /** Returns whether another round is needed. */
   boolean runOnce() {
     try {
-      makeRoom();
+      freeSpace();
       if (isFirst.getAsBoolean()) {
         PurgeRules.expired(inTrash(), clock.instant(), trash::platformOf).stream()
-            .limit(MOST_EXPIRED)
+            .limit(MAX_EXPIRED)
             .forEach(volume -> trash.purge(volume, "its time in the trash is over"));
         withoutLastSnapshot()
             .forEach(volume -> trash.purge(volume, "its last snapshot is deleted"));
@@ -119,7 +119,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
     }
   }
 
-  private void makeRoom() {
+  private void freeSpace() {
     Predicate<Volume> isInTheWay = space.takeRequests();
     if (space.isSettling()) {
       // Copies that still find no space ask again.
@@ -149,7 +149,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
         space.notePurgedForSpace(volume);
       }
     }
-    batch = chosen.isEmpty() ? 1 : Math.min(2 * batch, PurgeRules.MOST_VOLUMES);
+    batch = chosen.isEmpty() ? 1 : Math.min(2 * batch, PurgeRules.MAX_VOLUMES);
   }
 
   /** A disk that has just refused a write needs some space, unless it is reclaiming some. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isOpen whether initiators are allowed unless a rule denies them; if false, a rule must
  *     allow them
- * @param rules at most {@link #MOST_RULES}
+ * @param rules at most {@link #MAX_RULES}
  * @param chapUsers the encrypted secrets by user name; if there is any, every initiator must
  *     authenticate
  * @param mutual the target's credentials for mutual CHAP, or null
@@ -32,13 +32,13 @@ public record AccessList(
     Attachments attachments) {
 
   /** More would make the list's znode, and each login, heavy. */
-  public static final int MOST_RULES = 256;
+  public static final int MAX_RULES = 256;
 
   /** The limit on CHAP users, for the same reason. */
-  public static final int MOST_USERS = 64;
+  public static final int MAX_USERS = 64;
 
   /** The limit on initiator patterns for one CHAP user. */
-  public static final int MOST_PATTERNS = 64;
+  public static final int MAX_PATTERNS = 64;
 
   /** Lets nobody in. */
   public static final AccessList CLOSED = new AccessList(false);
@@ -58,18 +58,18 @@ public record AccessList(
     chapUsers = new TreeMap<>(chapUsers);
     tied = new TreeMap<>(tied);
     tied.keySet().retainAll(chapUsers.keySet());
-    if (tied.values().stream().anyMatch(patterns -> patterns.size() > MOST_PATTERNS)) {
+    if (tied.values().stream().anyMatch(patterns -> patterns.size() > MAX_PATTERNS)) {
       throw new IllegalArgumentException(
           "a CHAP user is tied to "
-              + MOST_PATTERNS
+              + MAX_PATTERNS
               + " initiators at most; one with * at its end stands for many");
     }
-    if (rules.size() > MOST_RULES || chapUsers.size() > MOST_USERS) {
+    if (rules.size() > MAX_RULES || chapUsers.size() > MAX_USERS) {
       throw new IllegalArgumentException(
           "a volume has at most "
-              + MOST_RULES
+              + MAX_RULES
               + " rules and "
-              + MOST_USERS
+              + MAX_USERS
               + " CHAP users; one rule can be for a whole network");
     }
   }

@@ -55,7 +55,7 @@ public final class AccessLists implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AccessLists.class);
   private static final String ROOT = ZnodeTree.ACCESS.path();
 
-  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
   private final CuratorFramework zookeeper;
   private final SecretCipher cipher;
@@ -108,7 +108,7 @@ public final class AccessLists implements AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public void catchUp() {
-    watch.catchUp(CATCH_UP_LIMIT);
+    watch.catchUp(CATCH_UP_TIMEOUT);
   }
 
   /** Completes when all earlier changes have been read. Doesn't block, and has no timeout. */
@@ -122,7 +122,7 @@ public final class AccessLists implements AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public void reread(VolumeId volume) {
-    watch.reread(ROOT + "/" + volume, CATCH_UP_LIMIT);
+    watch.reread(ROOT + "/" + volume, CATCH_UP_TIMEOUT);
   }
 
   /** The volume's list, or the default for a volume without one. */

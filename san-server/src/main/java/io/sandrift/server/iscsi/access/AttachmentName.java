@@ -14,7 +14,7 @@ public final class AttachmentName {
 
   private static final String PREFIX = VolumeName.TARGET_PREFIX + "attachment.";
   private static final int ID_DIGITS = 16;
-  private static final int MOST_HOST_CHARACTERS = 63;
+  private static final int MAX_HOST_CHARACTERS = 63;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private AttachmentName() {}
@@ -23,7 +23,7 @@ public final class AttachmentName {
     return PREFIX
         + HexFormat.of().toHexDigits(RANDOM.nextLong())
         + (isReadOnly ? ".ro." : ".rw.")
-        + host.substring(0, Math.min(host.length(), MOST_HOST_CHARACTERS)).replace('_', '-');
+        + host.substring(0, Math.min(host.length(), MAX_HOST_CHARACTERS)).replace('_', '-');
   }
 
   /** Returns the attachment's id; empty if the name is not an attachment's. */

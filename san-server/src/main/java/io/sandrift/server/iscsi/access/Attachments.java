@@ -13,15 +13,15 @@ import java.util.stream.Stream;
 public record Attachments(List<Attachment> all) {
 
   /** More would make the access list's znode heavy. */
-  public static final int MOST = 256;
+  public static final int MAX_ATTACHMENTS = 256;
 
   static final Attachments NONE = new Attachments(List.of());
 
   public Attachments {
     all = List.copyOf(all);
-    if (all.size() > MOST) {
+    if (all.size() > MAX_ATTACHMENTS) {
       throw new IllegalArgumentException(
-          "a volume has at most " + MOST + " attachments; detach a host first");
+          "a volume has at most " + MAX_ATTACHMENTS + " attachments; detach a host first");
     }
   }
 

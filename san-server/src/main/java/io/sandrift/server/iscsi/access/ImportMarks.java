@@ -26,7 +26,7 @@ public final class ImportMarks implements AutoCloseable {
 
   private static final String ROOT = ZnodeTree.IMPORTS.path();
   private static final int FORMAT = 1;
-  private static final Duration LOAD_LIMIT = Duration.ofSeconds(60);
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
 
   private final ZnodeTable<ImportMark> table;
 
@@ -42,7 +42,7 @@ public final class ImportMarks implements AutoCloseable {
   /** Returns when all marks are in memory, so that no host slips in after a restart. */
   public void start() {
     table.start();
-    table.awaitLoaded(LOAD_LIMIT);
+    table.awaitLoaded(LOAD_TIMEOUT);
   }
 
   /** Doesn't block. */

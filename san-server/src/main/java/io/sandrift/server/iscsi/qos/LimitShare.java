@@ -14,10 +14,10 @@ final class LimitShare {
   private static final double TARGET_SECONDS = 0.25;
 
   /** An excess beyond this is forgiven. */
-  private static final double MOST_OWED_SECONDS = 3;
+  private static final double MAX_EXCESS_SECONDS = 3;
 
   /** A correction slows the volume to this at most. */
-  private static final double LEAST_TOTAL = 0.5;
+  private static final double MIN_TOTAL = 0.5;
 
   /** How far each round moves the count towards the others', so that they don't drift apart. */
   private static final double PULL = 0.02;
@@ -54,12 +54,12 @@ final class LimitShare {
   /**
    * Adopts the excess count of a newly seen server, so that moving a session earns no new burst.
    */
-  void meet(Demand other) {
+  void adoptExcess(Demand other) {
     excess = Math.max(excess, other.excessSeconds());
   }
 
   /** Ends an interval, and sets the bucket's rate for the next. */
-  void turn(List<Demand> others, long now) {
+  void endInterval(List<Demand> others, long now) {
     double seconds = Math.max(1, now - roundNanos) / 1e9;
     double usedNow = bucket.used(now);
     double use = Math.max(0, usedNow - used) / seconds;
@@ -71,8 +71,8 @@ final class LimitShare {
         PULL
             * (others.stream().mapToDouble(Demand::excessSeconds).average().orElse(excess)
                 - excess);
-    excess = bounded(excess + (all - 1) * seconds, burst.creditSeconds() + MOST_OWED_SECONDS);
-    peakExcess = bounded(peakExcess + (all / burst.factor() - 1) * seconds, MOST_OWED_SECONDS);
+    excess = bounded(excess + (all - 1) * seconds, burst.creditSeconds() + MAX_EXCESS_SECONDS);
+    peakExcess = bounded(peakExcess + (all / burst.factor() - 1) * seconds, MAX_EXCESS_SECONDS);
     demand = new Demand(use, use >= NEARLY_ALL * bucket.rate(), excess);
     // A server that is alone has no shortfall to make up.
     bucket.setRate(
@@ -85,7 +85,7 @@ final class LimitShare {
     if (burst.factor() > 1) {
       total = Math.min(total, burst.factor() * (1 + TARGET_SECONDS - peakExcess));
     }
-    return Math.max(LEAST_TOTAL, total);
+    return Math.max(MIN_TOTAL, total);
   }
 
   /** This server's share if its demand is unlimited. */

@@ -23,7 +23,7 @@ final class LimitSharing {
   private static final Topic<Claims, Claims> TOPIC =
       Topic.json("qos.claims", Claims.class, Claims.class);
   private static final Duration ROUND = Duration.ofMillis(250);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * Claims go to all servers at this interval of rounds, so that servers that lost contact find
@@ -31,13 +31,13 @@ final class LimitSharing {
    */
   private static final int TELL_ALL_EVERY = 12;
 
-  private record Claims(Map<String, Claim> byVolume) {}
+  private record Claims(Map<String, DemandReport> byVolume) {}
 
   private final PeerRpc rpc;
   private final Supplier<List<ServerId>> otherServers;
   private final Worker thread;
   private final Map<String, Limiter> awake = new HashMap<>();
-  private final Set<String> untold = new HashSet<>();
+  private final Set<String> unannounced = new HashSet<>();
   private final OnDemandTask rounds;
   private long roundsDone;
 
@@ -49,7 +49,7 @@ final class LimitSharing {
   }
 
   void start() {
-    rpc.serve(TOPIC, (from, claims) -> CompletableFuture.completedFuture(hear(from, claims)));
+    rpc.serve(TOPIC, (from, claims) -> CompletableFuture.completedFuture(receive(from, claims)));
   }
 
   /** Starts rounds for a limiter, replacing the volume's earlier limiter. Called on any thread. */
@@ -57,42 +57,42 @@ final class LimitSharing {
     thread.execute(
         () -> {
           awake.put(volume, limiter);
-          untold.add(volume);
+          unannounced.add(volume);
           rounds.wake();
         });
   }
 
   private boolean round() {
-    awake.values().removeIf(limiter -> !limiter.turn());
+    awake.values().removeIf(limiter -> !limiter.endInterval());
     roundsDone++;
     List<ServerId> all = otherServers.get();
-    Map<ServerId, Map<String, Claim>> messages = new HashMap<>();
+    Map<ServerId, Map<String, DemandReport>> messages = new HashMap<>();
     awake.forEach(
         (volume, limiter) -> {
-          boolean tellsAll = roundsDone % TELL_ALL_EVERY == 0 || untold.contains(volume);
-          Claim claim = limiter.claim();
+          boolean tellsAll = roundsDone % TELL_ALL_EVERY == 0 || unannounced.contains(volume);
+          DemandReport claim = limiter.claim();
           for (ServerId server : tellsAll ? all : limiter.sharers()) {
             messages.computeIfAbsent(server, id -> new HashMap<>()).put(volume, claim);
           }
         });
-    untold.clear();
+    unannounced.clear();
     messages.forEach(
         (server, claims) ->
-            rpc.ask(server, TOPIC, new Claims(claims), ANSWER_LIMIT)
-                .thenAcceptAsync(answer -> hear(server, answer), thread));
+            rpc.ask(server, TOPIC, new Claims(claims), ANSWER_TIMEOUT)
+                .thenAcceptAsync(answer -> receive(server, answer), thread));
     return !awake.isEmpty();
   }
 
   /** Returns this server's claims for the same volumes. */
-  private Claims hear(ServerId from, Claims claims) {
-    Map<String, Claim> own = new HashMap<>();
+  private Claims receive(ServerId from, Claims claims) {
+    Map<String, DemandReport> own = new HashMap<>();
     claims
         .byVolume()
         .forEach(
             (volume, claim) -> {
               Limiter limiter = awake.get(volume);
               if (limiter != null) {
-                limiter.hear(from, claim);
+                limiter.receive(from, claim);
                 own.put(volume, limiter.claim());
               }
             });

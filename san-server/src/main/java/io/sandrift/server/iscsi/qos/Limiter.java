@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 /**
  * The rate limiter for one volume at this server: it throttles the volume's sessions to this server's share of the IOPS and throughput limits. Safe for all threads; has no thread or timer of its own.
  *
- * <p>It is inactive until a command arrives. Then it asks for {@linkplain #turn periodic updates} of its share, until the volume has been idle here for a while.
+ * <p>It is inactive until a command arrives. Then it asks for {@linkplain #endInterval periodic updates} of its share, until the volume has been idle here for a while.
  */
 final class Limiter {
 
@@ -29,18 +29,18 @@ final class Limiter {
   private static final long LONGEST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Bounds the harm of a command that announces an absurd length. */
-  private static final double MOST_COST_SECONDS = 17;
+  private static final double MAX_COST_SECONDS = 17;
 
   /** The window allows for commands of at least this size, as large ones may follow small ones. */
   private static final int EXPECTED_BYTES = 128 << 10;
 
-  private record Heard(Claim claim, long nanos) {}
+  private record PeerReport(DemandReport claim, long nanos) {}
 
   private final Limits limits;
   private final int limitsHash;
   private final LongSupplier clock;
   private final Consumer<Limiter> onWake;
-  private final Map<ServerId, Heard> others = new HashMap<>();
+  private final Map<ServerId, PeerReport> others = new HashMap<>();
   private LimitShare commands;
   private LimitShare bytes;
   private int sessions;
@@ -83,8 +83,8 @@ final class Limiter {
     return isAwake;
   }
 
-  synchronized Claim claim() {
-    return new Claim(limitsHash, commands.demand(), bytes.demand());
+  synchronized DemandReport claim() {
+    return new DemandReport(limitsHash, commands.demand(), bytes.demand());
   }
 
   /** The other servers at which the volume is in use. */
@@ -92,28 +92,28 @@ final class Limiter {
     return Set.copyOf(others.keySet());
   }
 
-  synchronized void hear(ServerId from, Claim claim) {
+  synchronized void receive(ServerId from, DemandReport claim) {
     if (claim.limitsHash() == limitsHash
-        && others.put(from, new Heard(claim, clock.getAsLong())) == null) {
-      commands.meet(claim.commands());
-      bytes.meet(claim.bytes());
+        && others.put(from, new PeerReport(claim, clock.getAsLong())) == null) {
+      commands.adoptExcess(claim.commands());
+      bytes.adoptExcess(claim.bytes());
     }
   }
 
   /** Ends an interval and recomputes the shares; returns whether further updates are needed. */
-  synchronized boolean turn() {
+  synchronized boolean endInterval() {
     long now = clock.getAsLong();
     others.values().removeIf(heard -> now - heard.nanos() > CLAIM_NANOS);
-    List<Claim> claims = others.values().stream().map(Heard::claim).toList();
-    commands.turn(claims.stream().map(Claim::commands).toList(), now);
-    bytes.turn(claims.stream().map(Claim::bytes).toList(), now);
+    List<DemandReport> claims = others.values().stream().map(PeerReport::claim).toList();
+    commands.endInterval(claims.stream().map(DemandReport::commands).toList(), now);
+    bytes.endInterval(claims.stream().map(DemandReport::bytes).toList(), now);
     if (!claim().isIdle()) {
       usedNanos = now;
     }
     // Some server has to remember a spent burst until it is earned back.
     boolean mustRemember =
         commands.demand().excessSeconds() + bytes.demand().excessSeconds() > 0
-            && claims.stream().allMatch(Claim::isIdle);
+            && claims.stream().allMatch(DemandReport::isIdle);
     isAwake = mustRemember || now - usedNanos < REST_AFTER_NANOS;
     return isAwake;
   }
@@ -128,7 +128,7 @@ final class Limiter {
 
   /** In seconds of the limit; nothing if that isn't set. */
   private static double cost(long amount, long limit) {
-    return limit == 0 ? 0 : Math.min(MOST_COST_SECONDS, (double) amount / limit);
+    return limit == 0 ? 0 : Math.min(MAX_COST_SECONDS, (double) amount / limit);
   }
 
   /** A session has one command in line at a time, so sessions take turns. */
@@ -176,7 +176,7 @@ final class Limiter {
 
     /** As many as the session's part allows in a second. */
     @Override
-    public int places(long lengthBytes) {
+    public int maxWaiting(long lengthBytes) {
       synchronized (Limiter.this) {
         double secondsEach =
             Math.max(

@@ -17,7 +17,7 @@ final class MountedVolume {
    * No temporary limit takes a VMFS datastore lower. Its heartbeat may wait at the host behind 128
    * commands, and has 8 s.
    */
-  private static final int LEAST_IOPS_OF_VMFS = 50;
+  private static final int MIN_IOPS_OF_VMFS = 50;
 
   private final Consumer<Limiter> onWake;
 
@@ -80,7 +80,7 @@ final class MountedVolume {
             && sessions.keySet().stream()
                 .anyMatch(
                     session -> HostKind.of(session.identity().initiatorName()) == HostKind.ESXI);
-    which.lowerTo(hasFloor ? Math.max(loweredIops, LEAST_IOPS_OF_VMFS) : loweredIops);
+    which.lowerTo(hasFloor ? Math.max(loweredIops, MIN_IOPS_OF_VMFS) : loweredIops);
   }
 
   /**
@@ -127,8 +127,8 @@ final class MountedVolume {
   }
 
   /** The commands that are in flight, without those that a limit holds. */
-  synchronized int underWay() {
-    return sessions.keySet().stream().mapToInt(session -> session.counters().underWay()).sum();
+  synchronized int inFlight() {
+    return sessions.keySet().stream().mapToInt(session -> session.counters().inFlight()).sum();
   }
 
   synchronized int sessions() {

@@ -117,7 +117,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   /**
    * A mounted volume's limits, all that its sessions here have done, and what they wait for now.
    */
-  public record Usage(String name, Limits limits, Traffic total, int underWay) {}
+  public record Usage(String name, Limits limits, Traffic total, int inFlight) {}
 
   /** The usage of each volume that has sessions here. */
   public List<Usage> usage() {
@@ -128,7 +128,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
                     nameOf(entry.getKey()),
                     entry.getValue().limits(),
                     entry.getValue().total(),
-                    entry.getValue().underWay()))
+                    entry.getValue().inFlight()))
         .toList();
   }
 

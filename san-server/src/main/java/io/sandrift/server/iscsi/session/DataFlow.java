@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 final class DataFlow {
 
   /** Interval of checks for memory that other sessions have freed. */
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   /**
    * Longest pause of reading within each {@link #PAUSES_NANOS}, so that pings are still answered.
    */
-  private static final long MOST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private static final long PAUSES_NANOS = TimeUnit.MILLISECONDS.toNanos(1200);
 
@@ -44,10 +44,10 @@ final class DataFlow {
   private final Set<Task> stalled = new LinkedHashSet<>();
 
   private boolean isResumeDue;
-  private boolean isLooking;
-  private boolean isLookDue;
-  private boolean isLookScheduled;
-  private int usualUnasked;
+  private boolean isChecking;
+  private boolean isCheckDue;
+  private boolean isPollScheduled;
+  private int meanUnsolicited;
   private long pausesSinceNanos;
   private boolean isPaused;
   private boolean isCongested;
@@ -65,14 +65,14 @@ final class DataFlow {
 
   // ---- Solicited data.
 
-  /** How many bytes the task may request now. After 0, {@link Task#goOn} is called later. */
-  int room(Task task, int wanted) {
-    int room = share.allowance(wanted, transmitter.uncounted());
-    if (room == 0 && waiting.add(task) && !isLooking) {
+  /** How many bytes the task may request now. After 0, {@link Task#proceed} is called later. */
+  int grant(Task task, int wanted) {
+    int grant = share.allowance(wanted, transmitter.uncounted());
+    if (grant == 0 && waiting.add(task) && !isChecking) {
       share.countWait();
-      lookLater();
+      pollLater();
     }
-    return room;
+    return grant;
   }
 
   /** Whether the channel takes a task's data now. If not, the task is resumed later. */
@@ -97,7 +97,7 @@ final class DataFlow {
     isResumeDue = false;
     while (!stalled.isEmpty() && transmitter.isWritable()) {
       Task oldest = stalled.iterator().next();
-      oldest.goOn();
+      oldest.proceed();
       if (transmitter.isWritable()) {
         stalled.remove(oldest);
       }
@@ -128,8 +128,8 @@ final class DataFlow {
 
   private void checkSoon() {
     resumeSoon();
-    if (!waiting.isEmpty() && !isLookDue) {
-      isLookDue = true;
+    if (!waiting.isEmpty() && !isCheckDue) {
+      isCheckDue = true;
       channel.eventLoop().execute(this::resumeWaiting);
     }
     if (isPaused && !share.isOver()) {
@@ -139,59 +139,59 @@ final class DataFlow {
   }
 
   /** Polls, because other sessions free memory without telling this one. */
-  private void lookLater() {
-    if (!isLookScheduled) {
-      isLookScheduled = true;
+  private void pollLater() {
+    if (!isPollScheduled) {
+      isPollScheduled = true;
       channel
           .eventLoop()
           .schedule(
               FaultHandler.guarded(
                   () -> {
-                    isLookScheduled = false;
+                    isPollScheduled = false;
                     resumeWaiting();
                   }),
-              LOOK_MILLIS,
+              POLL_MILLIS,
               TimeUnit.MILLISECONDS);
     }
   }
 
   private void resumeWaiting() {
-    isLookDue = false;
-    isLooking = true;
+    isCheckDue = false;
+    isChecking = true;
     for (int left = waiting.size(); left > 0 && !waiting.isEmpty(); left--) {
       Task next = waiting.iterator().next();
       waiting.remove(next);
-      next.goOn();
+      next.proceed();
       if (waiting.contains(next)) {
         break;
       }
     }
-    isLooking = false;
+    isChecking = false;
     if (!waiting.isEmpty()) {
-      lookLater();
+      pollLater();
     }
   }
 
   // ---- Unsolicited data.
 
   /** Records a command's unsolicited bytes. */
-  void arrived(int unasked) {
-    usualUnasked += (unasked - usualUnasked) / SMOOTHING;
+  void arrived(int unsolicited) {
+    meanUnsolicited += (unsolicited - meanUnsolicited) / SMOOTHING;
   }
 
   /** How many more commands fit in the share, besides those in flight. */
-  int commands(int underWay) {
-    int most = Math.max(0, depth - underWay);
-    if (usualUnasked == 0) {
+  int commands(int inFlight) {
+    int most = Math.max(0, depth - inFlight);
+    if (meanUnsolicited == 0) {
       return most;
     }
     long spare = share.spare();
-    if (spare >= (long) usualUnasked * most) {
+    if (spare >= (long) meanUnsolicited * most) {
       return most;
     }
     // Always allow one command when idle: its response tells the initiator that the window
     // has reopened.
-    return (int) Math.max(spare / usualUnasked, underWay == 0 ? 1 : 0);
+    return (int) Math.max(spare / meanUnsolicited, inFlight == 0 ? 1 : 0);
   }
 
   /** Charges unsolicited data that the store has not taken yet. */
@@ -225,7 +225,7 @@ final class DataFlow {
     if (now - pausesSinceNanos >= PAUSES_NANOS) {
       pausesSinceNanos = now;
     }
-    long left = pausesSinceNanos + MOST_PAUSE_NANOS - now;
+    long left = pausesSinceNanos + MAX_PAUSE_NANOS - now;
     if (left > 0) {
       isPaused = true;
       share.countWait();
@@ -237,7 +237,7 @@ final class DataFlow {
   }
 
   private void pauseTooLong() {
-    if (isPaused && now() - pausesSinceNanos >= MOST_PAUSE_NANOS) {
+    if (isPaused && now() - pausesSinceNanos >= MAX_PAUSE_NANOS) {
       isPaused = false;
       updateReading();
     }

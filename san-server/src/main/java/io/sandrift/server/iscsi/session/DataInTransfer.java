@@ -31,7 +31,7 @@ final class DataInTransfer {
   private static final int AHEAD_BYTES = 1 << 20;
 
   /** Most pieces that a task reads ahead. Each is a request, and may be only 512 bytes long. */
-  private static final int MOST_AHEAD = 16;
+  private static final int MAX_AHEAD = 16;
 
   private final Task task;
   private final Session session;
@@ -103,7 +103,7 @@ final class DataInTransfer {
       return;
     }
     while (!task.isOver() && mayAsk() && session.flow().maySend(task)) {
-      int length = session.flow().room(task, nextLength());
+      int length = session.flow().grant(task, nextLength());
       if (length == 0) {
         return;
       }
@@ -115,21 +115,21 @@ final class DataInTransfer {
     Transmitter transmitter = session.transmitter();
     return asked < toSend
         && (ahead.isEmpty()
-            || (ahead.size() < MOST_AHEAD && transmitter.detachedBytes() < AHEAD_BYTES));
+            || (ahead.size() < MAX_AHEAD && transmitter.detachedBytes() < AHEAD_BYTES));
   }
 
   private void ask(int length) {
     Transmitter transmitter = session.transmitter();
-    ByteBuf buffer = transmitter.room(length);
+    ByteBuf buffer = transmitter.region(length);
     int dataStart = buffer.writerIndex() + transmitter.headerSize();
     Read read = new Read(length);
-    transmitter.takeRoom(true);
+    transmitter.setRegionInUse(true);
     execution.source().read(asked, buffer, dataStart, length, read);
-    transmitter.takeRoom(false);
+    transmitter.setRegionInUse(false);
     asked += length;
     Response response = read.endedAtOnce();
     if (response == null || !ahead.isEmpty()) {
-      read.room = transmitter.detach(length);
+      read.region = transmitter.detach(length);
       read.response = response;
       ahead.add(read);
     } else if (response.isSuccess()) {
@@ -146,7 +146,7 @@ final class DataInTransfer {
       Read read = ahead.remove();
       Response response = Objects.requireNonNull(read.response);
       if (response.isSuccess()) {
-        session.transmitter().sendDetached(read.room(), dataIn(read.length, response));
+        session.transmitter().sendDetached(read.region(), dataIn(read.length, response));
         advance(read.length);
       } else if (response.equals(Response.READ_AGAIN)) {
         dropAhead();
@@ -206,7 +206,7 @@ final class DataInTransfer {
     private final int length;
 
     /** Set when it has not ended at once. */
-    private Transmitter.@Nullable Room room;
+    private Transmitter.@Nullable Region region;
 
     /** Null until it has ended. */
     private @Nullable Response response;
@@ -218,8 +218,8 @@ final class DataInTransfer {
       this.length = length;
     }
 
-    Transmitter.Room room() {
-      return Objects.requireNonNull(room);
+    Transmitter.Region region() {
+      return Objects.requireNonNull(region);
     }
 
     boolean hasArrived() {
@@ -227,7 +227,7 @@ final class DataInTransfer {
     }
 
     void drop() {
-      session.transmitter().dropDetached(room());
+      session.transmitter().dropDetached(region());
     }
 
     @Override

@@ -47,7 +47,7 @@ final class DataOutTransfer {
 
   private int r2tSn;
   private int dataSn;
-  private int writesUnderWay;
+  private int writesInFlight;
   private boolean isFinishing;
   private boolean hasResponse;
 
@@ -73,7 +73,7 @@ final class DataOutTransfer {
       return;
     }
     accept(immediateData, false);
-    goOn();
+    proceed();
   }
 
   /** Takes a Data-Out and its data. */
@@ -113,7 +113,7 @@ final class DataOutTransfer {
       }
     }
     accept(pdu.data(), !isUnsolicited);
-    goOn();
+    proceed();
   }
 
   /** Frees the memory reserved for outstanding R2Ts, and discards the sink unless it has answered. */
@@ -161,7 +161,7 @@ final class DataOutTransfer {
     session.countWritten(useful);
     Write write = new Write(data, length);
     // Counted first, since the call may end an earlier write of this command.
-    writesUnderWay++;
+    writesInFlight++;
     execution.sink().write(offset, data, data.readerIndex(), useful, write);
     Response response = write.endedAtOnce();
     if (response == null) {
@@ -169,7 +169,7 @@ final class DataOutTransfer {
         session.flow().hold(length);
       }
     } else {
-      writesUnderWay--;
+      writesInFlight--;
       data.release();
       if (isAskedFor) {
         session.flow().giveBack(length);
@@ -181,12 +181,12 @@ final class DataOutTransfer {
   }
 
   /** Requests more data, or finishes the transfer, when possible. */
-  void goOn() {
+  void proceed() {
     if (task.isOver() || isFinishing) {
       return;
     }
     if (received >= expected && !isUnsolicitedOpen && bursts.isEmpty()) {
-      if (writesUnderWay == 0) {
+      if (writesInFlight == 0) {
         finish();
       }
     } else if (!isUnsolicitedOpen) {
@@ -198,7 +198,7 @@ final class DataOutTransfer {
     long next = Math.max(solicited, received);
     while (next < expected && bursts.size() < session.parameters().maxOutstandingR2T()) {
       long wanted = Math.min(session.parameters().maxBurstLength(), expected - next);
-      int length = session.flow().room(task, (int) wanted);
+      int length = session.flow().grant(task, (int) wanted);
       if (length == 0) {
         break;
       }
@@ -259,13 +259,13 @@ final class DataOutTransfer {
     @Override
     void later(Response response) {
       data.release();
-      writesUnderWay--;
+      writesInFlight--;
       session.flow().giveBack(length);
       if (task.isOver()) {
         return;
       }
       if (response.isSuccess()) {
-        goOn();
+        proceed();
       } else {
         end(response);
       }

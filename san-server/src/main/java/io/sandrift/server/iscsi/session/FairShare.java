@@ -25,7 +25,7 @@ final class FairShare {
   private static final long POLL_NANOS = Duration.ofMillis(25).toNanos();
 
   /** How many commands may wait here. The others wait at the host. */
-  private static final int PLACES = 4;
+  private static final int MAX_WAITING = 4;
 
   private final IntSupplier stretch;
   private final IntSupplier running;
@@ -79,8 +79,8 @@ final class FairShare {
       }
 
       @Override
-      public int places(long bytes) {
-        return volume == null ? PLACES : Math.min(PLACES, volume.places(bytes));
+      public int maxWaiting(long bytes) {
+        return volume == null ? MAX_WAITING : Math.min(MAX_WAITING, volume.maxWaiting(bytes));
       }
     };
   }

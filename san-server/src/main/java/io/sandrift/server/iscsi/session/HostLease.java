@@ -28,10 +28,10 @@ public final class HostLease {
    * Some initiators ignore pings. A host that has closed the connection answers one with a TCP
    * reset, so after this time the acknowledgement of its TCP is accepted instead.
    */
-  static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
   /** If a host has closed the connection, that arrives right behind its last data. */
-  private static final Duration CLOSE_LIMIT = Duration.ofMillis(50);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(50);
 
   /** The connection to the host. */
   public interface Connection {
@@ -124,7 +124,7 @@ public final class HostLease {
       long now = nanoClock.getAsLong();
       renewal =
           new Renewal(takesPings ? OptionalInt.of(connection.ping()) : OptionalInt.empty(), now);
-      checkAfter(takesPings ? ANSWER_LIMIT : CLOSE_LIMIT, renewal);
+      checkAfter(takesPings ? ANSWER_TIMEOUT : CLOSE_TIMEOUT, renewal);
     }
   }
 
@@ -142,7 +142,7 @@ public final class HostLease {
             || (!hasSentNopOut && connection.wasAcknowledgedWithin(waited)))) {
       confirm(begun);
     } else {
-      checkAfter(ANSWER_LIMIT, begun);
+      checkAfter(ANSWER_TIMEOUT, begun);
     }
   }
 

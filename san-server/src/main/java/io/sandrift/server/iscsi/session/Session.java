@@ -93,7 +93,7 @@ public final class Session {
 
   private final TaskManagement management = new TaskManagement(this, tasks);
   private final SessionCounters counters;
-  private final AnswerEcho echo;
+  private final RoundTripEstimator echo;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final long sinceMillis = System.currentTimeMillis();
 
@@ -107,13 +107,13 @@ public final class Session {
   private @Nullable Throttle volumeLimit;
 
   /** Null unless the volume's limit or the fair share holds commands back. */
-  private @Nullable HeldTasks held;
+  private @Nullable ThrottledTasks held;
 
   private State state = State.OPEN;
   private int statSn;
   private int lastTargetTransferTag;
   private volatile long lastHeardNanos;
-  private boolean isPingUnderWay;
+  private boolean isPingInFlight;
   private boolean isLogoutRequested;
 
   /**
@@ -142,7 +142,7 @@ public final class Session {
     this.text = text;
     this.owner = owner;
     this.counters = new SessionCounters(owner.meter());
-    this.echo = new AnswerEcho(lastHeardNanos);
+    this.echo = new RoundTripEstimator(lastHeardNanos);
     this.statSn = first.statSn();
     this.window = new CommandWindow(first.expCmdSn(), limits.commands());
     Digests digests = new Digests(parameters.headerDigest(), parameters.dataDigest());
@@ -156,7 +156,7 @@ public final class Session {
     nexus = deviceServer.attach(identity.nexusId(), this::abortAll);
     owner.attached(this);
     if (held != null) {
-      window.narrow(held.places());
+      window.narrow(held.freeSlots());
     }
   }
 
@@ -173,7 +173,7 @@ public final class Session {
   private void applyLimits() {
     Throttle throttle = fairShare.and(volumeLimit);
     List<Task> waiting = held == null ? List.of() : held.drain();
-    held = throttle == null ? null : new HeldTasks(this, throttle);
+    held = throttle == null ? null : new ThrottledTasks(this, throttle);
     for (Task task : waiting) {
       if (!isHeld(task)) {
         startHeld(task);
@@ -232,7 +232,7 @@ public final class Session {
     return counters;
   }
 
-  public AnswerEcho echo() {
+  public RoundTripEstimator echo() {
     return echo;
   }
 
@@ -241,7 +241,7 @@ public final class Session {
   }
 
   /** Records the real client address of a connection that another server relays. */
-  public void carriedFor(InetAddress itsClient) {
+  public void relayedFor(InetAddress itsClient) {
     client = itsClient;
   }
 
@@ -320,17 +320,17 @@ public final class Session {
 
   // ---- What the connection tells.
 
-  /** A batch of received PDUs begins; what is sent waits for {@link #endTurn}. */
-  public void beginTurn() {
-    if (!transmitter.isTurn()) {
+  /** A batch of received PDUs begins; what is sent waits for {@link #endBatch}. */
+  public void beginBatch() {
+    if (!transmitter.isInReceiveBatch()) {
       lastHeardNanos = clock.nanoTime();
-      transmitter.beginTurn();
+      transmitter.beginReceiveBatch();
     }
   }
 
   /** Ends a batch of received PDUs, and sends the answers. */
-  public void endTurn() {
-    transmitter.endTurn();
+  public void endBatch() {
+    transmitter.endReceiveBatch();
     long backlog = transmitter.backlog();
     if (backlog > MAX_BACKLOG_BYTES) {
       close("the initiator sends requests, and does not read the responses");
@@ -387,14 +387,14 @@ public final class Session {
     if (state != State.OPEN) {
       return;
     }
-    if (isPingUnderWay) {
+    if (isPingInFlight) {
       if (silence > limits.nopInterval().plus(limits.nopTimeout()).toNanos()) {
         close("no answer to a NOP-In within " + limits.nopTimeout().toSeconds() + " s");
       } else if (silence < limits.nopInterval().toNanos()) {
-        isPingUnderWay = false;
+        isPingInFlight = false;
       }
     } else if (silence > limits.nopInterval().toNanos()) {
-      isPingUnderWay = true;
+      isPingInFlight = true;
       ping();
     }
   }
@@ -504,7 +504,7 @@ public final class Session {
   }
 
   /** When the batch of PDUs that is being handled was read. */
-  long turnNanos() {
+  long batchNanos() {
     return lastHeardNanos;
   }
 
@@ -525,7 +525,7 @@ public final class Session {
     updateWindow();
     long now = clock.nanoTime();
     counters.countEnded(CommandKind.of(task.command.operationCode()), now - task.beganNanos);
-    if (HeldTasks.mayHold(task) && fairShare.ended(now - task.beganNanos)) {
+    if (ThrottledTasks.mayHold(task) && fairShare.ended(now - task.beganNanos)) {
       eventLoop().execute(this::applyLimits);
     }
     echo.answered(statSn, now);
@@ -533,20 +533,20 @@ public final class Session {
   }
 
   private void updateWindow() {
-    int underWay = tasks.size();
-    int places = flow.commands(underWay);
+    int inFlight = tasks.size();
+    int places = flow.commands(inFlight);
     if (held != null) {
-      places = Math.min(places, held.places());
+      places = Math.min(places, held.freeSlots());
       // Commands that wait for their fair share are load on this server.
-      underWay -= volumeLimit == null ? 0 : held.size();
+      inFlight -= volumeLimit == null ? 0 : held.size();
     }
     window.update(places);
-    counters.setUnderWay(underWay);
+    counters.setInFlight(inFlight);
   }
 
   private int runningReadsAndWrites() {
     return (int)
-        tasks.all().stream().filter(task -> !task.isBlocked() && HeldTasks.mayHold(task)).count();
+        tasks.all().stream().filter(task -> !task.isBlocked() && ThrottledTasks.mayHold(task)).count();
   }
 
   /** Counts the time that commands have waited, if the volume has a limit. */
@@ -692,10 +692,10 @@ public final class Session {
     }
     Task task = new Task(this, pdu);
     boolean mayStart = tasks.add(task) && !isHeld(task);
-    int unasked = pdu.data().readableBytes();
-    flow.arrived(unasked);
+    int unsolicited = pdu.data().readableBytes();
+    flow.arrived(unsolicited);
     updateWindow();
-    if (unasked > 0 && flow.isFull()) {
+    if (unsolicited > 0 && flow.isFull()) {
       finish(task, Response.of(ScsiStatus.TASK_SET_FULL), task.residual(0), 0);
     } else if (mayStart) {
       task.start();

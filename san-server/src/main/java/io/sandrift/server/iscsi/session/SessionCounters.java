@@ -19,7 +19,7 @@ public final class SessionCounters {
   private final AtomicLong hostDepths = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong awaitedBytes = new AtomicLong();
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
 
   /**
    * @param meter of all sessions, told of everything that is counted here
@@ -46,8 +46,8 @@ public final class SessionCounters {
   }
 
   /** Commands that are in flight now. */
-  public int underWay() {
-    return underWay.get();
+  public int inFlight() {
+    return inFlight.get();
   }
 
   /** Bytes sent to the initiator as SCSI data. */
@@ -113,7 +113,7 @@ public final class SessionCounters {
     meter.written(bytes);
   }
 
-  void setUnderWay(int tasks) {
-    underWay.lazySet(tasks);
+  void setInFlight(int tasks) {
+    inFlight.lazySet(tasks);
   }
 }

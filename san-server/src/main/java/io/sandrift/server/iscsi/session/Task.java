@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Task {
 
   /** The least MaxRecvDataSegmentLength (RFC 7143 clause 13.12). */
-  private static final int LEAST_SEGMENT_BYTES = 512;
+  private static final int MIN_SEGMENT_BYTES = 512;
 
   /** How many shorter Data-Outs a blocked task keeps. Even an empty one takes heap. */
   private static final int SPARE_EARLY_PDUS = 16;
@@ -63,13 +63,13 @@ final class Task {
   private @Nullable DataInTransfer dataIn;
   private @Nullable DataOutTransfer dataOut;
   private Execution.@Nullable Later awaited;
-  private int ioUnderWay;
+  private int ioInFlight;
   private @Nullable List<Runnable> whenQuiet;
 
   Task(Session session, ScsiCommand pdu) {
     this.session = session;
     this.initiatorTaskTag = pdu.initiatorTaskTag();
-    this.beganNanos = session.turnNanos();
+    this.beganNanos = session.batchNanos();
     this.isUnsolicitedOver = pdu.last();
     this.immediateData = pdu.data();
     this.command =
@@ -168,7 +168,7 @@ final class Task {
       }
       earlyData.add(pdu);
       park(pdu.data().readableBytes());
-      if (earlyData.size() > SPARE_EARLY_PDUS + earlyBytes / LEAST_SEGMENT_BYTES) {
+      if (earlyData.size() > SPARE_EARLY_PDUS + earlyBytes / MIN_SEGMENT_BYTES) {
         session.finish(this, Response.of(ScsiStatus.TASK_SET_FULL), residual(0), 0);
       }
     } else {
@@ -178,11 +178,11 @@ final class Task {
   }
 
   /** Resumes the transfer, when the channel is writable again or memory has become free. */
-  void goOn() {
+  void proceed() {
     if (dataIn != null) {
       dataIn.pump();
     } else if (dataOut != null) {
-      dataOut.goOn();
+      dataOut.proceed();
     }
   }
 
@@ -236,16 +236,16 @@ final class Task {
 
   /** Counts an I/O that did not end within the call that began it. */
   void ioBegan() {
-    ioUnderWay++;
+    ioInFlight++;
   }
 
   void ioEnded() {
-    ioUnderWay--;
+    ioInFlight--;
     runWhenQuiet();
   }
 
   private void runWhenQuiet() {
-    if (whenQuiet != null && state == State.OVER && ioUnderWay == 0) {
+    if (whenQuiet != null && state == State.OVER && ioInFlight == 0) {
       List<Runnable> actions = whenQuiet;
       whenQuiet = null;
       actions.forEach(Runnable::run);

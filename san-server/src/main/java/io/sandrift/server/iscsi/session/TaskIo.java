@@ -40,7 +40,7 @@ abstract class TaskIo implements ResponseListener {
   public final void done(Response result) {
     // A call that begins one I/O may end others, which were waiting for the same server: their
     // answers must not go into the batch where that I/O's data are being put.
-    if (!eventLoop.inEventLoop() || (!isCalling && task.session.transmitter().isRoomTaken())) {
+    if (!eventLoop.inEventLoop() || (!isCalling && task.session.transmitter().isRegionInUse())) {
       eventLoop.execute(() -> arrived(result));
     } else {
       arrived(result);

@@ -17,5 +17,5 @@ public interface Throttle {
   void cancel();
 
   /** How many commands of this size may wait, so that none waits long; at least 1. */
-  int places(long bytes);
+  int maxWaiting(long bytes);
 }

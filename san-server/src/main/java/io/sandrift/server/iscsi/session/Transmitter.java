@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a connection's PDUs in batches: several PDUs share one buffer, and all responses to one batch of received PDUs go out in one system call. Confined to the connection's event loop.
  *
- * <p>A task that has data to send {@linkplain #room reserves a region} of the batch buffer, and the store reads straight into it. Usually the data are there when the read returns, and {@link #commit} makes them part of the batch. Otherwise {@link #detach} leaves the region to the task, which hands it back with {@link #sendDetached} or {@link #dropDetached}, and the batch continues behind it:
+ * <p>A task that has data to send {@linkplain #region reserves a region} of the batch buffer, and the store reads straight into it. Usually the data are there when the read returns, and {@link #commit} makes them part of the batch. Otherwise {@link #detach} leaves the region to the task, which hands it back with {@link #sendDetached} or {@link #dropDetached}, and the batch continues behind it:
  *
  * <pre>
  *   batch  | PDU | PDU | PDU | header ? | data .............. | trailer ? | free ....
@@ -31,7 +31,7 @@ final class Transmitter {
   private static final class Slab {
 
     private final int bytes;
-    private int rooms;
+    private int regions;
 
     Slab(int bytes) {
       this.bytes = bytes;
@@ -39,14 +39,14 @@ final class Transmitter {
   }
 
   /** A region of a batch buffer that was left to a task; the reference to the buffer is the task's. */
-  static final class Room {
+  static final class Region {
 
     private final ByteBuf buffer;
     private final int start;
     private final int dataLength;
     private final Slab slab;
 
-    private Room(ByteBuf buffer, int start, int dataLength, Slab slab) {
+    private Region(ByteBuf buffer, int start, int dataLength, Slab slab) {
       this.buffer = buffer;
       this.start = start;
       this.dataLength = dataLength;
@@ -56,7 +56,7 @@ final class Transmitter {
 
   private final Channel channel;
   private final DataShare share;
-  private final Runnable onRoom;
+  private final Runnable onMemoryFreed;
   private final UnsentData unsent;
   private final PduEncoder encoder = new PduEncoder();
   private @Nullable ByteBuf batch;
@@ -64,19 +64,19 @@ final class Transmitter {
   /** The batch's memory, once a region has been detached from it. */
   private @Nullable Slab slab;
 
-  private boolean isRoomTaken;
+  private boolean isRegionInUse;
   private long detachedBytes;
-  private boolean isTurn;
+  private boolean isInReceiveBatch;
   private boolean isFlushScheduled;
 
   /**
-   * @param onRoom called when the share may have more free memory
+   * @param onMemoryFreed called when the share may have more free memory
    */
-  Transmitter(Channel channel, Digests digests, DataShare share, Runnable onRoom) {
+  Transmitter(Channel channel, Digests digests, DataShare share, Runnable onMemoryFreed) {
     this.channel = channel;
     this.share = share;
-    this.onRoom = onRoom;
-    this.unsent = new UnsentData(channel, share, onRoom);
+    this.onMemoryFreed = onMemoryFreed;
+    this.unsent = new UnsentData(channel, share, onMemoryFreed);
     encoder.setDigests(digests);
   }
 
@@ -97,7 +97,7 @@ final class Transmitter {
 
   /** Sends a PDU, copying its data segment, which stays the caller's. */
   void send(TargetPdu pdu) {
-    encoder.encode(room(pdu.data().readableBytes()), pdu);
+    encoder.encode(region(pdu.data().readableBytes()), pdu);
     flushSoon();
   }
 
@@ -106,7 +106,7 @@ final class Transmitter {
    * buffer's writer index; the data belong {@link #headerSize} bytes further on. To be followed by
    * {@link #commit}, {@link #detach}, or nothing at all.
    */
-  ByteBuf room(int dataLength) {
+  ByteBuf region(int dataLength) {
     int size = encoder.sizeOf(dataLength);
     ByteBuf current = batch;
     if (current != null && current.writableBytes() < size) {
@@ -127,16 +127,16 @@ final class Transmitter {
   }
 
   /**
-   * Sets whether the region from {@link #room} is being filled: nothing else may go
+   * Sets whether the region from {@link #region} is being filled: nothing else may go
    * into the batch meanwhile.
    */
-  void takeRoom(boolean isTaken) {
-    isRoomTaken = isTaken;
+  void setRegionInUse(boolean isTaken) {
+    isRegionInUse = isTaken;
   }
 
   /** Whether somebody is filling a region of the batch now. */
-  boolean isRoomTaken() {
-    return isRoomTaken;
+  boolean isRegionInUse() {
+    return isRegionInUse;
   }
 
   int headerSize() {
@@ -144,7 +144,7 @@ final class Transmitter {
   }
 
   /**
-   * Completes the PDU in the region that {@link #room} gave, its {@code dataLength} bytes of data
+   * Completes the PDU in the region that {@link #region} gave, its {@code dataLength} bytes of data
    * being there.
    */
   void commit(TargetPdu pdu, int dataLength) {
@@ -155,56 +155,56 @@ final class Transmitter {
   }
 
   /**
-   * Hands the caller the region that {@link #room} gave for {@code dataLength} bytes. The batch keeps
+   * Hands the caller the region that {@link #region} gave for {@code dataLength} bytes. The batch keeps
    * the rest of the buffer, because reads that wait for other servers are mostly short and
    * numerous.
    */
-  Room detach(int dataLength) {
+  Region detach(int dataLength) {
     ByteBuf current = Objects.requireNonNull(batch);
     if (slab == null) {
       slab = new Slab(current.capacity());
     }
-    Room room = new Room(current, current.writerIndex(), dataLength, slab);
+    Region region = new Region(current, current.writerIndex(), dataLength, slab);
     detachedBytes += dataLength;
-    if (room.slab.rooms++ == 0) {
-      share.take(room.slab.bytes);
+    if (region.slab.regions++ == 0) {
+      share.take(region.slab.bytes);
     }
-    int end = room.start + encoder.sizeOf(dataLength);
+    int end = region.start + encoder.sizeOf(dataLength);
     int rest = current.capacity() - end;
     batch = rest > 0 ? current.retainedSlice(end, rest).clear() : null;
     if (current.isReadable()) {
       write(current.retainedSlice());
     }
-    return room;
+    return region;
   }
 
   /** Sends a PDU whose data came late into a detached region. */
-  void sendDetached(Room room, TargetPdu pdu) {
-    int start = room.start;
-    int dataLength = room.dataLength;
-    encoder.writeHeader(room.buffer, start, pdu, dataLength);
-    encoder.writeTrailer(room.buffer, start + encoder.headerSize(), dataLength);
+  void sendDetached(Region region, TargetPdu pdu) {
+    int start = region.start;
+    int dataLength = region.dataLength;
+    encoder.writeHeader(region.buffer, start, pdu, dataLength);
+    encoder.writeTrailer(region.buffer, start + encoder.headerSize(), dataLength);
     // PDUs already in the batch have smaller StatSNs, and must go first.
     ship();
-    write(room.buffer.setIndex(start, start + encoder.sizeOf(dataLength)));
-    handedBack(room);
+    write(region.buffer.setIndex(start, start + encoder.sizeOf(dataLength)));
+    handedBack(region);
     flushSoon();
   }
 
   /** Releases a detached region without sending its data. */
-  void dropDetached(Room room) {
-    room.buffer.release();
-    handedBack(room);
+  void dropDetached(Region region) {
+    region.buffer.release();
+    handedBack(region);
     if (batch != null) {
       flushSoon();
     }
   }
 
-  private void handedBack(Room room) {
-    detachedBytes -= room.dataLength;
-    if (--room.slab.rooms == 0) {
-      share.giveBack(room.slab.bytes);
-      onRoom.run();
+  private void handedBack(Region region) {
+    detachedBytes -= region.dataLength;
+    if (--region.slab.regions == 0) {
+      share.giveBack(region.slab.bytes);
+      onMemoryFreed.run();
     }
   }
 
@@ -213,24 +213,24 @@ final class Transmitter {
     return detachedBytes;
   }
 
-  /** Called when a batch of received PDUs begins: nothing is flushed until {@link #endTurn}. */
-  void beginTurn() {
-    isTurn = true;
+  /** Called when a batch of received PDUs begins: nothing is flushed until {@link #endReceiveBatch}. */
+  void beginReceiveBatch() {
+    isInReceiveBatch = true;
   }
 
-  boolean isTurn() {
-    return isTurn;
+  boolean isInReceiveBatch() {
+    return isInReceiveBatch;
   }
 
-  void endTurn() {
-    isTurn = false;
+  void endReceiveBatch() {
+    isInReceiveBatch = false;
     flush();
   }
 
   void flush() {
     isFlushScheduled = false;
     ship();
-    if (batch != null && !isRoomTaken && (slab == null || slab.rooms == 0)) {
+    if (batch != null && !isRegionInUse && (slab == null || slab.regions == 0)) {
       // An idle session would hold the buffer indefinitely. Detached regions keep their own
       // references.
       batch.release();
@@ -238,7 +238,7 @@ final class Transmitter {
     }
     channel.flush();
     unsent.flushed();
-    onRoom.run();
+    onMemoryFreed.run();
   }
 
   /** Drops what is not sent. */
@@ -250,7 +250,7 @@ final class Transmitter {
   }
 
   private void flushSoon() {
-    if (!isTurn && !isFlushScheduled) {
+    if (!isInReceiveBatch && !isFlushScheduled) {
       isFlushScheduled = true;
       channel.eventLoop().execute(this::flush);
     }

@@ -102,7 +102,7 @@ final class VolumeWatch {
     return new Observation(
         server.self().value(),
         own.size(),
-        own.stream().mapToInt(session -> session.counters().underWay()).sum(),
+        own.stream().mapToInt(session -> session.counters().inFlight()).sum(),
         own.stream().map(done::get).reduce(Traffic.NONE, Traffic::plus).per(seconds),
         disk(threads, seconds),
         links(own, seconds),

@@ -39,7 +39,7 @@ final class SessionSampler {
   void turn(List<MeasuredSession> present, double seconds) {
     heldByHosts = 0;
     failures = 0;
-    distances.pass(seconds);
+    distances.advance(seconds);
     Map<String, Known> next = new HashMap<>();
     for (MeasuredSession now : present) {
       next.put(now.session(), measure(now, known.get(now.session()), seconds));

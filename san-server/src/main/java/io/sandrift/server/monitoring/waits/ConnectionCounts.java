@@ -1,6 +1,6 @@
 package io.sandrift.server.monitoring.waits;
 
-import io.sandrift.server.iscsi.session.AnswerEcho;
+import io.sandrift.server.iscsi.session.RoundTripEstimator;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionCounters;
 import io.sandrift.server.net.TcpState;
@@ -21,13 +21,13 @@ public record ConnectionCounts(
     @Nullable TcpState tcp,
     boolean isBackedUp,
     boolean awaitsData,
-    AnswerEcho.Totals echo,
+    RoundTripEstimator.Totals echo,
     long bytesRead,
     long bytesWritten,
     long failures) {
 
   public static final ConnectionCounts NONE =
-      new ConnectionCounts("", null, false, false, new AnswerEcho.Totals(0, 0), 0, 0, 0);
+      new ConnectionCounts("", null, false, false, new RoundTripEstimator.Totals(0, 0), 0, 0, 0);
 
   /**
    * Reads a session's counts, on any thread.

@@ -21,7 +21,7 @@ public final class Distances {
   private double nowSeconds;
 
   /** Begins the next window. */
-  public void pass(double seconds) {
+  public void advance(double seconds) {
     nowSeconds += seconds;
   }
 

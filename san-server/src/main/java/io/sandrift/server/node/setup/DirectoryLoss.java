@@ -62,7 +62,7 @@ final class DirectoryLoss {
           damage.markAll(volume.lineage());
         }
       }
-      new SingleCopyLosses(server, zookeeper, disks::mayBeOnFirstDisk).countAll(catalog.volumes());
+      new SingleCopyLosses(server, zookeeper, disks::mayBeOnFirstDisk).recordDiskLoss(catalog.volumes());
     }
   }
 

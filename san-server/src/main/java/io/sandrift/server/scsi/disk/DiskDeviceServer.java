@@ -203,7 +203,7 @@ public final class DiskDeviceServer implements DeviceServer {
 
   @Override
   public CompletableFuture<Boolean> reset(Nexus cause) {
-    if (cause instanceof DiskNexus nexus && nexus.isGuest()) {
+    if (cause instanceof DiskNexus nexus && nexus.isReadOnlyAttachment()) {
       // A read-only nexus aborts only its own tasks. It must not end others' tasks or their reservation.
       nexus.establish(AdditionalSense.POWER_ON_RESET_OR_BUS_DEVICE_RESET_OCCURRED);
       return CompletableFuture.completedFuture(true);
@@ -280,8 +280,8 @@ public final class DiskDeviceServer implements DeviceServer {
       return false;
     }
     Set<AdditionalSense> untold = nexus.attentions().pending();
-    if (UnitRules.isOwed(untold)) {
-      shared.change(UnitRules.owe(nexus.id(), untold), outcome -> {});
+    if (UnitRules.hasAttentionsToSave(untold)) {
+      shared.change(UnitRules.saveAttentions(nexus.id(), untold), outcome -> {});
     }
     return true;
   }

@@ -40,7 +40,7 @@ final class DiskNexus implements Nexus {
       new Execution.Done(Response.of(ScsiStatus.RESERVATION_CONFLICT), Unpooled.EMPTY_BUFFER);
 
   /** How long a logout waits for RESERVE's reservation to be free at all servers. */
-  private static final Duration LEAVING_LIMIT = Duration.ofSeconds(2);
+  private static final Duration LOGOUT_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Execution BUSY =
       new Execution.Done(Response.of(ScsiStatus.BUSY), Unpooled.EMPTY_BUFFER);
@@ -146,7 +146,7 @@ final class DiskNexus implements Nexus {
     hasReserved = false;
     CompletableFuture<Void> free = new CompletableFuture<>();
     disk.endReserve(id, () -> free.complete(null));
-    return free.completeOnTimeout(null, LEAVING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    return free.completeOnTimeout(null, LOGOUT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -186,11 +186,11 @@ final class DiskNexus implements Nexus {
    * Whether others may write to the disk, and this nexus may not. It then can't change what they
    * share: a reservation or SWP would stop the writers.
    */
-  boolean isGuest() {
+  boolean isReadOnlyAttachment() {
     return unit.device().isReadOnly() && !disk.blockUnit().device().isReadOnly();
   }
 
-  Execution refuseAsGuest() {
+  Execution refuseAsReadOnly() {
     return refuse(SenseData.of(SenseKey.DATA_PROTECT, AdditionalSense.WRITE_PROTECTED));
   }
 
@@ -216,7 +216,7 @@ final class DiskNexus implements Nexus {
    * are reported, so a session that ends before that doesn't lose them.
    */
   void establishSaved(UnitState state) {
-    Set<AdditionalSense> owed = state.owedTo(id);
+    Set<AdditionalSense> owed = state.savedAttentionsOf(id);
     if (!hasReserved && state.reserved().filter(held -> id.continues(held.nexus())).isPresent()) {
       // An earlier session made that reservation, so it is about to end.
       owed.add(UnitRules.RESERVE_LOST);
@@ -242,7 +242,7 @@ final class DiskNexus implements Nexus {
     }
     disk.shared()
         .change(
-            UnitRules.pay(id, reported),
+            UnitRules.clearSavedAttentions(id, reported),
             outcome -> {
               synchronized (saved) {
                 saved.removeAll(reported);

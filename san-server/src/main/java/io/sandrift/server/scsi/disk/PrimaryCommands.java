@@ -127,14 +127,14 @@ final class PrimaryCommands {
 
   private static Execution modeSelect(
       DiskNexus nexus, Command command, boolean tenByte, int length) {
-    if (nexus.isGuest()) {
-      return nexus.refuseAsGuest();
+    if (nexus.isReadOnlyAttachment()) {
+      return nexus.refuseAsReadOnly();
     }
     return ParameterList.receive(
         nexus,
         command,
         length,
-        new ChangeByList<ModePages.Result>(nexus) {
+        new ParameterListChange<ModePages.Result>(nexus) {
           @Override
           Asked<ModePages.Result> read(byte[] list) {
             return ask(

@@ -75,8 +75,8 @@ final class ReservationCommands {
     if ((command.byteAt(1) & unsupported) != 0) {
       return nexus.refuse(SenseData.invalidFieldInCdb(1));
     }
-    if (nexus.isGuest()) {
-      return nexus.refuseAsGuest();
+    if (nexus.isReadOnlyAttachment()) {
+      return nexus.refuseAsReadOnly();
     }
     SharedUnit unit = nexus.disk().shared();
     nexus.reserves();
@@ -169,8 +169,8 @@ final class ReservationCommands {
   }
 
   private static Execution out(DiskNexus nexus, Command command, ServiceAction action) {
-    if (nexus.isGuest()) {
-      return nexus.refuseAsGuest();
+    if (nexus.isReadOnlyAttachment()) {
+      return nexus.refuseAsReadOnly();
     }
     boolean usesScope =
         switch (action) {
@@ -190,7 +190,7 @@ final class ReservationCommands {
         nexus,
         command,
         length,
-        new ChangeByList<ReservationOutcome>(nexus) {
+        new ParameterListChange<ReservationOutcome>(nexus) {
           @Override
           Asked<ReservationOutcome> read(byte[] list) {
             boolean moves = action == ServiceAction.REGISTER_AND_MOVE;

@@ -225,7 +225,7 @@ public final class SharedUnit {
    *
    * @return completes when the tasks that the events aborted have no I/O in flight
    */
-  public synchronized CompletableFuture<Void> takeOver(UnitState next) {
+  public synchronized CompletableFuture<Void> adopt(UnitState next) {
     UnitState before = view.latest();
     if (hasAny && next.revision() <= before.revision()) {
       return quiet;

@@ -134,7 +134,7 @@ public final class UnitRules {
   public static UnitChange<Boolean> end(SimpleReservation lost) {
     return now ->
         now.reserved().equals(Optional.of(lost))
-            ? Step.to(with(now, Optional.empty()).owing(lost.nexus(), Set.of(RESERVE_LOST)), true)
+            ? Step.to(with(now, Optional.empty()).saving(lost.nexus(), Set.of(RESERVE_LOST)), true)
             : Step.unchanged(false);
   }
 
@@ -160,7 +160,7 @@ public final class UnitRules {
           now.reserved()
               .map(SimpleReservation::nexus)
               .filter(holder -> !holder.equals(by))
-              .map(holder -> next.owing(holder, Set.of(RESERVE_LOST)))
+              .map(holder -> next.saving(holder, Set.of(RESERVE_LOST)))
               .orElse(next),
           true);
     };
@@ -192,24 +192,24 @@ public final class UnitRules {
   /**
    * Saves the pending unit attentions of a nexus that has left, for its next login at any server.
    */
-  public static UnitChange<Boolean> owe(NexusId nexus, Set<AdditionalSense> untold) {
+  public static UnitChange<Boolean> saveAttentions(NexusId nexus, Set<AdditionalSense> unreported) {
     return now -> {
       Set<AdditionalSense> kept = EnumSet.noneOf(AdditionalSense.class);
-      kept.addAll(untold);
+      kept.addAll(unreported);
       kept.retainAll(OUTLIVE_A_LOGOUT);
       return now.owed().getOrDefault(nexus, Set.of()).containsAll(kept)
           ? Step.unchanged(false)
-          : Step.to(now.withOwed(now.owed()).owing(nexus, kept), true);
+          : Step.to(now.withSavedAttentions(now.owed()).saving(nexus, kept), true);
     };
   }
 
-  /** Whether {@link #owe} would save any of these attentions. */
-  public static boolean isOwed(Set<AdditionalSense> untold) {
-    return untold.stream().anyMatch(OUTLIVE_A_LOGOUT::contains);
+  /** Whether {@link #saveAttentions} would save any of these attentions. */
+  public static boolean hasAttentionsToSave(Set<AdditionalSense> unreported) {
+    return unreported.stream().anyMatch(OUTLIVE_A_LOGOUT::contains);
   }
 
   /** Removes saved unit attentions that a nexus has reported to its host. */
-  public static UnitChange<Boolean> pay(NexusId nexus, Set<AdditionalSense> reported) {
+  public static UnitChange<Boolean> clearSavedAttentions(NexusId nexus, Set<AdditionalSense> reported) {
     return now -> {
       Map<NexusId, Set<AdditionalSense>> owed = new LinkedHashMap<>();
       now.owed()
@@ -224,7 +224,7 @@ public final class UnitRules {
                   owed.put(earlier, left);
                 }
               });
-      return owed.equals(now.owed()) ? Step.unchanged(false) : Step.to(now.withOwed(owed), true);
+      return owed.equals(now.owed()) ? Step.unchanged(false) : Step.to(now.withSavedAttentions(owed), true);
     };
   }
 

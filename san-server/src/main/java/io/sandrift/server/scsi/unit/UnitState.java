@@ -44,7 +44,7 @@ public record UnitState(
   static final int MAX_NAMED = 1536;
 
   /** The most departed nexuses for which attentions are saved. */
-  static final int MAX_OWED = 64;
+  static final int MAX_SAVED_NEXUSES = 64;
 
   /** The state before any change. */
   public static final UnitState INITIAL =
@@ -82,7 +82,7 @@ public record UnitState(
   }
 
   /** Returns a new set with the unit attentions that are saved for a nexus. */
-  public Set<AdditionalSense> owedTo(NexusId nexus) {
+  public Set<AdditionalSense> savedAttentionsOf(NexusId nexus) {
     Set<AdditionalSense> all = EnumSet.noneOf(AdditionalSense.class);
     owed.forEach(
         (earlier, attentions) -> {
@@ -129,18 +129,18 @@ public record UnitState(
   }
 
   /** The next state, with other saved unit attentions. */
-  UnitState withOwed(Map<NexusId, Set<AdditionalSense>> newOwed) {
+  UnitState withSavedAttentions(Map<NexusId, Set<AdditionalSense>> newSaved) {
     return new UnitState(
-        revision + 1, 0, reservations, reserved, mode, events, completeAfter, newOwed);
+        revision + 1, 0, reservations, reserved, mode, events, completeAfter, newSaved);
   }
 
   /** The same revision, with more attentions saved for a nexus. */
-  UnitState owing(NexusId nexus, Set<AdditionalSense> attentions) {
+  UnitState saving(NexusId nexus, Set<AdditionalSense> attentions) {
     Set<AdditionalSense> all = EnumSet.copyOf(attentions);
     all.addAll(owed.getOrDefault(nexus, Set.of()));
     Map<NexusId, Set<AdditionalSense>> more = new LinkedHashMap<>(owed);
     more.put(nexus, all);
-    if (more.size() > MAX_OWED) {
+    if (more.size() > MAX_SAVED_NEXUSES) {
       more.remove(more.keySet().iterator().next());
     }
     return new UnitState(

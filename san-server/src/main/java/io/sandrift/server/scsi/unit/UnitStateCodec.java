@@ -125,7 +125,7 @@ public final class UnitStateCodec {
         events.add(readEvent(in));
       }
       Map<NexusId, Set<AdditionalSense>> owed = new LinkedHashMap<>();
-      for (int left = count(in, UnitState.MAX_OWED, "owed nexuses"); left > 0; left--) {
+      for (int left = count(in, UnitState.MAX_SAVED_NEXUSES, "owed nexuses"); left > 0; left--) {
         NexusId nexus = readNexus(in);
         Set<AdditionalSense> attentions = EnumSet.noneOf(AdditionalSense.class);
         for (int more = in.readUnsignedByte(); more > 0; more--) {

@@ -118,7 +118,7 @@ class CacheMarkerTest {
     trip = new CompletableFuture<>();
     CompletableFuture<Boolean> mayExist = cached.mayExist(List.of(volume));
 
-    pass(CachedWrites.ANSWER_LIMIT);
+    pass(CachedWrites.ANSWER_TIMEOUT);
 
     assertThat(mayExist).isCompletedWithValue(true);
   }

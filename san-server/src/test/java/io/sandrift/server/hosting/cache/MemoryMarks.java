@@ -57,7 +57,7 @@ public final class MemoryMarks implements CacheMarks {
   }
 
   @Override
-  public CompletableFuture<Optional<String>> era() {
+  public CompletableFuture<Optional<String>> generation() {
     return ask(() -> Optional.of("first"));
   }
 

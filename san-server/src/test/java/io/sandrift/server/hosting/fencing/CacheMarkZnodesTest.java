@@ -160,7 +160,7 @@ class CacheMarkZnodesTest {
 
   @Test
   void anotherServersMarkStaysWhileThatHasTheVolumeOpen() throws Exception {
-    String ownWay = NexusEpochZnodes.path(cached.id(), NexusScope.FIRST.ownWay(B));
+    String ownWay = NexusEpochZnodes.path(cached.id(), NexusScope.FIRST.ownNexus(B));
     ENSEMBLE
         .client()
         .create()

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class LoginZnodesTest {
 
   @Test
-  void aReadingGoesOnAfterTheConnectionWasLostInItsMiddle() throws Exception {
+  void aReadingContinuesAfterTheConnectionWasLostInItsMiddle() throws Exception {
     try (TestingServer server = TestZooKeeper.start();
         CuratorFramework zookeeper =
             Ensemble.at(server.getConnectString()).client(Duration.ofSeconds(40))) {

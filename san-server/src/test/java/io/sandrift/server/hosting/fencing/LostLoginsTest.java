@@ -74,7 +74,7 @@ class LostLoginsTest {
 
   private final AbandonedLogins abandoned = new AbandonedLogins(zookeeper, here, lost);
 
-  private final CopyLogins copies = new CopyLogins(zookeeper, here);
+  private final ExtendedCopyLogins copies = new ExtendedCopyLogins(zookeeper, here);
 
   @BeforeAll
   static void start() throws Exception {
@@ -109,7 +109,7 @@ class LostLoginsTest {
   }
 
   @Test
-  void theLoginsOfAServerThatWasToldGoOn() throws Exception {
+  void theLoginsOfAServerThatWasToldContinue() throws Exception {
     fenceExcept(HERE, OTHER);
 
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.OK);
@@ -117,12 +117,12 @@ class LostLoginsTest {
 
   @Test
   void aServersOwnWayToTheVolumeStays() throws Exception {
-    long epoch = atOther.take(LineageSpec.of(volume), NexusScope.FIRST.ownWay(OTHER)).get();
+    long epoch = atOther.take(LineageSpec.of(volume), NexusScope.FIRST.ownNexus(OTHER)).get();
 
     fenceExcept(HERE);
 
     assertThat(
-            atOther.isCurrent(LineageSpec.of(volume), NexusScope.FIRST.ownWay(OTHER), epoch).get())
+            atOther.isCurrent(LineageSpec.of(volume), NexusScope.FIRST.ownNexus(OTHER), epoch).get())
         .isTrue();
   }
 
@@ -130,12 +130,12 @@ class LostLoginsTest {
   void theFenceOfACloneRevokesItsOwnInitiatorsAlone() throws Exception {
     NexusScope clone = NexusScope.of(volume.id(), VolumeId.random());
     atOther.take(LineageSpec.of(volume), clone.name(NEXUS)).get();
-    long own = atOther.take(LineageSpec.of(volume), clone.ownWay(OTHER)).get();
+    long own = atOther.take(LineageSpec.of(volume), clone.ownNexus(OTHER)).get();
 
     lost.fence(primary, clone).revokeExceptAt(Set.of(HERE)).get();
 
     assertThat(lost.wasLost(volume.id(), clone.name(NEXUS)).get()).isTrue();
-    assertThat(atOther.isCurrent(LineageSpec.of(volume), clone.ownWay(OTHER), own).get()).isTrue();
+    assertThat(atOther.isCurrent(LineageSpec.of(volume), clone.ownNexus(OTHER), own).get()).isTrue();
     assertThat(wasLost()).isFalse();
   }
 
@@ -167,11 +167,11 @@ class LostLoginsTest {
   @Test
   void aLostLoginIsForgottenOnlyByTheSureTime() throws Exception {
     fenceExcept(HERE);
-    abandoned.endBefore(primary, "new").get();
+    abandoned.fenceBeforeLogin(primary, "new").get();
     assertThat(wasLost()).isTrue();
 
     abandoned.expireBy(() -> Instant.now().plus(NexusEpochZnodes.LOST_KEPT.multipliedBy(2)));
-    abandoned.endBefore(primary, "new").get();
+    abandoned.fenceBeforeLogin(primary, "new").get();
     assertThat(wasLost()).isFalse();
   }
 
@@ -203,7 +203,7 @@ class LostLoginsTest {
   void aLoginUnderANewIsidShutsOutASilentServerOfAVolumeWithOneCopy() throws Exception {
     isOtherAlive = false;
 
-    abandoned.endBefore(primary, "new").get();
+    abandoned.fenceBeforeLogin(primary, "new").get();
 
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
   }
@@ -216,7 +216,7 @@ class LostLoginsTest {
     there.closedLogins().put(NEXUS, epoch);
     new AbandonedLogins(zookeeper, other, ofOther).start(id -> Optional.of(there));
 
-    abandoned.endBefore(primary, "new").get();
+    abandoned.fenceBeforeLogin(primary, "new").get();
 
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
   }
@@ -242,7 +242,7 @@ class LostLoginsTest {
   @Test
   void aSessionThatWasReplacedBeginsNoCopy() throws Exception {
     Volume source = anotherVolume();
-    CopyLogins.Tie tie = tie(source);
+    ExtendedCopyLogins.Tie tie = tie(source);
     atOther.take(LineageSpec.of(source), "host").get();
 
     assertThatThrownBy(() -> copies.add(tie).get()).hasMessageContaining("replaced");
@@ -254,7 +254,7 @@ class LostLoginsTest {
 
     revocations.revoke(volume.id(), List.of(NEXUS));
 
-    assertThat(revocations.shutOut(volume.id())).isEmpty();
+    assertThat(revocations.fenceAtPrimaries(volume.id())).isEmpty();
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
   }
 
@@ -264,7 +264,7 @@ class LostLoginsTest {
 
     revocations.revokeUnlisted(volume.id(), Set.of(NexusScope.FIRST), List.of());
 
-    assertThat(revocations.shutOut(volume.id())).isEmpty();
+    assertThat(revocations.fenceAtPrimaries(volume.id())).isEmpty();
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.OK);
   }
 
@@ -272,7 +272,7 @@ class LostLoginsTest {
   void aDisconnectNamesThePrimaryThatDoesNotConfirmIt() {
     isOtherAlive = false;
 
-    assertThat(revocations(OTHER).shutOut(volume.id())).containsExactly(OTHER);
+    assertThat(revocations(OTHER).fenceAtPrimaries(volume.id())).containsExactly(OTHER);
   }
 
   private Revocations revocations(ServerId leader) {
@@ -288,13 +288,13 @@ class LostLoginsTest {
   /**
    * Makes the login at the primary that of a copy, which a new session with the source has sent.
    */
-  private CopyLogins.Tie tie(Volume source) throws Exception {
+  private ExtendedCopyLogins.Tie tie(Volume source) throws Exception {
     long session = atOther.take(LineageSpec.of(source), "host").get();
     long copy = atOther.take(LineageSpec.of(volume), NEXUS).get();
     primary.login(copy);
-    return new CopyLogins.Tie(
-        CopyLogins.Login.of(source.id(), new NexusLogin("host", session, 0, Trace.NONE)),
-        CopyLogins.Login.of(volume.id(), new NexusLogin(NEXUS, copy, 0, Trace.NONE)));
+    return new ExtendedCopyLogins.Tie(
+        ExtendedCopyLogins.Login.of(source.id(), new NexusLogin("host", session, 0, Trace.NONE)),
+        ExtendedCopyLogins.Login.of(volume.id(), new NexusLogin(NEXUS, copy, 0, Trace.NONE)));
   }
 
   @Test
@@ -302,8 +302,8 @@ class LostLoginsTest {
     hung.add(HERE);
     hung.add(OTHER);
 
-    assertThat(lost.isOutOf(map)).isFalse();
-    assertThat(ofOther.isOutOf(map)).isTrue();
+    assertThat(lost.isHungAndOutOfSync(map)).isFalse();
+    assertThat(ofOther.isHungAndOutOfSync(map)).isTrue();
   }
 
   @Test
@@ -344,7 +344,7 @@ class LostLoginsTest {
 
   private void readManyLogins() throws Exception {
     registerOther();
-    for (int i = 0; i < AbandonedLogins.FEW; i++) {
+    for (int i = 0; i < AbandonedLogins.FULL_SCAN_THRESHOLD; i++) {
       atOther.take(LineageSpec.of(volume), "host " + i).get();
     }
     beginNewNexus();
@@ -363,7 +363,7 @@ class LostLoginsTest {
             0,
             Collections.nCopies(map.size(), PartitionEntry.first(List.of(HERE, OTHER))));
 
-    abandoned.endBefore(new MemoryLineage(HERE, volume, replicated, Optional::empty), "new").get();
+    abandoned.fenceBeforeLogin(new MemoryLineage(HERE, volume, replicated, Optional::empty), "new").get();
   }
 
   private boolean wasLost() throws Exception {
@@ -373,6 +373,6 @@ class LostLoginsTest {
   private void fenceExcept(ServerId... told) throws Exception {
     LoginFence fence = lost.fence(primary, NexusScope.FIRST);
     fence.revokeExceptAt(Set.of(told)).get();
-    fence.shutOutRevoked().get();
+    fence.fenceRevoked().get();
   }
 }

@@ -110,9 +110,9 @@ class EverySplitTest {
     }
 
     if (cuts.size() % 4 == 0) {
-      cluster.mend();
+      cluster.repair();
       cluster.run(8000);
-      assertThat(cluster.sides).isEqualTo(Sides.ONE);
+      assertThat(cluster.sides).isEqualTo(SplitVerdict.ONE);
       assertThat(cluster.aside()).isEmpty();
     }
   }
@@ -137,7 +137,7 @@ class EverySplitTest {
         .mapToObj(members -> chosen(ids(servers), members))
         .anyMatch(
             side ->
-                Sides.isWhole(volume, side::contains)
+                SplitVerdict.coversAllPartitions(volume, side::contains)
                     && side.stream().allMatch(each -> cluster.servers.get(each).reachesZooKeeper())
                     && cluster.isSide(side));
   }

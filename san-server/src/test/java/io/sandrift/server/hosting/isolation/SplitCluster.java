@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.isolation.SplitRule.Standing;
+import io.sandrift.server.hosting.isolation.SplitRule.SplitStatus;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class SplitCluster {
   static final ServerId WITNESS = new ServerId("w");
 
-  private static final long ROUND = Isolation.ROUND.toMillis();
+  private static final long ROUND = IsolationRule.ROUND.toMillis();
   private static final long SESSION = 10_000;
   private static final long REMOVAL_DUE = 1000;
 
@@ -33,7 +33,7 @@ final class SplitCluster {
     final ServerId id;
     final SplitRule rule;
     final long phase = SplitRule.TICK * random.nextInt(4);
-    Standing standing = Standing.WHOLE;
+    SplitStatus standing = SplitStatus.WHOLE;
     boolean isRunning = true;
     boolean isKilled;
     boolean hasNarrowPort;
@@ -47,7 +47,7 @@ final class SplitCluster {
     private long provedAt = -SESSION;
     private long unansweredSince = Long.MAX_VALUE;
     private Set<ServerId> seenServers;
-    private Sides seenSides = Sides.ONE;
+    private SplitVerdict seenSides = SplitVerdict.ONE;
     private Map<VolumeId, List<PartitionEntry>> seenVolumes = Map.of();
 
     Server(ServerId id, Set<ServerId> all) {
@@ -77,7 +77,7 @@ final class SplitCluster {
     }
 
     @Override
-    public Sides sides() {
+    public SplitVerdict sides() {
       return seenSides;
     }
 
@@ -100,7 +100,7 @@ final class SplitCluster {
   final Map<ServerId, Server> servers = new TreeMap<>();
   final Map<VolumeId, List<PartitionEntry>> volumes = new LinkedHashMap<>();
   Set<ServerId> preferred = Set.of();
-  Sides sides = Sides.ONE;
+  SplitVerdict sides = SplitVerdict.ONE;
 
   /** Null if ZooKeeper runs only on the witness. Otherwise all machines vote. */
   ServerId leader;
@@ -161,7 +161,7 @@ final class SplitCluster {
     followNetwork();
   }
 
-  void mend() {
+  void repair() {
     blocked.clear();
     servers.values().forEach(server -> server.isRunning = true);
     followNetwork();
@@ -227,7 +227,7 @@ final class SplitCluster {
   }
 
   private void tick(Server server) {
-    server.rule.pass(SplitRule.TICK);
+    server.rule.advance(SplitRule.TICK);
     if (server.reachesZooKeeper() && !server.isOlder) {
       sides = server.rule.proposal().orElse(UnaryOperator.identity()).apply(sides);
     }
@@ -251,7 +251,7 @@ final class SplitCluster {
       boolean isReady = to.rule.isSettled() && now - to.provedAt < 2 * ROUND;
       from.rule.links.answered(
           to.id,
-          new Links.Reply(
+          new PeerLinkStates.Reply(
               to.rule.links.isSilent(from.id), !to.hasZooKeeper(), isReady, to.isOlder));
       if (from.rule.isTroubled()) {
         to.askZooKeeper();

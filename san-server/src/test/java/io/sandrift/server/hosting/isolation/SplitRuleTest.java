@@ -35,7 +35,7 @@ class SplitRuleTest {
 
   @ParameterizedTest
   @CsvSource({"ab, a", "ab, c", "ab, w", "cd, a", "cd, c", "cd, w"})
-  void thePreferredRoomGoesOnWhoeverLeadsZooKeeper(String preferred, String leader) {
+  void thePreferredRoomContinuesWhoeverLeadsZooKeeper(String preferred, String leader) {
     start("abcd", ACROSS_ROOMS);
     cluster.preferred = Set.copyOf(ids(preferred));
     cluster.leader = new ServerId(leader);
@@ -47,7 +47,7 @@ class SplitRuleTest {
   }
 
   @Test
-  void theRoomWithTheDataGoesOnBeforeThePreferredOne() {
+  void theRoomWithTheDataContinuesBeforeThePreferredOne() {
     start("abcd", "ac d bc bd");
     cluster.preferred = Set.copyOf(ids("ab"));
 
@@ -61,7 +61,7 @@ class SplitRuleTest {
   void aServerThatLacksZooKeeperForAMomentKeepsItsHalfOfATakeover() {
     start("abcd", ACROSS_ROOMS);
     cluster.cut("ab", "cd");
-    cluster.sides = Sides.ONE.with(new ServerId("c"), 1).with(new ServerId("d"), 1);
+    cluster.sides = SplitVerdict.ONE.with(new ServerId("c"), 1).with(new ServerId("d"), 1);
     cluster.volumes.put(volume, cluster.volumes.remove(cluster.addVolume("ac ad b b")));
     cluster.server("a").searchesUntil = cluster.now + 4000;
 
@@ -97,7 +97,7 @@ class SplitRuleTest {
   }
 
   @Test
-  void theOtherRoomGoesOnWhenThePreferredOneIsLost() {
+  void theOtherRoomContinuesWhenThePreferredOneIsLost() {
     start("abcd", ACROSS_ROOMS);
 
     cluster.stop("ab", false);
@@ -143,7 +143,7 @@ class SplitRuleTest {
     cluster.stop("a", false);
     cluster.run(8000);
 
-    assertThat(cluster.server("b").standing).isEqualTo(SplitRule.Standing.WHOLE);
+    assertThat(cluster.server("b").standing).isEqualTo(SplitRule.SplitStatus.WHOLE);
   }
 
   @ParameterizedTest
@@ -160,7 +160,7 @@ class SplitRuleTest {
 
   @ParameterizedTest
   @CsvSource({"false, b", "true, a"})
-  void ofAPairTheFirstGoesOnUnlessItsPortIsNarrow(boolean isNarrow, String aside) {
+  void ofAPairTheFirstContinuesUnlessItsPortIsNarrow(boolean isNarrow, String aside) {
     start("ab", "ab ba");
     cluster.server("a").hasNarrowPort = isNarrow;
 
@@ -177,7 +177,7 @@ class SplitRuleTest {
     for (int stall = 0; stall < 10; stall++) {
       cluster.stop("a", false);
       cluster.run(3000);
-      cluster.mend();
+      cluster.repair();
       for (int round = 0; round < 3; round++) {
         cluster.run(400);
         assertThat(cluster.aside()).isEmpty();
@@ -215,7 +215,7 @@ class SplitRuleTest {
     cluster.stop("a", false);
     cluster.run(12_000);
 
-    cluster.mend();
+    cluster.repair();
     cluster.stop("a", false);
     cluster.server("b").searchesUntil = cluster.now + 4000;
     cluster.run(3900);
@@ -230,17 +230,17 @@ class SplitRuleTest {
     cluster.stop("c", false);
     cluster.run(3000);
 
-    cluster.mend();
+    cluster.repair();
     cluster.run(2000);
 
-    assertThat(cluster.sides).isEqualTo(Sides.ONE);
+    assertThat(cluster.sides).isEqualTo(SplitVerdict.ONE);
   }
 
   @Test
-  void aSideThatGoesOnWithoutAnyDataStandsAside() {
+  void aSideThatContinuesWithoutAnyDataStandsAside() {
     start("abc", STRIPED);
     cluster.cut("a", "bc");
-    cluster.sides = Sides.ONE.with(new ServerId("b"), 1).with(new ServerId("c"), 1);
+    cluster.sides = SplitVerdict.ONE.with(new ServerId("b"), 1).with(new ServerId("c"), 1);
 
     cluster.run(4000);
 
@@ -272,12 +272,12 @@ class SplitRuleTest {
 
   @Test
   void sidesAreReadAsTheyWereStored() throws IOException {
-    Sides sides =
-        Sides.ONE
+    SplitVerdict sides =
+        SplitVerdict.ONE
             .with(new ServerId("b"), 2)
             .withRunning(new ServerId("b"), Set.of(new ServerId("a")));
 
-    assertThat(Json.readStored(Json.stored(1, sides), 1, Sides.class)).isEqualTo(sides);
+    assertThat(Json.readStored(Json.stored(1, sides), 1, SplitVerdict.class)).isEqualTo(sides);
   }
 
   @Test
@@ -289,6 +289,6 @@ class SplitRuleTest {
     cluster.run(10_000);
 
     assertThat(cluster.sets(volume)).isEqualTo("q r s 4");
-    assertThat(cluster.servers.values()).allMatch(each -> each.mostPings <= Links.MOST_PINGS);
+    assertThat(cluster.servers.values()).allMatch(each -> each.mostPings <= PeerLinkStates.MAX_PINGS);
   }
 }

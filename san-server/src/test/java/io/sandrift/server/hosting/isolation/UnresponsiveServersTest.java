@@ -67,7 +67,7 @@ class UnresponsiveServersTest implements PeerCalls {
   void aDeathAfterAnAnswerIsNoticed() {
     unresponsive.silent(ALL);
     failures.put(C, Reason.UNREACHABLE);
-    now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
+    now += UnresponsiveServers.RESULT_TTL.toNanos();
 
     assertThat(unresponsive.silent(ALL)).containsExactly(C);
   }
@@ -76,7 +76,7 @@ class UnresponsiveServersTest implements PeerCalls {
   void aSilentServerIsNotWaitedForAgainAtOnce() {
     failures.put(C, Reason.NO_ANSWER);
     unresponsive.silent(ALL);
-    now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
+    now += UnresponsiveServers.RESULT_TTL.toNanos();
 
     assertThat(unresponsive.silent(ALL)).containsExactly(C);
     assertThat(Collections.frequency(asked, C)).isOne();
@@ -87,7 +87,7 @@ class UnresponsiveServersTest implements PeerCalls {
     failures.put(C, Reason.UNREACHABLE);
     unresponsive.silent(ALL);
     failures.clear();
-    now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
+    now += UnresponsiveServers.RESULT_TTL.toNanos();
 
     assertThat(unresponsive.silent(ALL)).isEmpty();
   }

@@ -50,7 +50,7 @@ final class SimulatedCluster {
 
   static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final UnitName NAME = new UnitName(new VolumeName("demo"), 0);
+  private static final LunName NAME = new LunName(new VolumeName("demo"), 0);
   private static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));
   private static final int UNIT_BYTES = 65_536;
   private static final long MILLI = 1_000_000;
@@ -193,7 +193,7 @@ final class SimulatedCluster {
     private long heardAtNanos;
     private final List<Runnable> deferred = new ArrayList<>();
     private Map<String, PeerCalls.Handler> handlers = new HashMap<>();
-    private ClusterUnits units;
+    private LogicalUnits units;
     private DiskDeviceServer disk;
     private SharedUnit unit;
 
@@ -209,7 +209,7 @@ final class SimulatedCluster {
       return unit;
     }
 
-    ClusterUnits units() {
+    LogicalUnits units() {
       return units;
     }
 
@@ -237,7 +237,7 @@ final class SimulatedCluster {
       tellOfMembers();
       Zoo zoo = new Zoo(this);
       units =
-          new ClusterUnits(
+          new LogicalUnits(
               id,
               new Peers(this),
               zoo,
@@ -333,7 +333,7 @@ final class SimulatedCluster {
     }
 
     @Override
-    public CompletableFuture<Void> shutOutRevoked() {
+    public CompletableFuture<Void> fenceRevoked() {
       self.shutOut.addAll(ids(server -> server.areLoginsRevoked));
       return self.gatesQuiet;
     }
@@ -344,7 +344,7 @@ final class SimulatedCluster {
   }
 
   /** ZooKeeper, as one server sees it. */
-  private final class Zoo implements UnitRegister, ClusterMembers {
+  private final class Zoo implements LunStateStore, ClusterMembers {
 
     private final Server client;
 
@@ -353,7 +353,7 @@ final class SimulatedCluster {
     }
 
     @Override
-    public CompletableFuture<Optional<Entry>> read(UnitName name) {
+    public CompletableFuture<Optional<Entry>> read(LunName name) {
       return ask(
           () ->
               kept == null
@@ -362,7 +362,7 @@ final class SimulatedCluster {
     }
 
     @Override
-    public CompletableFuture<Boolean> compareAndSet(UnitName name, long revision, byte[] content) {
+    public CompletableFuture<Boolean> compareAndSet(LunName name, long revision, byte[] content) {
       return ask(
           () -> {
             if ((kept == null ? 0 : kept.revision()) != revision) {
@@ -405,7 +405,7 @@ final class SimulatedCluster {
                   } else {
                     client.later(
                         2000 * MILLI,
-                        () -> answer.completeExceptionally(new UnitsException("connection loss")));
+                        () -> answer.completeExceptionally(new LunSyncException("connection loss")));
                   }
                 });
           });

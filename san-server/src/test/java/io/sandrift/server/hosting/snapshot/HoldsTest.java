@@ -137,7 +137,7 @@ class HoldsTest {
     Volume deleted = trash.delete(db, false, false).orElseThrow();
     assertThatThrownBy(() -> trash.purge(deleted, "asked")).hasMessageContaining("clone 'copy'");
     assertThat(trash.unheld(trash.list())).isEmpty();
-    assertThat(trash.giveWayIn(db.lineage())).isFalse();
+    assertThat(trash.purgeOldestIn(db.lineage())).isFalse();
   }
 
   @Test

@@ -26,7 +26,7 @@ class PurgeRulesTest {
   @Test
   void theOldestVolumesBeyondTheLimitExpire() {
     List<Volume> all =
-        IntStream.rangeClosed(1, PurgeRules.MOST_VOLUMES + 1)
+        IntStream.rangeClosed(1, PurgeRules.MAX_VOLUMES + 1)
             .mapToObj(PurgeRulesTest::trashed)
             .toList();
     assertThat(PurgeRules.expired(all.subList(1, all.size()), NOW, any -> "")).isEmpty();
@@ -36,7 +36,7 @@ class PurgeRulesTest {
   @Test
   void aBusyPlatformLosesItsOwnVolumesFirst() {
     List<Volume> all =
-        IntStream.rangeClosed(1, PurgeRules.MOST_VOLUMES + 2)
+        IntStream.rangeClosed(1, PurgeRules.MAX_VOLUMES + 2)
             .mapToObj(PurgeRulesTest::trashed)
             .toList();
     assertThat(PurgeRules.expired(all, NOW, volume -> volume.equals(all.get(0)) ? "pve-" : "k8s-"))

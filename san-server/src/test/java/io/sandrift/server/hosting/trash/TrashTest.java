@@ -105,8 +105,8 @@ class TrashTest {
       elsewhere.runOnce();
 
       assertThat(trash.list()).containsExactly(db, clone);
-      assertThat(elsewhere.mayMakeRoom().join()).isFalse();
-      assertThat(there.mayMakeRoom().join()).isTrue();
+      assertThat(elsewhere.mayFreeSpace().join()).isFalse();
+      assertThat(there.mayFreeSpace().join()).isTrue();
     }
   }
 

@@ -90,10 +90,10 @@ class LoginFuzzTest {
           TargetLookup lookup = lookup(draw);
           LoginPhase phase = new LoginPhase(query -> lookup, SETTINGS);
           int taken = 0;
-          boolean goesOn = true;
+          boolean proceeds = true;
           LoginStage stage = LoginStage.SECURITY_NEGOTIATION;
           for (Said said : requests) {
-            if (!goesOn) {
+            if (!proceeds) {
               break;
             }
             LoginRequest request = said.request(stage);
@@ -103,11 +103,11 @@ class LoginFuzzTest {
             assertThat(step.response().data().readableBytes())
                 .isLessThanOrEqualTo(MAX_RESPONSE_BYTES);
             step.response().release();
-            goesOn = step instanceof LoginStep.Continue;
+            proceeds = step instanceof LoginStep.Continue;
             stage = step.response().nextStage();
             answers.add(step.getClass().getSimpleName() + (taken > 3 ? ", later" : ""));
             assertThat(taken).isLessThanOrEqualTo(SETTINGS.maxExchanges() + 1);
-            assertThat(goesOn && taken > SETTINGS.maxExchanges()).isFalse();
+            assertThat(proceeds && taken > SETTINGS.maxExchanges()).isFalse();
           }
         });
     // A fuzz that never gets anywhere proves nothing, so this is part of the claim.

@@ -51,11 +51,11 @@ class LimiterTest {
         done++;
       }
       // The servers' rounds drift against each other.
-      if (step % (125 + number) == 40L * number && limiter.isAwake() && limiter.turn()) {
+      if (step % (125 + number) == 40L * number && limiter.isAwake() && limiter.endInterval()) {
         for (Server other : servers) {
           if (other != this && !other.hangs && other.limiter.isAwake()) {
-            other.limiter.hear(id, limiter.claim());
-            limiter.hear(other.id, other.limiter.claim());
+            other.limiter.receive(id, limiter.claim());
+            limiter.receive(other.id, other.limiter.claim());
           }
         }
       }
@@ -173,7 +173,7 @@ class LimiterTest {
     limit(0, 4 * MIB, "none");
     Throttle throttle = servers.get(0).throttle;
 
-    assertThat(List.of(throttle.places(MIB), throttle.places(16 * MIB))).containsExactly(4, 1);
+    assertThat(List.of(throttle.maxWaiting(MIB), throttle.maxWaiting(16 * MIB))).containsExactly(4, 1);
   }
 
   private void limit(int iops, int bytesPerSecond, String burst) {

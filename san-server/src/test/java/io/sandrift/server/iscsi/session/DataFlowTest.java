@@ -42,7 +42,7 @@ class DataFlowTest extends SessionOnAWire {
   // ---- Reading.
 
   @Test
-  void aReadIsAlwaysServedWhenNothingElseIsUnderWay() {
+  void aReadIsAlwaysServedWhenNothingElseIsInFlight() {
     othersTake(dataInFlight.limit());
     LateSource source = lateRead(3000);
     for (int i = 0; i < 3; i++) {
@@ -66,7 +66,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void aReadThatWaitsBehindOneThatIsStuckGoesOnWhenOthersGiveMemoryBack() {
+  void aReadThatWaitsBehindOneThatIsStuckContinuesWhenOthersGiveMemoryBack() {
     othersTake(dataInFlight.limit());
     lateRead(512);
     LateSource second = lateRead(512, 2);
@@ -175,7 +175,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void theReadingGoesOnAtOnceWhenTheStoreHasCaughtUp() {
+  void theReadingContinuesAtOnceWhenTheStoreHasCaughtUp() {
     pileUp();
     late.complete();
     assertThat(channel.config().isAutoRead()).isTrue();
@@ -261,7 +261,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void aReadGoesOnAlthoughDataOfCommandsBehindItWait() {
+  void aReadContinuesAlthoughDataOfCommandsBehindItWait() {
     othersTake(dataInFlight.limit());
     LateSource first = lateRead(2000);
     receive(write(2, 1000, Attribute.ORDERED));

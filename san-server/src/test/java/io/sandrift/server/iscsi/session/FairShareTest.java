@@ -85,12 +85,12 @@ class FairShareTest {
               public void cancel() {}
 
               @Override
-              public int places(long bytes) {
+              public int maxWaiting(long bytes) {
                 return 1;
               }
             });
 
     assertThat(both.delayNanos(512)).isEqualTo(7);
-    assertThat(both.places(512)).isOne();
+    assertThat(both.maxWaiting(512)).isOne();
   }
 }

@@ -72,7 +72,7 @@ class HostLeaseTest implements HostLease.Connection {
   }
 
   @Test
-  void onePingIsUnderWayAtATime() {
+  void onePingIsInFlightAtATime() {
     lapseAndRenew();
     lapseAndRenew();
     assertThat(pings).isOne();

@@ -144,9 +144,9 @@ class RefusalTest extends SessionOnAWire {
   }
 
   private void fault(PduFault.Kind kind, byte[] header) {
-    session.beginTurn();
+    session.beginBatch();
     session.receive(new PduFault(kind, "the test says so", header));
-    session.endTurn();
+    session.endBatch();
     channel.runPendingTasks();
   }
 

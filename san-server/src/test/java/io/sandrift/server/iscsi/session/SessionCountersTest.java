@@ -20,11 +20,11 @@ class SessionCountersTest extends SessionOnAWire {
     SessionCounters counters = session.counters();
     LateSource late = lateRead(512);
     assertThat(counters.commands()).isOne();
-    assertThat(counters.underWay()).isOne();
+    assertThat(counters.inFlight()).isOne();
     assertThat(counters.ended()).isZero();
     clock.advance(5, TimeUnit.MILLISECONDS);
     late.complete(Response.GOOD);
-    assertThat(counters.underWay()).isZero();
+    assertThat(counters.inFlight()).isZero();
     assertThat(counters.ended()).isOne();
     assertThat(counters.bytesRead()).isEqualTo(512);
     assertThat(counters.bytesWritten()).isZero();

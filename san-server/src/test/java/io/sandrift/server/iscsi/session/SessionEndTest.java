@@ -82,7 +82,7 @@ class SessionEndTest extends SessionOnAWire {
   }
 
   @Test
-  void aLogoutWaitsForWhatIsUnderWayAndNothingElseIsAnswered() {
+  void aLogoutWaitsForWhatIsInFlightAndNothingElseIsAnswered() {
     LateSource late = lateRead(512);
     receive(logout(LogoutRequest.CLOSE_SESSION, 0), nop(7));
     assertThat(sent()).isEmpty();
@@ -169,11 +169,11 @@ class SessionEndTest extends SessionOnAWire {
   }
 
   private void ping(int times) {
-    session.beginTurn();
+    session.beginBatch();
     for (int i = 0; i < times; i++) {
       session.receive(nop(i, segment));
     }
-    session.endTurn();
+    session.endBatch();
   }
 
   private static LogoutRequest logout(int reason, int connectionId) {

@@ -187,11 +187,11 @@ abstract class SessionOnAWire {
   }
 
   void receive(io.sandrift.iscsi.pdu.InitiatorPdu... pdus) {
-    session.beginTurn();
+    session.beginBatch();
     for (io.sandrift.iscsi.pdu.InitiatorPdu pdu : pdus) {
       session.receive(pdu);
     }
-    session.endTurn();
+    session.endBatch();
     channel.runPendingTasks();
   }
 

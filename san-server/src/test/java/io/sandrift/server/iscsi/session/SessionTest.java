@@ -208,7 +208,7 @@ class SessionTest extends SessionOnAWire {
   }
 
   @Test
-  void readsThatWaitForTheChannelGoOnOldestFirst() {
+  void readsThatWaitForTheChannelContinueOldestFirst() {
     device.script = command -> pattern(512);
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
     receive(read(3, 512), read(1, 512), read(2, 512));
@@ -347,7 +347,7 @@ class SessionTest extends SessionOnAWire {
   }
 
   @Test
-  void theWindowClosesWhileCommandsAreUnderWay() {
+  void theWindowClosesWhileCommandsAreInFlight() {
     LateSource source = new LateSource();
     device.script = command -> new Execution.SendData(1, source);
     for (int i = 1; i <= DEPTH; i++) {
@@ -454,7 +454,7 @@ class SessionTest extends SessionOnAWire {
   }
 
   @Test
-  void aTaskThatAnotherNexusEndsIsAnsweredAsSoonAsNoneOfItsIoIsUnderWay() {
+  void aTaskThatAnotherNexusEndsIsAnsweredAsSoonAsNoneOfItsIoIsInFlight() {
     LateSource late = lateRead(512);
     CompletableFuture<Void> quiet = device.listener.abortTasks();
     channel.runPendingTasks();
@@ -507,7 +507,7 @@ class SessionTest extends SessionOnAWire {
   }
 
   @Test
-  void aSessionHasNotEndedWhileIoOfAnAbortedTaskIsUnderWay() {
+  void aSessionHasNotEndedWhileIoOfAnAbortedTaskIsInFlight() {
     LateSource late = lateRead(512);
     receive(abortTask(2, 1));
     session.close("the connection is lost");

@@ -312,22 +312,22 @@ class TaskTest extends SessionOnAWire {
   /** Ends one write or flush after the other when the test says so. */
   private static final class SlowStore implements Execution.DataSink {
 
-    private @Nullable ResponseListener underWay;
+    private @Nullable ResponseListener inFlight;
 
     @Override
     public void write(
         long offset, ByteBuf source, int index, int length, ResponseListener listener) {
-      underWay = listener;
+      inFlight = listener;
     }
 
     @Override
     public void finish(long received, ResponseListener listener) {
-      underWay = listener;
+      inFlight = listener;
     }
 
     void end(Response response) {
-      ResponseListener ended = underWay;
-      underWay = null;
+      ResponseListener ended = inFlight;
+      inFlight = null;
       ended.done(response);
     }
   }

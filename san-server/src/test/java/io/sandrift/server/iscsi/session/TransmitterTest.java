@@ -90,9 +90,9 @@ class TransmitterTest {
 
   @Test
   void aRoomThatNobodyUsedMakesWayForALongerOne() {
-    transmitter.room(LENGTH);
-    transmitter.room(256 * 1024);
-    transmitter.room(LENGTH);
+    transmitter.region(LENGTH);
+    transmitter.region(256 * 1024);
+    transmitter.region(LENGTH);
     committed(5);
     transmitter.flush();
     assertThat(sent()).isEqualTo(pdus(5));
@@ -109,7 +109,7 @@ class TransmitterTest {
   }
 
   private record Late(
-      Transmitter transmitter, ByteBuf buffer, int dataStart, Transmitter.Room room) {
+      Transmitter transmitter, ByteBuf buffer, int dataStart, Transmitter.Region room) {
     void arrives(int value) {
       fill(buffer, dataStart, value);
       transmitter.sendDetached(room, pdu(value));
@@ -117,13 +117,13 @@ class TransmitterTest {
   }
 
   private Late detached() {
-    ByteBuf buffer = transmitter.room(LENGTH);
+    ByteBuf buffer = transmitter.region(LENGTH);
     int dataStart = buffer.writerIndex() + transmitter.headerSize();
     return new Late(transmitter, buffer, dataStart, transmitter.detach(LENGTH));
   }
 
   private void committed(int value) {
-    ByteBuf room = transmitter.room(LENGTH);
+    ByteBuf room = transmitter.region(LENGTH);
     fill(room, room.writerIndex() + transmitter.headerSize(), value);
     transmitter.commit(pdu(value), LENGTH);
   }

@@ -3,7 +3,7 @@ package io.sandrift.server.monitoring.waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.sandrift.server.iscsi.session.AnswerEcho;
+import io.sandrift.server.iscsi.session.RoundTripEstimator;
 import io.sandrift.server.net.TcpState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,7 +105,7 @@ class ConnectionWaitTest {
             new TcpState(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
             false,
             false,
-            new AnswerEcho.Totals(0, 0),
+            new RoundTripEstimator.Totals(0, 0),
             0,
             0,
             0);
@@ -128,7 +128,7 @@ class ConnectionWaitTest {
             tcp,
             isBackedUp,
             false,
-            new AnswerEcho.Totals(1, 1_000_000 * echoMillis),
+            new RoundTripEstimator.Totals(1, 1_000_000 * echoMillis),
             isWriting ? 0 : 1_000_000,
             isWriting ? 1_000_000 : 0,
             0);

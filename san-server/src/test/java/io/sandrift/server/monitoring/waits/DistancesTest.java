@@ -30,7 +30,7 @@ class DistancesTest {
   @Test
   void aLongerRouteIsLearnedAfterADay() {
     distances.of(connection("192.0.2.1", 1));
-    distances.pass(Distances.MEMORY.toSeconds() + 1);
+    distances.advance(Distances.MEMORY.toSeconds() + 1);
     assertThat(distances.of(connection("192.0.2.1", 60))).isEqualTo(0.06);
   }
 

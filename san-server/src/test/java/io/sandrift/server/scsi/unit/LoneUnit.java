@@ -10,7 +10,7 @@ public final class LoneUnit implements UnitChanges {
   private boolean isCutOff;
 
   public LoneUnit() {
-    shared.takeOver(UnitState.INITIAL);
+    shared.adopt(UnitState.INITIAL);
     shared.settle(UnitState.INITIAL.revision());
     shared.sureUnder(1);
   }
@@ -34,7 +34,7 @@ public final class LoneUnit implements UnitChanges {
     step.next()
         .ifPresentOrElse(
             next ->
-                unit.takeOver(next)
+                unit.adopt(next)
                     .thenRun(
                         () -> {
                           unit.settle(next.revision());

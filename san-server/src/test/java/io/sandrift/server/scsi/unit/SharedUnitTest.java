@@ -79,7 +79,7 @@ class SharedUnitTest {
   private static final UnitState TWOS = out(ONES, TWO, ServiceAction.PREEMPT, 2);
 
   private void settledOn(UnitState state) {
-    unit.takeOver(state);
+    unit.adopt(state);
     unit.settle(state.revision());
     unit.sureUnder(7);
   }
@@ -91,7 +91,7 @@ class SharedUnitTest {
   @Test
   void aUnitThatIsNotKnownYetIsBusy() {
     assertThat(write(ONE)).isEqualTo(Verdict.UNSURE);
-    unit.takeOver(UnitState.INITIAL);
+    unit.adopt(UnitState.INITIAL);
     assertThat(write(ONE)).isEqualTo(Verdict.UNSURE);
     unit.settle(0);
     assertThat(write(ONE)).isEqualTo(Verdict.ALLOWED);
@@ -100,7 +100,7 @@ class SharedUnitTest {
   @Test
   void whileAChangeIsPendingACommandHasToBeAllowedBeforeAndAfterIt() {
     settledOn(ONES);
-    unit.takeOver(TWOS);
+    unit.adopt(TWOS);
     assertThat(write(ONE)).isEqualTo(Verdict.UNSURE);
     assertThat(write(TWO)).isEqualTo(Verdict.UNSURE);
     unit.settle(TWOS.revision());
@@ -111,7 +111,7 @@ class SharedUnitTest {
   @Test
   void aStateThatCameLateIsIgnored() {
     settledOn(TWOS);
-    unit.takeOver(ONES);
+    unit.adopt(ONES);
     unit.settle(ONES.revision());
     assertThat(write(TWO)).isEqualTo(Verdict.ALLOWED);
   }
@@ -142,7 +142,7 @@ class SharedUnitTest {
   @Test
   void eventsOfStatesThatWereSkippedAreDeliveredToo() {
     settledOn(REGISTERED);
-    unit.takeOver(TWOS);
+    unit.adopt(TWOS);
     assertThat(delivered)
         .singleElement()
         .satisfies(
@@ -160,7 +160,7 @@ class SharedUnitTest {
       now = UnitRules.reset(ONE).from(now).next().orElseThrow();
     }
     assertThat(now.events()).hasSize(UnitState.MAX_EVENTS);
-    unit.takeOver(now);
+    unit.adopt(now);
     assertThat(delivered).singleElement().matches(event -> event.abortsTasksOf(ONE));
   }
 
@@ -170,7 +170,7 @@ class SharedUnitTest {
     UnitState now = ONES;
     for (int i = 0; i < SharedUnit.MAX_PENDING; i++) {
       now = UnitRules.reset(ONE).from(now).next().orElseThrow();
-      unit.takeOver(now);
+      unit.adopt(now);
     }
     assertThat(unit.verdict(ONE, Access.READ)).isEqualTo(Verdict.UNSURE);
     unit.settle(now.revision());
@@ -181,11 +181,11 @@ class SharedUnitTest {
   void attentionsOfNexusesThatLeftAreBounded() {
     UnitState now = UnitState.INITIAL;
     Set<AdditionalSense> untold = Set.of(AdditionalSense.MODE_PARAMETERS_CHANGED);
-    for (int i = 0; i < 2 * UnitState.MAX_OWED; i++) {
+    for (int i = 0; i < 2 * UnitState.MAX_SAVED_NEXUSES; i++) {
       NexusId nexus = new NexusId("iqn." + i + ",i,0x000000000001", 1);
-      now = UnitRules.owe(nexus, untold).from(now).next().orElseThrow();
+      now = UnitRules.saveAttentions(nexus, untold).from(now).next().orElseThrow();
     }
-    assertThat(now.owed()).hasSize(UnitState.MAX_OWED);
+    assertThat(now.owed()).hasSize(UnitState.MAX_SAVED_NEXUSES);
   }
 
   @Test

@@ -38,7 +38,7 @@ public final class GroupPortal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupPortal.class);
 
   private static final Duration REST = Duration.ofSeconds(2);
-  private static final Duration RELEASE_LIMIT = Duration.ofSeconds(3);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(3);
 
   /** A server that hosts reach badly takes a portal that was vacant at so many polls in a row. */
   private static final int VACANT_POLLS = 6;
@@ -46,7 +46,7 @@ public final class GroupPortal implements AutoCloseable {
   /** It then holds the portal for this long, before the others may try again. */
   private static final Duration STAND_IN = Duration.ofSeconds(10);
 
-  private static final Duration LONGEST_TAKE = HookedAddress.TIME_LIMIT.plusSeconds(5);
+  private static final Duration LONGEST_TAKE = HookedAddress.TIMEOUT.plusSeconds(5);
 
   /** Opens the portal's socket, once its address is here. */
   @FunctionalInterface
@@ -105,10 +105,10 @@ public final class GroupPortal implements AutoCloseable {
 
   /** Joins the election. Waits a moment, so that a vacant portal answers when this returns. */
   public void start() {
-    witnesses.answer(election::holder, this::stand);
-    await(stand(), HolderElection.SILENCE);
+    witnesses.answer(election::holder, this::runForElection);
+    await(runForElection(), HolderElection.SILENCE);
     long beat = HolderElection.BEAT.toMillis();
-    electing.every(Duration.ofMillis(beat), this::look);
+    electing.every(Duration.ofMillis(beat), this::poll);
     holding.every(Duration.ofMillis(beat), this::follow);
   }
 
@@ -129,31 +129,31 @@ public final class GroupPortal implements AutoCloseable {
       return;
     }
     isClosed = true;
-    await(CompletableFuture.runAsync(this::follow, holding), RELEASE_LIMIT);
+    await(CompletableFuture.runAsync(this::follow, holding), RELEASE_TIMEOUT);
     if (election.isWon()) {
-      await(CompletableFuture.runAsync(() -> look(false), electing), HolderElection.SILENCE);
+      await(CompletableFuture.runAsync(() -> poll(false), electing), HolderElection.SILENCE);
       witnesses.tellVacant();
     }
     electing.close();
     holding.close();
   }
 
-  private CompletableFuture<Void> stand() {
+  private CompletableFuture<Void> runForElection() {
     return isClosed
         ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.runAsync(this::look, electing).thenRunAsync(this::follow, holding);
+        : CompletableFuture.runAsync(this::poll, electing).thenRunAsync(this::follow, holding);
   }
 
-  private void look() {
+  private void poll() {
     if (!isClosed) {
-      look(!isResting() && !makesWay());
+      poll(!isResting() && !shouldYield());
     }
   }
 
-  private void look(boolean isWilling) {
+  private void poll(boolean isWilling) {
     try {
       boolean wasWon = election.isWon();
-      election.look(isWilling);
+      election.poll(isWilling);
       vacantPolls = election.holder().isEmpty() ? vacantPolls + 1 : 0;
       if (vacantPolls >= VACANT_POLLS) {
         standsInUntil = System.nanoTime() + LONGEST_TAKE.toNanos();
@@ -171,7 +171,7 @@ public final class GroupPortal implements AutoCloseable {
     }
   }
 
-  private boolean makesWay() {
+  private boolean shouldYield() {
     return obstacles.isCutOff().getAsBoolean()
         || (obstacles.hasBetterHolder().getAsBoolean() && System.nanoTime() - standsInUntil >= 0);
   }
@@ -183,13 +183,13 @@ public final class GroupPortal implements AutoCloseable {
   /** Makes address and socket agree with the election. */
   private void follow() {
     if (isClosed) {
-      giveUp("this server stops");
-    } else if (makesWay()) {
-      giveUp("this server has stepped aside, or hosts don't reach it");
+      handOver("this server stops");
+    } else if (shouldYield()) {
+      handOver("this server has stepped aside, or hosts don't reach it");
     } else if (!election.isWon()) {
-      giveUp(holder().map(ServerId::value).orElse("nobody") + " holds it now");
+      handOver(holder().map(ServerId::value).orElse("nobody") + " holds it now");
     } else if (!election.isConfirmed() && !witnesses.confirm()) {
-      giveUp("neither ZooKeeper nor the other servers confirm this one as its holder");
+      handOver("neither ZooKeeper nor the other servers confirm this one as its holder");
     } else if (!isResting()) {
       hold();
     }
@@ -220,7 +220,7 @@ public final class GroupPortal implements AutoCloseable {
     }
   }
 
-  private void giveUp(String reason) {
+  private void handOver(String reason) {
     if (socket != null) {
       release();
       LOG.info("This server has given up group portal {}: {}", name, reason);

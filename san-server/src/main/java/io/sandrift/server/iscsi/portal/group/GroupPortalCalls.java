@@ -20,10 +20,10 @@ import java.util.stream.Stream;
  */
 final class GroupPortalCalls {
 
-  private static final Duration ANSWER_LIMIT = Duration.ofMillis(800);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(800);
   private static final byte[] NOTHING = {};
 
-  private enum Word {
+  private enum Vote {
     /** The peer knows of no holder other than this server. */
     AGREES,
     NAMES_ANOTHER,
@@ -66,26 +66,26 @@ final class GroupPortalCalls {
    * names another. This distinguishes a ZooKeeper outage from a holder that is cut off.
    */
   boolean confirm() {
-    List<CompletableFuture<Word>> asked = others().map(other -> ask(other, ANSWER_LIMIT)).toList();
-    List<Word> words =
+    List<CompletableFuture<Vote>> asked = others().map(other -> ask(other, ANSWER_TIMEOUT)).toList();
+    List<Vote> votes =
         asked.stream()
             .map(CompletableFuture::join)
-            .filter(word -> word != Word.TAKES_NO_PART)
+            .filter(vote -> vote != Vote.TAKES_NO_PART)
             .toList();
-    int agreeing = 1 + Collections.frequency(words, Word.AGREES);
-    return !words.contains(Word.NAMES_ANOTHER) && 2 * agreeing > 1 + words.size();
+    int agreeing = 1 + Collections.frequency(votes, Vote.AGREES);
+    return !votes.contains(Vote.NAMES_ANOTHER) && 2 * agreeing > 1 + votes.size();
   }
 
   /** Whether connections to a server fail; false if in doubt. */
   boolean isUnreachable(ServerId server) {
-    return ask(server, HolderElection.BEAT.dividedBy(2)).join() == Word.UNREACHABLE;
+    return ask(server, HolderElection.BEAT.dividedBy(2)).join() == Vote.UNREACHABLE;
   }
 
   /** Tells the other servers that the portal is vacant, and waits until they have reacted. */
   void tellVacant() {
     CompletableFuture.allOf(
             others()
-                .map(other -> peers.ask(other, vacant, NOTHING, ANSWER_LIMIT))
+                .map(other -> peers.ask(other, vacant, NOTHING, ANSWER_TIMEOUT))
                 .toArray(CompletableFuture[]::new))
         .exceptionally(failure -> null)
         .join();
@@ -95,25 +95,25 @@ final class GroupPortalCalls {
     return members.get().stream().filter(server -> !server.equals(self));
   }
 
-  private CompletableFuture<Word> ask(ServerId server, Duration limit) {
+  private CompletableFuture<Vote> ask(ServerId server, Duration limit) {
     return peers
         .ask(server, whoHolds, NOTHING, limit)
-        .handle((answer, failure) -> failure == null ? wordOf(answer) : wordOf(failure));
+        .handle((answer, failure) -> failure == null ? voteOf(answer) : voteOf(failure));
   }
 
-  private Word wordOf(byte[] answer) {
+  private Vote voteOf(byte[] answer) {
     String named = new String(answer, StandardCharsets.UTF_8);
-    return named.isEmpty() || named.equals(self.value()) ? Word.AGREES : Word.NAMES_ANOTHER;
+    return named.isEmpty() || named.equals(self.value()) ? Vote.AGREES : Vote.NAMES_ANOTHER;
   }
 
-  private static Word wordOf(Throwable failure) {
+  private static Vote voteOf(Throwable failure) {
     if (!(failure instanceof PeerException refusal)) {
-      return Word.SILENT;
+      return Vote.SILENT;
     }
     return switch (refusal.reason()) {
-      case UNKNOWN_TOPIC -> Word.TAKES_NO_PART;
-      case UNREACHABLE -> Word.UNREACHABLE;
-      default -> Word.SILENT;
+      case UNKNOWN_TOPIC -> Vote.TAKES_NO_PART;
+      case UNREACHABLE -> Vote.UNREACHABLE;
+      default -> Vote.SILENT;
     };
   }
 }

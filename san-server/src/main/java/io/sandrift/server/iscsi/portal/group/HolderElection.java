@@ -44,7 +44,7 @@ final class HolderElection {
   private volatile long confirmedAt;
   private long lastChange;
   private long unchangedSince;
-  private long lookedAt;
+  private long polledAt;
 
   HolderElection(
       CuratorFramework zookeeper,
@@ -80,7 +80,7 @@ final class HolderElection {
    * @param isWilling whether this server would hold the portal
    * @throws Exception as ZooKeeper says, if it doesn't answer
    */
-  void look(boolean isWilling) throws Exception {
+  void poll(boolean isWilling) throws Exception {
     long began = nanoTime.getAsLong();
     Stat stat = new Stat();
     ServerId named = read(stat);
@@ -118,11 +118,11 @@ final class HolderElection {
   private boolean isSilent(ServerId other, Stat stat) {
     long now = nanoTime.getAsLong();
     // While this server couldn't read, the holder may have been unable to write.
-    if (stat.getMzxid() != lastChange || now - lookedAt > SILENCE.toNanos()) {
+    if (stat.getMzxid() != lastChange || now - polledAt > SILENCE.toNanos()) {
       lastChange = stat.getMzxid();
       unchangedSince = now;
     }
-    lookedAt = now;
+    polledAt = now;
     long silence = now - unchangedSince;
     return silence >= SILENCE.toNanos()
         || (silence >= MISSED_BEAT.toNanos() && isUnreachable.test(other));

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public record HookedAddress(Path hook, InetAddress address, Duration limit)
     implements FloatingAddress {
   /** How long a server lets its hook run. */
-  public static final Duration TIME_LIMIT = Duration.ofSeconds(30);
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Override
   public void take() throws IOException {

@@ -73,7 +73,7 @@ class HolderElectionTest {
   void aWriteAtTheLastMomentKeepsIt() throws Exception {
     isUnreachable =
         () -> {
-          assertDoesNotThrow(() -> holder.look(true));
+          assertDoesNotThrow(() -> holder.poll(true));
           return true;
         };
     beats(2, other);
@@ -90,7 +90,7 @@ class HolderElectionTest {
   @Test
   void theHoldersNextProcessTakesItAtOnce() throws Exception {
     HolderElection restarted = election(two, "a");
-    restarted.look(true);
+    restarted.poll(true);
     assertThat(restarted.isConfirmed()).isTrue();
   }
 
@@ -103,7 +103,7 @@ class HolderElectionTest {
     for (int i = 0; i < count; i++) {
       now += HolderElection.BEAT.toNanos();
       for (HolderElection election : looking) {
-        election.look(true);
+        election.poll(true);
       }
     }
   }

@@ -1,0 +1,52 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.SnapshotGate;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.DiskRouter;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Gives the snapshot code access to this server's lineages: their write gates, partition maps, stores and flushes.
+ */
+public record LocalLineageAccess(
+    HostedLineages volumes, Disks disks, Function<VolumeId, CompletableFuture<IoStatus>> flushes)
+    implements LineageAccess {
+
+  HostedLineage get(VolumeId lineage) {
+    Optional<HostedLineage> open = volumes.hosted(lineage);
+    if (open.isEmpty()) {
+      volumes.open(lineage); // opens it in time for the next attempt
+    }
+    return open.orElseThrow(LocalLineageAccess::notOpen);
+  }
+
+  DiskRouter extents(VolumeId lineage) {
+    return disks.opened(lineage).orElseThrow(LocalLineageAccess::notOpen);
+  }
+
+  @Override
+  public SnapshotGate gate(VolumeId lineage) {
+    return get(lineage).gates().snapshotGate();
+  }
+
+  @Override
+  public CompletableFuture<PartitionMap> freshMap(VolumeId lineage) {
+    return volumes.open(lineage).thenCompose(HostedLineage::refresh);
+  }
+
+  @Override
+  public CompletableFuture<IoStatus> flush(VolumeId lineage) {
+    return flushes.apply(lineage);
+  }
+
+  private static RetryableSnapshotException notOpen() {
+    return new RetryableSnapshotException("a server hasn't opened the volume");
+  }
+}
