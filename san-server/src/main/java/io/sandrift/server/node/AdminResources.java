@@ -10,7 +10,7 @@ import io.sandrift.server.admin.cluster.ClusterResource;
 import io.sandrift.server.admin.cluster.DemoResource;
 import io.sandrift.server.admin.cluster.DisksResource;
 import io.sandrift.server.admin.cluster.EnsembleResource;
-import io.sandrift.server.admin.cluster.GoneServers;
+import io.sandrift.server.admin.cluster.DownServers;
 import io.sandrift.server.admin.cluster.OperationsResource;
 import io.sandrift.server.admin.cluster.RepartitionResource;
 import io.sandrift.server.admin.cluster.ServerRemoval;
@@ -22,7 +22,7 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.monitoring.AlertsResource;
 import io.sandrift.server.admin.monitoring.AuditResource;
 import io.sandrift.server.admin.monitoring.CapacityResource;
-import io.sandrift.server.admin.monitoring.ChangeStamps;
+import io.sandrift.server.admin.monitoring.ChangeCounters;
 import io.sandrift.server.admin.monitoring.DashboardResource;
 import io.sandrift.server.admin.monitoring.EventsResource;
 import io.sandrift.server.admin.monitoring.HealthResource;
@@ -34,7 +34,7 @@ import io.sandrift.server.admin.monitoring.SupportResource;
 import io.sandrift.server.admin.monitoring.TrendsResource;
 import io.sandrift.server.admin.notify.ChannelsResource;
 import io.sandrift.server.admin.notify.SilencesResource;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.Readiness;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
@@ -42,10 +42,10 @@ import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.sessions.DisconnectResource;
 import io.sandrift.server.admin.sessions.MoveOperations;
 import io.sandrift.server.admin.sessions.PoliciesResource;
-import io.sandrift.server.admin.sessions.SessionEnding;
+import io.sandrift.server.admin.sessions.SessionTerminator;
 import io.sandrift.server.admin.sessions.SessionZones;
 import io.sandrift.server.admin.sessions.SessionsResource;
-import io.sandrift.server.admin.snapshots.Mounts;
+import io.sandrift.server.admin.snapshots.TargetSessions;
 import io.sandrift.server.admin.snapshots.SchedulesResource;
 import io.sandrift.server.admin.snapshots.SnapshotSizes;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
@@ -63,15 +63,15 @@ import io.sandrift.server.admin.volumes.QuotaResource;
 import io.sandrift.server.admin.volumes.Quotas;
 import io.sandrift.server.admin.volumes.RecoveryResource;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
-import io.sandrift.server.admin.volumes.ServiceClasses;
+import io.sandrift.server.admin.volumes.ServiceClassTypoCheck;
 import io.sandrift.server.admin.volumes.TrashResource;
 import io.sandrift.server.admin.volumes.VolumeCreation;
 import io.sandrift.server.admin.volumes.VolumeDefaultsResource;
 import io.sandrift.server.admin.volumes.VolumeDeletions;
 import io.sandrift.server.admin.volumes.VolumeMapResource;
-import io.sandrift.server.admin.volumes.VolumePlaces;
+import io.sandrift.server.admin.volumes.VolumeDiskQuery;
 import io.sandrift.server.admin.volumes.VolumeStatusResource;
-import io.sandrift.server.admin.volumes.VolumeUse;
+import io.sandrift.server.admin.volumes.VolumeTrafficQuery;
 import io.sandrift.server.admin.volumes.VolumeViews;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.admin.volumes.WhyResource;
@@ -80,7 +80,7 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.qos.Qos;
-import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
+import io.sandrift.server.monitoring.diagnosis.ClusterProfiler;
 import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
@@ -124,7 +124,7 @@ final class AdminResources {
   // Shared by several groups of routes.
   private final NodeStatus status;
   private final ZooKeeperLink link;
-  private final PeerQuestions questions;
+  private final PeerQueries questions;
   private final UsageQuery usageQuery;
   private final RedundancyQuery redundancies;
   private final VolumeCatalog catalog;
@@ -133,12 +133,12 @@ final class AdminResources {
   private final Repartitioner repartitioner;
   private final DataBalancer balancer;
   private final Distribution distribution;
-  private final SessionEnding ending;
+  private final SessionTerminator ending;
   private final Detachments detachments;
   private final MoveOperations moves;
   private final LineageLookup lineageLookup;
-  private final Mounts mounts;
-  private final VolumeUse use;
+  private final TargetSessions mounts;
+  private final VolumeTrafficQuery use;
   private final Clones clones;
   private final ImportResource imports;
   private final DisksResource disks;
@@ -171,12 +171,12 @@ final class AdminResources {
     repartitioner = balancing.repartitioner();
     balancer = balancing.data().balancer();
     distribution = balancing.distribution();
-    ending = new SessionEnding(distribution, volumes.disconnects());
+    ending = new SessionTerminator(distribution, volumes.disconnects());
     detachments = new Detachments(volumes.access().lists(), ending::fence);
     moves = new MoveOperations(distribution, status, questions, clock);
     lineageLookup = new LineageLookup(catalog, mirror::catchUp, mirror::lineage, mirror::volumesOf);
-    mounts = new Mounts(distribution.lists());
-    use = new VolumeUse(volumes.access().qos(), cluster::servers, questions);
+    mounts = new TargetSessions(distribution.lists());
+    use = new VolumeTrafficQuery(volumes.access().qos(), cluster::servers, questions);
     clones =
         new Clones(
             volumes.upkeep().snapshots(),
@@ -269,8 +269,8 @@ final class AdminResources {
   }
 
   private VolumeViews views() {
-    ServiceClasses classes =
-        new ServiceClasses(
+    ServiceClassTypoCheck classes =
+        new ServiceClassTypoCheck(
             mirror::volumes,
             List.of(
                 volumes.access().qos().classes()::names,
@@ -288,7 +288,7 @@ final class AdminResources {
         all ->
             RecoveryResource.addedTo(
                 clones.addedTo(imports.addedTo(use.fieldsOf(all))), damage(), storage.mirror()),
-        new VolumePlaces(
+        new VolumeDiskQuery(
             volumes.data().disks().service()::sharesOf,
             volumes.data().online()::mapOf,
             volumes.data().balance(),
@@ -364,9 +364,9 @@ final class AdminResources {
 
   private List<AdminResource> limits() {
     Qos qos = volumes.access().qos();
-    VolumeWatches watches =
+    ClusterProfiler watches =
         parts.add(
-            new VolumeWatches(new WatchedNode(storage, cluster, volumes), cluster.peers().calls()));
+            new ClusterProfiler(new WatchedNode(storage, cluster, volumes), cluster.peers().calls()));
     watches.start();
     return List.of(
         new LimitsResource(catalog, qos.classes(), use, link),
@@ -383,7 +383,7 @@ final class AdminResources {
   }
 
   private List<AdminResource> servers() {
-    GoneServers gone = new GoneServers(storage.zookeeper(), status, redundancies, usageQuery);
+    DownServers gone = new DownServers(storage.zookeeper(), status, redundancies, usageQuery);
     ServerRemoval removal =
         new ServerRemoval(repartitioner, distribution, gone, volumes.upkeep().trash());
     return List.of(
@@ -443,7 +443,7 @@ final class AdminResources {
         parts.add(
             new EventsResource(
                 () -> LoadResource.view(load.get(), this::isAside, false),
-                new ChangeStamps(storage.zookeeper(), distribution.lists()::stamp)::now)),
+                new ChangeCounters(storage.zookeeper(), distribution.lists()::stamp)::now)),
         new DashboardResource(),
         new MetricsResource(
             new PrometheusPage(

@@ -110,7 +110,7 @@ final class AdminSetup {
             tokenFile.isEmpty() ? null : token(tokenFile),
             InstantSource.system());
     RequestLimits limits =
-        RequestLimits.USUAL.behind(
+        RequestLimits.DEFAULTS.behind(
             TargetPortals.proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
     return new AdminServer(address, tls(settings), entry, audit, serverId, limits, resources);
   }

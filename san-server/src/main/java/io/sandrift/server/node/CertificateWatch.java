@@ -61,7 +61,7 @@ final class CertificateWatch {
   }
 
   void measureIn(Measurements measurements) {
-    measurements.tell(
+    measurements.register(
         ServerMetrics.CERTIFICATE_LEFT,
         () ->
             ending.keySet().stream()

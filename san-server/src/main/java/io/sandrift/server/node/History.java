@@ -78,13 +78,13 @@ record History(
             clock);
 
     Measurements metrics = volumes.data().load().measurements();
-    metrics.tell(ServerMetrics.STORE_PROMISED, () -> promises.bytesAt(self));
-    metrics.tell(ServerMetrics.STORE_FULL_IN, () -> capacity.fullIn().toSeconds());
-    metrics.tell(ServerMetrics.ZOOKEEPER_CONNECTED, () -> link.awaySince().isEmpty() ? 1 : 0);
+    metrics.register(ServerMetrics.STORE_PROMISED, () -> promises.bytesAt(self));
+    metrics.register(ServerMetrics.STORE_FULL_IN, () -> capacity.fullIn().toSeconds());
+    metrics.register(ServerMetrics.ZOOKEEPER_CONNECTED, () -> link.awaySince().isEmpty() ? 1 : 0);
     for (AlertType type : AlertType.values()) {
       Supplier<Stream<Alert>> open = () -> alerts.open().stream().filter(alert -> alert.is(type));
-      metrics.tell(ServerMetrics.ALERTS, type.toString(), () -> open.get().count());
-      metrics.tell(
+      metrics.register(ServerMetrics.ALERTS, type.toString(), () -> open.get().count());
+      metrics.register(
           ServerMetrics.OWN_ALERTS,
           type.toString(),
           () -> open.get().map(Alert::server).filter(self.value()::equals).count());

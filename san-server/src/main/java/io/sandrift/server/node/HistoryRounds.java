@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HistoryRounds.class);
-  private static final Duration PAUSE = Duration.ofMillis(AlertType.ARE_HURRIED ? 400 : 10_000);
+  private static final Duration PAUSE = Duration.ofMillis(AlertType.SKIP_DELAYS ? 400 : 10_000);
 
   /** How long a shutdown waits until it is recorded as an orderly stop. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);

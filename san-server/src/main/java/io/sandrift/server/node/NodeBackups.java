@@ -3,7 +3,7 @@ package io.sandrift.server.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.snapshots.SnapshotRoom;
+import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.backup.BackupHealth;
@@ -39,7 +39,7 @@ final class NodeBackups {
       StorageStage storage,
       ClusterStage cluster,
       VolumeStage volumes,
-      SnapshotRoom room,
+      SnapshotSpaceCheck room,
       ReplicaAdmission admission,
       OpenParts parts)
       throws SetupException {
@@ -79,12 +79,12 @@ final class NodeBackups {
     }
     Measurements metrics = volumes.data().load().measurements();
     BackupHealth health = backups.health();
-    metrics.tell(ServerMetrics.BACKUP_READ, backups::readBytes);
-    metrics.tell(ServerMetrics.BACKUP_WRITTEN, backups::writtenBytes);
-    metrics.tell(ServerMetrics.BACKUPS_OVERDUE, () -> health.overdue().size());
-    metrics.tell(ServerMetrics.BACKUPS_FAILED, () -> health.failed().size());
-    metrics.tell(ServerMetrics.BACKUPS_UNVERIFIED, () -> health.unverified().size());
-    metrics.tell(ServerMetrics.VOLUMES_WITHOUT_BACKUP, () -> health.withoutBackup().size());
+    metrics.register(ServerMetrics.BACKUP_READ, backups::readBytes);
+    metrics.register(ServerMetrics.BACKUP_WRITTEN, backups::writtenBytes);
+    metrics.register(ServerMetrics.BACKUPS_OVERDUE, () -> health.overdue().size());
+    metrics.register(ServerMetrics.BACKUPS_FAILED, () -> health.failed().size());
+    metrics.register(ServerMetrics.BACKUPS_UNVERIFIED, () -> health.unverified().size());
+    metrics.register(ServerMetrics.VOLUMES_WITHOUT_BACKUP, () -> health.withoutBackup().size());
     return backups;
   }
 

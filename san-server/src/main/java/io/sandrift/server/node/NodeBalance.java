@@ -97,7 +97,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     DiskOrServer self = DiskOrServer.of(storage.self());
     data.load()
         .measurements()
-        .tell(
+        .register(
             ServerMetrics.SERVER_SLOW,
             () -> table.state().slow().stream().anyMatch(slow -> slow.part().equals(self)) ? 1 : 0);
     DataBalancer.Cluster known =

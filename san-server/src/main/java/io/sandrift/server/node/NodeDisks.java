@@ -169,20 +169,20 @@ final class NodeDisks {
   /** Adds the metrics of each disk. */
   Measurements addTo(Measurements page) {
     for (DiskStatus disk : service().statuses()) {
-      page.tell(ServerMetrics.DISK_WORKING, disk.name(), () -> disk.lacksCopies() ? 0 : 1);
-      page.tell(ServerMetrics.DISK_USED, disk.name(), disk::usedBytes);
-      page.tell(ServerMetrics.DISK_CAPACITY, disk.name(), disk::capacityBytes);
-      page.tell(ServerMetrics.DISK_WAIT, disk.name(), () -> disk.waitMillis() / 1000);
-      page.tell(ServerMetrics.DISK_SLOW, disk.name(), () -> disk.slow() == null ? 0 : 1);
+      page.register(ServerMetrics.DISK_WORKING, disk.name(), () -> disk.lacksCopies() ? 0 : 1);
+      page.register(ServerMetrics.DISK_USED, disk.name(), disk::usedBytes);
+      page.register(ServerMetrics.DISK_CAPACITY, disk.name(), disk::capacityBytes);
+      page.register(ServerMetrics.DISK_WAIT, disk.name(), () -> disk.waitMillis() / 1000);
+      page.register(ServerMetrics.DISK_SLOW, disk.name(), () -> disk.slow() == null ? 0 : 1);
     }
     for (DiskList.Entry entry : service().entries()) {
       open.find(entry.number())
           .ifPresent(
               disk ->
-                  page.tell(ServerMetrics.DISK_MARK_WAITS, entry.name(), disk.ledger()::markWaits));
+                  page.register(ServerMetrics.DISK_MARK_WAITS, entry.name(), disk.ledger()::markWaits));
     }
     for (WritePath way : WritePath.values()) {
-      page.tell(
+      page.register(
           ServerMetrics.DISK_WRITES, way.name().toLowerCase(Locale.ROOT), () -> open.writes(way));
     }
     return page;

@@ -18,7 +18,7 @@ import io.sandrift.load.view.SystemLoad;
 import io.sandrift.load.view.TrendPoint;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.iscsi.qos.Qos;
-import io.sandrift.server.monitoring.metrics.CommandMeasure;
+import io.sandrift.server.monitoring.metrics.CommandMetrics;
 import io.sandrift.server.monitoring.metrics.LoadGauges;
 import io.sandrift.server.monitoring.metrics.MeasuredServer;
 import io.sandrift.server.monitoring.metrics.Measurements;
@@ -62,7 +62,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private final Qos qos;
   private final SimulatedLink link;
   private volatile ServerAvailability availability = ServerAvailability.EVERYTHING;
-  private final CommandMeasure commands = new CommandMeasure(measurements);
+  private final CommandMetrics commands = new CommandMetrics(measurements);
   private volatile Supplier<List<NodeIntake>> intakes = List::of;
   private final LoadMonitor monitor;
   private final NodeDirectory nodes;
@@ -91,7 +91,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
             DemoFiles.ofThisServer().map(DemoFiles::link).orElse(null),
             storage.runtime());
 
-    LoadGauges.tell(measurements, portals.server().dataInFlight());
+    LoadGauges.register(measurements, portals.server().dataInFlight());
     this.sampler =
         new ServerSampler(
             self,
@@ -104,7 +104,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
             clock);
     this.monitor = newMonitor(zookeeper, cluster.membership());
     this.nodes = new NodeDirectory(zookeeper);
-    LoadGauges.tell(measurements, self, sampler, server, monitor);
+    LoadGauges.register(measurements, self, sampler, server, monitor);
     if (settings.get(ServerSettings.METRICS_JMX)) {
       measurements.showInJmx();
     }
@@ -277,7 +277,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     measurements.close();
   }
 
-  CommandMeasure commands() {
+  CommandMetrics commands() {
     return commands;
   }
 }

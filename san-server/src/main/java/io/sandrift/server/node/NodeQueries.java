@@ -2,11 +2,11 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.admin.query.LocalReplicaReports;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.ZoneQuery;
-import io.sandrift.server.admin.snapshots.SnapshotRoom;
+import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.monitoring.metrics.Measurements;
@@ -25,12 +25,12 @@ record NodeQueries(
     NodeStatus status,
     ZooKeeperLink link,
     PathWatch paths,
-    PeerQuestions questions,
+    PeerQueries questions,
     UsageQuery usage,
     RedundancyQuery redundancies,
     ZoneQuery zones,
     ReplicaAdmission admission,
-    SnapshotRoom snapshotRoom) {
+    SnapshotSpaceCheck snapshotRoom) {
 
   static NodeQueries open(
       NodeSettings settings,
@@ -52,7 +52,7 @@ record NodeQueries(
     ZooKeeperLink link =
         parts.add(
             new ZooKeeperLink(storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
-    PeerQuestions questions = parts.add(new PeerQuestions(cluster.peers().calls()));
+    PeerQueries questions = parts.add(new PeerQueries(cluster.peers().calls()));
     CatalogMirror mirror = volumes.mirror();
     UsageQuery usageQuery = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);
     Distribution distribution = balancing.distribution();
@@ -101,15 +101,15 @@ record NodeQueries(
         new ZoneQuery(
             cluster.zones(), mirror, cluster::servers, new RosterZnodes(storage.zookeeper())::read),
         admission,
-        new SnapshotRoom(volumes.data().online(), usageQuery));
+        new SnapshotSpaceCheck(volumes.data().online(), usageQuery));
   }
 
   private static void measure(
       VolumeStage volumes, ClusterStage cluster, RedundancyQuery redundancies) {
     Measurements metrics = volumes.data().load().measurements();
-    metrics.tell(ServerMetrics.REPLICA_COPIED, volumes.data().replication()::copiedBytes);
-    metrics.tell(ServerMetrics.TAKEOVERS, volumes.data().replication()::takeovers);
-    metrics.tell(
+    metrics.register(ServerMetrics.REPLICA_COPIED, volumes.data().replication()::copiedBytes);
+    metrics.register(ServerMetrics.TAKEOVERS, volumes.data().replication()::takeovers);
+    metrics.register(
         ServerMetrics.SERVERS_OFF_FOR_MAINTENANCE,
         () ->
             redundancies.maintenance().servers().stream()

@@ -1,7 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.server.admin.cluster.ScrubResource;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
@@ -26,11 +26,11 @@ record NodeScrub(DiskScrubs scrubs, CopyComparer comparer) {
         settings.get(ServerSettings.STORE_SCRUB_RATE),
         comparer::begin);
     Measurements metrics = volumes.data().load().measurements();
-    metrics.tell(ServerMetrics.STORE_DAMAGE_FOUND, () -> scrubs.report().foundBlocks());
-    metrics.tell(ServerMetrics.STORE_DAMAGED, () -> scrubs.report().damagedBlocks());
-    metrics.tell(ServerMetrics.SCRUB_DIFFERING, comparer::foundBytes);
-    metrics.tell(ServerMetrics.SCRUB_READ, scrubs::readBytes);
-    metrics.tell(
+    metrics.register(ServerMetrics.STORE_DAMAGE_FOUND, () -> scrubs.report().foundBlocks());
+    metrics.register(ServerMetrics.STORE_DAMAGED, () -> scrubs.report().damagedBlocks());
+    metrics.register(ServerMetrics.SCRUB_DIFFERING, comparer::foundBytes);
+    metrics.register(ServerMetrics.SCRUB_READ, scrubs::readBytes);
+    metrics.register(
         ServerMetrics.SCRUB_ENDED,
         () ->
             Objects.requireNonNullElse(scrubs.progress().ended(), Instant.EPOCH).getEpochSecond());
@@ -41,7 +41,7 @@ record NodeScrub(DiskScrubs scrubs, CopyComparer comparer) {
     return scrubs.report().problem();
   }
 
-  ScrubResource resource(ServerStatus status, PeerQuestions peers) {
+  ScrubResource resource(ServerStatus status, PeerQueries peers) {
     return new ScrubResource(status, peers, scrubs, scrubs::report, comparer);
   }
 }

@@ -87,7 +87,7 @@ record NodeUpkeep(
     schedules.start();
     data.load()
         .measurements()
-        .tell(
+        .register(
             ServerMetrics.SCHEDULES_FAILING,
             () -> schedules.failing(clock.instant(), storage.mirror()::volume).size());
 

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.admin.snapshots.SnapshotRoom;
+import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.backup.CutGuards;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
@@ -27,14 +27,14 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final ServerId self;
   private final Membership membership;
   private final Snapshots snapshots;
-  private final SnapshotRoom room;
+  private final SnapshotSpaceCheck room;
   private final ImportMarks imports;
   private final ScheduleRunner runner;
   private final Schedules schedules;
   private final Worker threads;
 
   ScheduleRounds(
-      StorageStage storage, ClusterStage cluster, VolumeStage volumes, SnapshotRoom room) {
+      StorageStage storage, ClusterStage cluster, VolumeStage volumes, SnapshotSpaceCheck room) {
     this.threads = storage.runtime().worker("schedules", THREADS);
     this.room = room;
     this.imports = volumes.access().imports();

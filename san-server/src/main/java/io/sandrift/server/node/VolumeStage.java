@@ -85,8 +85,8 @@ record VolumeStage(
                 settings.get(ServerSettings.VOLUME_CLOSE_AFTER)));
     data.load()
         .measurements()
-        .tell(ServerMetrics.VOLUMES_OPEN, () -> data.online().allHosted().size());
-    data.load().measurements().tell(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
+        .register(ServerMetrics.VOLUMES_OPEN, () -> data.online().allHosted().size());
+    data.load().measurements().register(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
     bringOnline(mirror, access, data, hosting, idle, parts);
     TargetPortals portals = cluster.portals();
     portals.targets().searchBy(new TargetSearch(access.lists(), hosting)::search);

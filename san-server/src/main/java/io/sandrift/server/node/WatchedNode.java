@@ -8,7 +8,7 @@ import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
-import io.sandrift.server.monitoring.diagnosis.WatchedServer;
+import io.sandrift.server.monitoring.diagnosis.ProfiledServer;
 import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.store.RequestLatencies;
 import io.sandrift.volume.catalog.Locality;
@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * Gives the diagnosis of slow volumes access to this server's sessions, store and volumes.
  */
 record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volumes)
-    implements WatchedServer {
+    implements ProfiledServer {
 
   @Override
   public ServerId self() {

@@ -58,7 +58,7 @@ public final class ZnodeWatch implements AutoCloseable {
   private final CuratorFramework zookeeper;
   private final List<String> roots;
   private final Reader reader;
-  private final Watcher watcher = this::hear;
+  private final Watcher watcher = this::onEvent;
   private final Worker thread;
 
   /** The paths to read. Guarded by this, like the paced ones. */
@@ -180,7 +180,7 @@ public final class ZnodeWatch implements AutoCloseable {
     }
   }
 
-  private synchronized void hear(WatchedEvent event) {
+  private synchronized void onEvent(WatchedEvent event) {
     String path = event.getPath();
     if (path == null) {
       if (event.getState() != Watcher.Event.KeeperState.SyncConnected) {

@@ -30,21 +30,21 @@ public final class BackupOperations implements OperationSource {
   }
 
   @Override
-  public Known list() {
-    return new Known(
+  public Listing list() {
+    return new Listing(
         backups.jobs().stream().map(BackupOperations::view).toList(),
         JsonNodeFactory.instance.arrayNode());
   }
 
   @Override
-  public Known find(String id) {
+  public Listing find(String id) {
     // The copy in memory answers while ZooKeeper is unreachable, but may lack a job that has just begun.
     Optional<BackupJob> job =
         backups.jobs().stream()
             .filter(each -> each.operation().equals(id))
             .findAny()
             .or(() -> backups.job(id));
-    return new Known(
+    return new Listing(
         job.stream().map(BackupOperations::view).toList(), JsonNodeFactory.instance.arrayNode());
   }
 

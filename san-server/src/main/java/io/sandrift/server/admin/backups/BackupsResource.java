@@ -59,7 +59,7 @@ public final class BackupsResource implements AdminResource {
 
   private static final String TARGET = "/v1/backup-targets/{target}";
   private static final String RATE = "bytesPerSecond";
-  private static final long LEAST_RATE = 64 << 10;
+  private static final long MIN_RATE = 64 << 10;
 
   private final Backups backups;
   private final BackupViews views;
@@ -109,20 +109,20 @@ public final class BackupsResource implements AdminResource {
       try {
         endpoint.answer(exchange);
       } catch (BackupException e) {
-        throw new Problem(e.reason() == BackupException.Reason.NOT_FOUND ? 404 : 409, told(e));
+        throw new Problem(e.reason() == BackupException.Reason.NOT_FOUND ? 404 : 409, messageOf(e));
       } catch (WrongKeyException e) {
-        throw new Problem(409, "backup-key-wrong", told(e));
+        throw new Problem(409, "backup-key-wrong", messageOf(e));
       } catch (TargetException e) {
-        throw new Problem(502, "backup-target-failed", told(e));
+        throw new Problem(502, "backup-target-failed", messageOf(e));
       } catch (DamageException e) {
-        throw new Problem(502, "backup-damaged", told(e) + "; choose another backup with --backup");
+        throw new Problem(502, "backup-damaged", messageOf(e) + "; choose another backup with --backup");
       } catch (IllegalArgumentException e) {
-        throw new Problem(422, told(e));
+        throw new Problem(422, messageOf(e));
       }
     };
   }
 
-  private static String told(RuntimeException e) {
+  private static String messageOf(RuntimeException e) {
     return String.valueOf(e.getMessage());
   }
 
@@ -407,8 +407,8 @@ public final class BackupsResource implements AdminResource {
 
   private static long rate(RequestBody body) {
     long rate = body.amount(RATE, 0);
-    if (rate > 0 && rate < LEAST_RATE) {
-      throw new Problem(422, "a rate is at least " + new ByteSize(LEAST_RATE) + "/s");
+    if (rate > 0 && rate < MIN_RATE) {
+      throw new Problem(422, "a rate is at least " + new ByteSize(MIN_RATE) + "/s");
     }
     return rate;
   }

@@ -12,7 +12,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
@@ -82,14 +82,14 @@ public final class ClusterResource implements AdminResource {
 
   private void show(Exchange exchange) {
     List<String> problems = new ArrayList<>();
-    int mostNames = ListRequest.mostNames(exchange);
+    int mostNames = ListRequest.maxNames(exchange);
 
     List<Member> members = status.members();
-    RedundancyQuery.Survey begun = redundancies.survey();
-    Map<ServerId, PeerQuestions.Reply> stores = usageQuery.stores();
-    RedundancyQuery.Survey survey = redundancies.afterHandOvers(begun);
-    Optional<String> doubt = coordination.trouble().or(survey::doubt);
-    doubt.ifPresent(problems::add);
+    RedundancyQuery.Poll begun = redundancies.poll();
+    Map<ServerId, PeerQueries.Reply> stores = usageQuery.stores();
+    RedundancyQuery.Poll survey = redundancies.afterHandOvers(begun);
+    Optional<String> staleReason = coordination.trouble().or(survey::staleReason);
+    staleReason.ifPresent(problems::add);
     redundancies.split().ifPresent(problems::add);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("health", "ok").put("answeredBy", status.self().id().value());
@@ -102,7 +102,7 @@ public final class ClusterResource implements AdminResource {
     ArrayNode servers = answer.putArray("servers");
 
     for (Member member : members) {
-      PeerQuestions.Reply reply = stores.getOrDefault(member.id(), NOT_ASKED);
+      PeerQueries.Reply reply = stores.getOrDefault(member.id(), NOT_ASKED);
       ObjectNode view = server(member, reply, problems);
       fault(member.id(), survey)
           .ifPresent(
@@ -122,7 +122,7 @@ public final class ClusterResource implements AdminResource {
     // No remedy for a volume works without ZooKeeper, and most aren't needed once it is back.
     Function<Redundancy, Optional<String>> advice =
         volume ->
-            doubt.isPresent() ? Optional.empty() : redundancies.advice(volume).map(disks::namedIn);
+            staleReason.isPresent() ? Optional.empty() : redundancies.advice(volume).map(disks::namedIn);
     causes.addAll(VolumeProblems.byCause(volumes, advice));
     problems.addAll(VolumeProblems.byVolume(volumes, advice));
     List<String> notes = notes(volumes);
@@ -136,14 +136,14 @@ public final class ClusterResource implements AdminResource {
               }
             });
     answer.set("notes", Views.names(notes));
-    byState(volumes, doubt.isEmpty(), mostNames, answer);
+    byState(volumes, staleReason.isEmpty(), mostNames, answer);
     boolean isFailing = volumes.stream().anyMatch(this::isFailing);
     Set<String> gone =
         volumes.stream()
             .flatMap(each -> each.away().stream())
             .map(ServerId::value)
             .collect(Collectors.toSet());
-    new Findings(causes, gone, disks, warnings.get(), alerts.get())
+    new HealthFindings(causes, gone, disks, warnings.get(), alerts.get())
         .addTo(answer, problems, isFailing);
     exchange.answer(answer);
   }
@@ -178,10 +178,10 @@ public final class ClusterResource implements AdminResource {
     }
   }
 
-  private static final PeerQuestions.Reply NOT_ASKED =
-      new PeerQuestions.Reply(null, "it joined while this was asked");
+  private static final PeerQueries.Reply NOT_ASKED =
+      new PeerQueries.Reply(null, "it joined while this was asked");
 
-  private ObjectNode server(Member member, PeerQuestions.Reply reply, List<String> problems) {
+  private ObjectNode server(Member member, PeerQueries.Reply reply, List<String> problems) {
     ObjectNode view = Views.member(member);
     roles.of(member.id()).forEach(view.putArray("roles")::add);
     addMaintenance(member.id(), view);
@@ -217,7 +217,7 @@ public final class ClusterResource implements AdminResource {
     return view;
   }
 
-  private static Optional<String> fault(ServerId server, RedundancyQuery.Survey survey) {
+  private static Optional<String> fault(ServerId server, RedundancyQuery.Poll survey) {
     if (survey.faults(server, Report.Fault.DISK_FAILED) > 0) {
       return Optional.of(
           "the disk of server " + server + " has failed or hangs; its log says which");

@@ -2,7 +2,7 @@ package io.sandrift.server.admin.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.volume.redundancy.RedundancyWords;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 record DeadDisks(Map<String, List<String>> byServer) {
 
-  static DeadDisks in(Map<ServerId, PeerQuestions.Reply> stores) {
+  static DeadDisks in(Map<ServerId, PeerQueries.Reply> stores) {
     Map<String, List<String>> byServer = new TreeMap<>();
     stores.forEach(
         (server, reply) -> {

@@ -12,8 +12,8 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Gathered;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.GatheredReplies;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
@@ -42,16 +42,16 @@ public final class DisksResource implements AdminResource {
   private static final String PATH = "/v1/disks";
   private static final String ONE = PATH + "/{server}/{name}";
   private static final String TOPIC = "admin.disks";
-  private static final Duration CHANGE_LIMIT = Duration.ofSeconds(25);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(25);
 
   private final ServerStatus status;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
   private final DiskService disks;
   private final Predicate<ServerId> isRemoved;
 
   /** Also registers the handler for other servers' queries. */
   public DisksResource(
-      ServerStatus status, PeerQuestions peers, DiskService disks, Predicate<ServerId> isRemoved) {
+      ServerStatus status, PeerQueries peers, DiskService disks, Predicate<ServerId> isRemoved) {
     this.isRemoved = isRemoved;
     this.status = status;
     this.peers = peers;
@@ -118,8 +118,8 @@ public final class DisksResource implements AdminResource {
     Map<String, JsonNode> byServer = new TreeMap<>();
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode all = answer.putArray("disks");
-    Map<ServerId, PeerQuestions.Reply> replies =
-        peers.askAll(running, TOPIC, order("list"), UsageQuery.PATIENCE);
+    Map<ServerId, PeerQueries.Reply> replies =
+        peers.askAll(running, TOPIC, order("list"), UsageQuery.TIMEOUT);
     disks.ofAllServers().forEach((server, list) -> byServer.put(server, unknown(server, list)));
     byServer.keySet().removeIf(server -> isRemoved.test(new ServerId(server)));
     replies.forEach(
@@ -130,7 +130,7 @@ public final class DisksResource implements AdminResource {
         });
     byServer.values().forEach(its -> its.forEach(all::add));
     answer.putArray("classes").addAll(byClass(all));
-    return answer.set("missing", Gathered.from(replies).missing());
+    return answer.set("missing", GatheredReplies.from(replies).missing());
   }
 
   /** Sums up space by disk class. A disk that accepts no new copies contributes only its used space as capacity. Space held by the trash counts as free. */
@@ -196,7 +196,7 @@ public final class DisksResource implements AdminResource {
     }
     exchange.answer(
         peers.ask(
-            running(body.text("server", status.self().id().value())), TOPIC, order, CHANGE_LIMIT));
+            running(body.text("server", status.self().id().value())), TOPIC, order, CHANGE_TIMEOUT));
   }
 
   private void setClass(Exchange exchange) {
@@ -219,7 +219,7 @@ public final class DisksResource implements AdminResource {
             running(exchange.path("server")),
             TOPIC,
             order.put("name", exchange.path("name")),
-            CHANGE_LIMIT));
+            CHANGE_TIMEOUT));
   }
 
   private ServerId running(String server) {

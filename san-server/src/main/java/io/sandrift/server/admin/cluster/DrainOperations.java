@@ -32,8 +32,8 @@ final class DrainOperations implements OperationSource {
   }
 
   @Override
-  public Known list() {
-    return Known.all(drained(distribution).stream().map(DrainOperations::operation).toList());
+  public Listing list() {
+    return Listing.all(drained(distribution).stream().map(DrainOperations::operation).toList());
   }
 
   private static Operation operation(Drained drained) {

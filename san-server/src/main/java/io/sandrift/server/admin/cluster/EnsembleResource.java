@@ -26,10 +26,10 @@ public final class EnsembleResource implements AdminResource {
   private static final String PATH = "/v1/ensemble";
 
   private final RosterZnodes znodes;
-  private final GoneServers servers;
+  private final DownServers servers;
   private final ZooKeeperStatus zookeeper;
 
-  public EnsembleResource(RosterZnodes znodes, GoneServers servers, ZooKeeperStatus zookeeper) {
+  public EnsembleResource(RosterZnodes znodes, DownServers servers, ZooKeeperStatus zookeeper) {
     this.znodes = znodes;
     this.servers = servers;
     this.zookeeper = zookeeper;

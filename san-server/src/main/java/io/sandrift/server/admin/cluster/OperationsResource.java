@@ -59,7 +59,7 @@ public final class OperationsResource implements AdminResource {
     ArrayNode missing = answer.putArray("missing");
     for (OperationSource source : sources) {
       if (kind.isEmpty() || kind.equals(source.kind())) {
-        OperationSource.Known known = source.list();
+        OperationSource.Listing known = source.list();
         found.addAll(known.operations());
         missing.addAll(known.missing());
       }
@@ -75,7 +75,7 @@ public final class OperationsResource implements AdminResource {
     String id = exchange.path("id");
     for (OperationSource source : sources) {
       if (id.startsWith(source.kind() + "-")) {
-        OperationSource.Known known = source.find(id);
+        OperationSource.Listing known = source.find(id);
         for (JsonNode operation : known.operations()) {
           if (operation.path("id").asText().equals(id)) {
             exchange.answer(operation);

@@ -32,8 +32,8 @@ final class PlanOperations implements OperationSource {
   }
 
   @Override
-  public Known list() {
-    return Known.all(repartitioner.history().stream().map(this::operation).toList());
+  public Listing list() {
+    return Listing.all(repartitioner.history().stream().map(this::operation).toList());
   }
 
   private Operation operation(PlanRecord plan) {
@@ -62,17 +62,17 @@ final class PlanOperations implements OperationSource {
   /** How much of a plan is done, 0 to 1. */
   static double progress(Repartitioner repartitioner, PlanRecord plan) {
     int moves = plan.plan().moves().size();
-    return moves == 0 ? 1 : made(plan, underWay(repartitioner, plan)) / (double) moves;
+    return moves == 0 ? 1 : completedMoves(plan, currentProgress(repartitioner, plan)) / (double) moves;
   }
 
   /** How far a plan is, or how it ended. */
   static String words(Repartitioner repartitioner, PlanRecord plan) {
-    Optional<Progress> progress = underWay(repartitioner, plan);
+    Optional<Progress> progress = currentProgress(repartitioner, plan);
     String text = "plan " + plan.id() + " is " + RepartitionResource.word(plan.state());
     if (!plan.state().isOver() || plan.state() == PlanState.DONE) {
       text +=
           ": "
-              + made(plan, progress)
+              + completedMoves(plan, progress)
               + " of "
               + plan.plan().moves().size()
               + " partitions have moved";
@@ -84,12 +84,12 @@ final class PlanOperations implements OperationSource {
   }
 
   /** Computes an unfinished plan's progress from the partition maps; empty if the plan has ended. */
-  private static Optional<Progress> underWay(Repartitioner repartitioner, PlanRecord plan) {
+  private static Optional<Progress> currentProgress(Repartitioner repartitioner, PlanRecord plan) {
     return plan.state().isOver() ? Optional.empty() : repartitioner.progress(plan.id());
   }
 
   /** The number of completed moves. A cancelled or failed plan counts as having made none. */
-  private static int made(PlanRecord plan, Optional<Progress> progress) {
+  private static int completedMoves(PlanRecord plan, Optional<Progress> progress) {
     return plan.state() == PlanState.DONE
         ? plan.plan().moves().size()
         : progress.map(Progress::movesMade).orElse(0);

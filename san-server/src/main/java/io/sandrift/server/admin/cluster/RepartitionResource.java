@@ -72,10 +72,10 @@ public final class RepartitionResource implements AdminResource {
 
   private void plan(Exchange exchange) {
     PlanRequest request = request(exchange.body("add", "remove", "rebalance", "volumes"));
-    exchange.answer(planView(made(request)));
+    exchange.answer(planView(computePlan(request)));
   }
 
-  private Plan made(PlanRequest request) {
+  private Plan computePlan(PlanRequest request) {
     PlanResult planning = repartitioner.plan(request);
     if (planning instanceof PlanResult.Refused refused) {
       throw new Problem(409, "plan-refused", refused.reason());
@@ -113,7 +113,7 @@ public final class RepartitionResource implements AdminResource {
         exchange.planBody("plan", "bytesPerSecond", "add", "remove", "rebalance", "volumes");
     body.rest().texts("volumes").forEach(exchange::concerns);
     long rate = body.rest().amount("bytesPerSecond", 0);
-    Plan plan = body.plan() == null ? made(request(body.rest())) : body.plan();
+    Plan plan = body.plan() == null ? computePlan(request(body.rest())) : body.plan();
     PlanRecord begun = done(repartitioner.run(plan, rate, exchange.caller().name()));
     exchange.accepted(PlanOperations.id(begun), recordView(begun));
   }

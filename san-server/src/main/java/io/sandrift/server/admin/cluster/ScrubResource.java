@@ -12,8 +12,8 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Gathered;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.GatheredReplies;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
@@ -33,10 +33,10 @@ public final class ScrubResource implements AdminResource {
 
   private static final String PATH = "/v1/scrub";
   private static final String TOPIC = "admin.scrub";
-  private static final long LEAST_RATE = 1 << 20;
+  private static final long MIN_RATE = 1 << 20;
 
   private final ServerStatus status;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
   private final DiskScrubs scrubber;
   private final Supplier<DamageReport> damage;
   private final CopyComparer comparer;
@@ -44,7 +44,7 @@ public final class ScrubResource implements AdminResource {
   /** Also registers the handler for other servers' queries. */
   public ScrubResource(
       ServerStatus status,
-      PeerQuestions peers,
+      PeerQueries peers,
       DiskScrubs scrubber,
       Supplier<DamageReport> damage,
       CopyComparer comparer) {
@@ -72,7 +72,7 @@ public final class ScrubResource implements AdminResource {
   private void begin(Exchange exchange) {
     RequestBody body = exchange.body("server", "bytesPerSecond", "keepPrimary");
     long rate = body.integer("bytesPerSecond", 0);
-    if (body.has("bytesPerSecond") && rate < LEAST_RATE) {
+    if (body.has("bytesPerSecond") && rate < MIN_RATE) {
       throw new Problem(422, "the rate is " + rate + " bytes a second; give 1MiB or more");
     }
     exchange.answer(
@@ -98,7 +98,7 @@ public final class ScrubResource implements AdminResource {
           404, "no server '" + server + "' is running; 'sandrift server list' shows them");
     }
     List<ServerId> asked = members.stream().map(Member::id).toList();
-    Gathered all = Gathered.from(peers.askAll(asked, TOPIC, question, UsageQuery.PATIENCE));
+    GatheredReplies all = GatheredReplies.from(peers.askAll(asked, TOPIC, question, UsageQuery.TIMEOUT));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.putArray("servers").addAll(all.views());
     return answer.set("missing", all.missing());

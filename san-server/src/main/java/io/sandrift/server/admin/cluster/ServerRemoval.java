@@ -41,15 +41,15 @@ public final class ServerRemoval implements OperationSource {
   private static final String KIND = "remove";
 
   /** A plan that is older than the drain belongs to an earlier removal. */
-  private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
   private final Repartitioner repartitioner;
   private final Distribution distribution;
-  private final GoneServers gone;
+  private final DownServers gone;
   private final Trash trash;
 
   public ServerRemoval(
-      Repartitioner repartitioner, Distribution distribution, GoneServers gone, Trash trash) {
+      Repartitioner repartitioner, Distribution distribution, DownServers gone, Trash trash) {
     this.trash = trash;
     this.gone = Objects.requireNonNull(gone);
     this.repartitioner = Objects.requireNonNull(repartitioner);
@@ -73,7 +73,7 @@ public final class ServerRemoval implements OperationSource {
               .formatted(server));
     }
     if (gone.isGone(server)) {
-      return giveUp(server, by);
+      return removeDeadServer(server, by);
     }
     boolean wasDraining = distribution.isDraining(server);
     change(() -> distribution.drain(server, by));
@@ -93,7 +93,7 @@ public final class ServerRemoval implements OperationSource {
     return isMoving ? KIND + "-" + server : DrainOperations.id(server);
   }
 
-  private String giveUp(ServerId server, String by) {
+  private String removeDeadServer(ServerId server, String by) {
     Optional<String> obstacle = obstacle(gone.removalOf(server));
     if (obstacle.isPresent()) {
       throw new Problem(409, "plan-refused", obstacle.get());
@@ -165,18 +165,18 @@ public final class ServerRemoval implements OperationSource {
   }
 
   @Override
-  public Known list() {
+  public Listing list() {
     List<Operation> operations = new ArrayList<>();
     for (DrainOperations.Drained drained : DrainOperations.drained(distribution)) {
-      boolean isGivenUp = drained.drain().isRemoval() && gone.isGone(drained.server());
+      boolean isDeclaredLost = drained.drain().isRemoval() && gone.isGone(drained.server());
       plan(drained.server())
-          .filter(plan -> plan.created().plus(CLOCKS_DIFFER).isAfter(drained.drain().since()))
+          .filter(plan -> plan.created().plus(MAX_CLOCK_SKEW).isAfter(drained.drain().since()))
           .map(plan -> operation(drained, plan))
-          .filter(planned -> !isGivenUp || planned.state() == Operation.State.DONE)
-          .or(() -> isGivenUp ? Optional.of(replacement(drained)) : Optional.empty())
+          .filter(planned -> !isDeclaredLost || planned.state() == Operation.State.DONE)
+          .or(() -> isDeclaredLost ? Optional.of(replacement(drained)) : Optional.empty())
           .ifPresent(operations::add);
     }
-    return Known.all(operations);
+    return Listing.all(operations);
   }
 
   private Operation operation(DrainOperations.Drained drained, PlanRecord plan) {

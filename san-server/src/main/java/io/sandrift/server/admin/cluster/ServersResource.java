@@ -36,19 +36,19 @@ import java.util.stream.Collectors;
  */
 public final class ServersResource implements AdminResource {
 
-  private static final Duration LONGEST_MAINTENANCE = Duration.ofDays(7);
+  private static final Duration MAX_MAINTENANCE = Duration.ofDays(7);
 
   private final Distribution distribution;
   private final ServerStatus status;
   private final ServerRemoval removal;
-  private final GoneServers gone;
+  private final DownServers gone;
   private final RedundancyQuery redundancies;
 
   public ServersResource(
       Distribution distribution,
       ServerStatus status,
       ServerRemoval removal,
-      GoneServers gone,
+      DownServers gone,
       RedundancyQuery redundancies) {
     this.gone = Objects.requireNonNull(gone);
     this.redundancies = Objects.requireNonNull(redundancies);
@@ -88,11 +88,11 @@ public final class ServersResource implements AdminResource {
             .filter(each -> each.value().equals(id))
             .findAny()
             .orElseGet(() -> member(exchange).id());
-    exchange.answer(confirmedView(server, ListRequest.mostNames(exchange)));
+    exchange.answer(confirmedView(server, ListRequest.maxNames(exchange)));
   }
 
   private void drain(Exchange exchange, boolean drains) {
-    int mostNames = ListRequest.mostNames(exchange);
+    int mostNames = ListRequest.maxNames(exchange);
     ServerId server = drains ? member(exchange).id() : known(exchange);
     try {
       if (drains) {
@@ -111,15 +111,15 @@ public final class ServersResource implements AdminResource {
   }
 
   private void beginMaintenance(Exchange exchange) {
-    int mostNames = ListRequest.mostNames(exchange);
+    int mostNames = ListRequest.maxNames(exchange);
     ServerId server = known(exchange);
     RequestBody body = exchange.body("seconds", "force");
     long seconds = body.integer("seconds");
-    if (seconds < 1 || seconds > LONGEST_MAINTENANCE.toSeconds()) {
+    if (seconds < 1 || seconds > MAX_MAINTENANCE.toSeconds()) {
       throw new Problem(
           422,
           "a maintenance lasts from 1 s to %d days, not %d s; for longer, remove the server"
-              .formatted(LONGEST_MAINTENANCE.toDays(), seconds));
+              .formatted(MAX_MAINTENANCE.toDays(), seconds));
     }
     if (!body.bool("force", false)) {
       requireSpare(server);
@@ -160,7 +160,7 @@ public final class ServersResource implements AdminResource {
   }
 
   private void endMaintenance(Exchange exchange) {
-    int mostNames = ListRequest.mostNames(exchange);
+    int mostNames = ListRequest.maxNames(exchange);
     ServerId server = known(exchange);
     try {
       distribution.maintenance().end(server);
@@ -171,7 +171,7 @@ public final class ServersResource implements AdminResource {
   }
 
   private void remove(Exchange exchange) {
-    int mostNames = ListRequest.mostNames(exchange);
+    int mostNames = ListRequest.maxNames(exchange);
     ServerId server = known(exchange);
     long rate = exchange.body("bytesPerSecond").amount("bytesPerSecond", 0);
     String operation = removal.begin(server, rate, exchange.caller().name());
@@ -217,24 +217,24 @@ public final class ServersResource implements AdminResource {
 
   /** Describes a server from partition maps that are confirmed to be current, because callers use the answer to decide whether to stop it. */
   private ObjectNode confirmedView(ServerId server, int mostNames) {
-    RedundancyQuery.Survey survey = redundancies.survey();
-    Optional<String> doubt = survey.doubt();
-    if (doubt.isPresent()) {
+    RedundancyQuery.Poll survey = redundancies.poll();
+    Optional<String> staleReason = survey.staleReason();
+    if (staleReason.isPresent()) {
       throw new Problem(
           503,
           "zookeeper-away",
-          "it isn't known which volumes depend on %s: %s".formatted(server, doubt.get()));
+          "it isn't known which volumes depend on %s: %s".formatted(server, staleReason.get()));
     }
     return view(server, survey, mostNames);
   }
 
   private ObjectNode view(ServerId server, int mostNames) {
     redundancies.catchUp();
-    return view(server, redundancies.survey(), mostNames);
+    return view(server, redundancies.poll(), mostNames);
   }
 
   /** One server, with the volumes that would suffer from its stop. */
-  private ObjectNode view(ServerId server, RedundancyQuery.Survey survey, int mostNames) {
+  private ObjectNode view(ServerId server, RedundancyQuery.Poll survey, int mostNames) {
     Optional<Member> member =
         status.members().stream().filter(each -> each.id().equals(server)).findFirst();
     if (member.isEmpty()) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class UsersResource implements AdminResource {
 
   private static final String LIFETIME = "expiresInSeconds";
-  private static final Duration LONGEST_LIFETIME = Duration.ofDays(3650);
+  private static final Duration MAX_LIFETIME = Duration.ofDays(3650);
 
   private final Users users;
   private final InstantSource clock;
@@ -100,11 +100,11 @@ public final class UsersResource implements AdminResource {
 
   private Optional<Duration> lifetime(RequestBody body) {
     long seconds = body.integer(LIFETIME, 0);
-    if (seconds < 0 || seconds > LONGEST_LIFETIME.toSeconds()) {
+    if (seconds < 0 || seconds > MAX_LIFETIME.toSeconds()) {
       throw new Problem(
           422,
           "a token lasts up to "
-              + LONGEST_LIFETIME.toDays()
+              + MAX_LIFETIME.toDays()
               + " days; give 0 for one that never expires");
     }
     return body.has(LIFETIME) ? Optional.of(Duration.ofSeconds(seconds)) : Optional.empty();

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * Writes the lines of the cluster status that describe volumes with missing copies, either one for each volume or one for each common cause. Does no I/O.
  */
 final class VolumeProblems {
-  private static final int MOST_LINES = 10;
+  private static final int MAX_LINES = 10;
 
   private record Trouble(
       Redundancy.State state, Set<ServerId> away, Set<ServerId> failed, Set<ServerId> full) {
@@ -64,14 +64,14 @@ final class VolumeProblems {
             .values();
     List<String> lines = new ArrayList<>();
     Set<String> advised = new HashSet<>();
-    for (List<Redundancy> group : groups.stream().limit(MOST_LINES).toList()) {
+    for (List<Redundancy> group : groups.stream().limit(MAX_LINES).toList()) {
       Optional<String> remedy =
           group.stream().flatMap(each -> advice.apply(each).stream()).findFirst();
       lines.add(
           (group.size() == 1 ? one(group.get(0)) : several(group))
               + remedy.filter(advised::add).map(words -> " (" + words + ")").orElse(""));
     }
-    if (groups.size() > MOST_LINES) {
+    if (groups.size() > MAX_LINES) {
       lines.add(
           incomplete.size() + " volumes lack copies in all; 'sandrift volume list' shows them");
     }

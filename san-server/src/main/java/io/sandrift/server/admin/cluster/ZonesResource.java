@@ -35,7 +35,7 @@ public final class ZonesResource implements AdminResource {
   private static final String PATH = "/v1/zones";
   private static final String PREFERRED = "preferred";
   private static final String HOSTS = "hosts";
-  private static final int MOST_SUBNETS = 256;
+  private static final int MAX_SUBNETS = 256;
 
   private final Zones zones;
   private final ZoneQuery query;
@@ -121,8 +121,8 @@ public final class ZonesResource implements AdminResource {
     }
     for (String zone : (Iterable<String>) byZone::fieldNames) {
       List<String> texts = RequestBody.of(byZone).texts(zone);
-      if (texts.size() > MOST_SUBNETS) {
-        throw new Problem(422, "a zone may have " + MOST_SUBNETS + " subnets; use larger ones");
+      if (texts.size() > MAX_SUBNETS) {
+        throw new Problem(422, "a zone may have " + MAX_SUBNETS + " subnets; use larger ones");
       }
       try {
         hosts.put(zoneAmong(known, zone), texts.stream().map(Subnet::parse).toList());

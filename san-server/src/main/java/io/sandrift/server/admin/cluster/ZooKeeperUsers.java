@@ -37,7 +37,7 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   private static final int FORMAT_WITH_EXPIRY = 3;
 
   /** The number of users is limited, because each request's token is compared with that of every user. */
-  private static final int MOST = 1000;
+  private static final int MAX_USERS = 1000;
 
   /** The znode's JSON. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -76,8 +76,8 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
 
   @Override
   public boolean add(User user) {
-    if (table.cached().size() >= MOST) {
-      throw new Problem(409, "too-many-users", "there are " + MOST + " users; delete some first");
+    if (table.cached().size() >= MAX_USERS) {
+      throw new Problem(409, "too-many-users", "there are " + MAX_USERS + " users; delete some first");
     }
     return table.create(user.name(), user);
   }

@@ -19,10 +19,10 @@ import java.util.function.Function;
 public final class AdminRoutes {
 
   /** Longest body of most requests. */
-  static final int MOST_BODY_BYTES = 64 << 10;
+  static final int MAX_BODY_BYTES = 64 << 10;
 
   /** Longest body where a repartition plan of thousands of moves is sent. */
-  private static final int MOST_LONG_BODY_BYTES = 16 << 20;
+  private static final int MAX_LONG_BODY_BYTES = 16 << 20;
 
   /** Answers one request, on one of the server's threads, which may wait a bounded time. */
   @FunctionalInterface
@@ -48,7 +48,7 @@ public final class AdminRoutes {
       int mostBodyBytes) {
 
     Route(String method, String path, RouteRule rule, Endpoint endpoint, boolean described) {
-      this(method, path, rule, endpoint, described, MOST_BODY_BYTES);
+      this(method, path, rule, endpoint, described, MAX_BODY_BYTES);
     }
 
     Role role() {
@@ -76,7 +76,7 @@ public final class AdminRoutes {
 
   /** As {@link #post}, with a body of up to 16 MiB. */
   public AdminRoutes postLong(String path, RouteRule rule, Endpoint endpoint) {
-    return add(new Route("POST", path, rule, endpoint, true, MOST_LONG_BODY_BYTES));
+    return add(new Route("POST", path, rule, endpoint, true, MAX_LONG_BODY_BYTES));
   }
 
   /** Sets something; asking twice is like asking once. */
@@ -127,7 +127,7 @@ public final class AdminRoutes {
             return;
           }
           Consumer<EventStream> onOpen = subscription.apply(exchange);
-          exchange.requireRoomForStream();
+          exchange.requireStreamSlot();
           EventStream.open(
               exchange.context(),
               stream -> {

@@ -38,18 +38,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdminServer implements AutoCloseable {
 
-  private static final Duration IDLE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   private final InetSocketAddress address;
   private final @Nullable SSLContext tls;
-  private final RequestAuthenticator entry;
+  private final RequestAuthenticator authenticator;
   private final MutationHandler changes;
   private final AdminRoutes routes = new AdminRoutes();
 
   /** The query parameters that each described route takes. */
   private final Map<AdminRoutes.Route, Set<String>> parameters;
 
-  private final RequestLimiter arrivals;
+  private final RequestLimiter limiter;
   private final Javalin http;
   private volatile HttpConfiguration protocol = new HttpConfiguration();
 
@@ -63,7 +63,7 @@ public final class AdminServer implements AutoCloseable {
   public AdminServer(
       InetSocketAddress address,
       @Nullable SSLContext tls,
-      RequestAuthenticator entry,
+      RequestAuthenticator authenticator,
       AuditLog audit,
       String server,
       RequestLimits limits,
@@ -71,7 +71,7 @@ public final class AdminServer implements AutoCloseable {
     this(
         address,
         tls,
-        entry,
+        authenticator,
         new MutationHandler(audit::record, server, InstantSource.system()),
         limits,
         resources);
@@ -80,15 +80,15 @@ public final class AdminServer implements AutoCloseable {
   AdminServer(
       InetSocketAddress address,
       @Nullable SSLContext tls,
-      RequestAuthenticator entry,
+      RequestAuthenticator authenticator,
       MutationHandler changes,
       RequestLimits limits,
       List<AdminResource> resources) {
     this.address = Objects.requireNonNull(address);
     this.tls = tls;
-    this.entry = entry;
+    this.authenticator = authenticator;
     this.changes = changes;
-    this.arrivals = new RequestLimiter(limits);
+    this.limiter = new RequestLimiter(limits);
     ApiResource api = new ApiResource();
     List<AdminResource> all = new ArrayList<>(resources);
     all.add(api);
@@ -131,7 +131,7 @@ public final class AdminServer implements AutoCloseable {
       return () -> {};
     }
     ServerConnector connector = connector(http.jettyServer().server(), at, keys);
-    arrivals.watchAdded(connector);
+    limiter.watchAdded(connector);
     connector.open();
     LifeCycle.start(connector);
     return () -> LifeCycle.stop(connector);
@@ -153,23 +153,23 @@ public final class AdminServer implements AutoCloseable {
     config.startup.showOldJavalinVersionWarning = false;
     config.startup.startupWatcherEnabled = false;
     config.http.prefer405over404 = true;
-    config.http.maxRequestSize = AdminRoutes.MOST_BODY_BYTES;
-    config.jetty.threadPool = arrivals.threads();
+    config.http.maxRequestSize = AdminRoutes.MAX_BODY_BYTES;
+    config.jetty.threadPool = limiter.threads();
     config.jetty.addConnector(
         (server, httpConfiguration) -> {
           httpConfiguration.setSendServerVersion(false);
           protocol = httpConfiguration;
           ServerConnector connector = connector(server, address, tls);
-          arrivals.watch(connector);
+          limiter.watch(connector);
           return connector;
         });
     config.jetty.modifyServer(
         server -> {
-          arrivals.install(server);
+          limiter.install(server);
           server.setStopTimeout(0);
           server.setErrorHandler(new JettyErrorHandler());
         });
-    config.routes.before(entry::admit);
+    config.routes.before(authenticator::admit);
     for (AdminRoutes.Route route : routes.all()) {
       config.routes.addHttpHandler(
           HandlerType.findOrCreate(route.method()), route.path(), context -> serve(context, route));
@@ -179,15 +179,15 @@ public final class AdminServer implements AutoCloseable {
             HandlerType.HEAD, route.path(), context -> serve(context, route));
       }
     }
-    ProblemAnswers.install(config);
+    ExceptionHandlers.install(config);
   }
 
   private void serve(Context context, AdminRoutes.Route route) throws Exception {
     Exchange exchange;
     try {
-      exchange = new Exchange(context, entry.caller(context, route.rule()), entry, route);
+      exchange = new Exchange(context, authenticator.caller(context, route.rule()), authenticator, route);
     } catch (Problem problem) {
-      Exchange refused = new Exchange(context, entry.refusedCaller(context), entry, route);
+      Exchange refused = new Exchange(context, authenticator.refusedCaller(context), authenticator, route);
       if (route.changes()) {
         changes.refused(refused, problem);
       } else if (problem.status() == 401 && context.header("Authorization") != null) {
@@ -220,14 +220,14 @@ public final class AdminServer implements AutoCloseable {
 
   private ServerConnector connector(
       Server server, InetSocketAddress at, @Nullable SSLContext keys) {
-    ServerConnector connector = speaking(server, new HttpConfiguration(protocol), keys);
+    ServerConnector connector = newConnector(server, new HttpConfiguration(protocol), keys);
     connector.setHost(at.getHostString());
     connector.setPort(at.getPort());
-    connector.setIdleTimeout(IDLE_LIMIT.toMillis());
+    connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
     return connector;
   }
 
-  private static ServerConnector speaking(
+  private static ServerConnector newConnector(
       Server server, HttpConfiguration configuration, @Nullable SSLContext tls) {
     configuration.getCustomizers().removeIf(SecureRequestCustomizer.class::isInstance);
     HttpConnectionFactory plain = new HttpConnectionFactory(configuration);

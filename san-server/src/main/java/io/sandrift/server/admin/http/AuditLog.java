@@ -17,7 +17,7 @@ public final class AuditLog {
    * @throws IOException if the directory isn't there and can't be made
    */
   public AuditLog(Path directory) throws IOException {
-    this(directory, AuditTrail.USUAL_FILE_BYTES);
+    this(directory, AuditTrail.DEFAULT_FILE_BYTES);
   }
 
   AuditLog(Path directory, long maxFileBytes) throws IOException {

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.javalin.http.Context;
 import io.sandrift.server.monitoring.audit.AuditJson;
-import io.sandrift.server.monitoring.audit.Differences;
+import io.sandrift.server.monitoring.audit.JsonDiff;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.text.Times;
 import io.sandrift.volume.text.Words;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Exchange {
   /** Keeps refused requests from filling the audit log. */
-  private static final int MOST_REFUSED_VOLUMES = 64;
+  private static final int MAX_REFUSED_VOLUMES = 64;
 
   private static final Pattern SECRET_IN_QUERY =
       Pattern.compile(
@@ -54,7 +54,7 @@ public final class Exchange {
 
   private final Context context;
   private final Caller caller;
-  private final RequestAuthenticator entry;
+  private final RequestAuthenticator authenticator;
   private final AdminRoutes.Route route;
   private final Trace trace = Trace.begin();
   private final List<String> concerned = new ArrayList<>();
@@ -69,10 +69,10 @@ public final class Exchange {
 
   private @Nullable JsonNode included;
 
-  Exchange(Context context, Caller caller, RequestAuthenticator entry, AdminRoutes.Route route) {
+  Exchange(Context context, Caller caller, RequestAuthenticator authenticator, AdminRoutes.Route route) {
     this.context = context;
     this.caller = caller;
-    this.entry = entry;
+    this.authenticator = authenticator;
     this.route = route;
     context.header("Trace-Id", trace.toString());
   }
@@ -80,13 +80,13 @@ public final class Exchange {
   /**
    * @throws Problem 429 or 503 if there are too many streams of events
    */
-  void requireRoomForStream() {
-    entry.requireRoomForStream(caller);
+  void requireStreamSlot() {
+    authenticator.requireStreamSlot(caller);
   }
 
   /** Registers the event stream that answers this request, so that it ends with its token. */
   void opened(EventStream stream) {
-    entry.opened(context, caller, stream);
+    authenticator.opened(context, caller, stream);
   }
 
   /** The sender of the request. */
@@ -191,7 +191,7 @@ public final class Exchange {
 
   /** The part of a list that is asked for, by the parameters {@code after} and {@code limit}. */
   public Page page() {
-    return new Page(parameter("after").orElse(""), number("limit", 1, Page.MOST, Page.USUAL));
+    return new Page(parameter("after").orElse(""), number("limit", 1, Page.MAX_SIZE, Page.DEFAULT_SIZE));
   }
 
   /**
@@ -200,7 +200,7 @@ public final class Exchange {
    * @throws Problem 400, 413 or 415
    */
   public RequestBody body(String... fields) {
-    RequestBody parsed = unwrittenBody(fields);
+    RequestBody parsed = unauditedBody(fields);
     body = parsed;
     return parsed;
   }
@@ -221,7 +221,7 @@ public final class Exchange {
    *
    * @throws Problem 400, 413 or 415
    */
-  RequestBody unwrittenBody(String... fields) {
+  RequestBody unauditedBody(String... fields) {
     expectJson();
     RequestBody parsed = RequestBody.parse(bytes(), Set.of(fields));
     ScopeCheck.requireBody(caller, parsed.object());
@@ -271,8 +271,8 @@ public final class Exchange {
   /** Whether the body is longer than most routes allow, or its length is not yet known. */
   boolean isLong() {
     long length = context.req().getContentLengthLong();
-    return route.mostBodyBytes() > AdminRoutes.MOST_BODY_BYTES
-        && (length < 0 || length > AdminRoutes.MOST_BODY_BYTES);
+    return route.mostBodyBytes() > AdminRoutes.MAX_BODY_BYTES
+        && (length < 0 || length > AdminRoutes.MAX_BODY_BYTES);
   }
 
   private void expectJson() {
@@ -284,7 +284,7 @@ public final class Exchange {
 
   /** Tells the audit log what the request has changed: the fields in which two objects differ. */
   public void changed(JsonNode before, JsonNode after) {
-    changes = Differences.between(before, after);
+    changes = JsonDiff.between(before, after);
   }
 
   /** Tells the audit log of a volume that the request doesn't name, such as that of a session. */
@@ -307,7 +307,7 @@ public final class Exchange {
     }
     String text = read == null || isLong() ? "" : new String(read, StandardCharsets.UTF_8);
     List<String> all = AuditJson.volumes(line(), AuditJson.parse(text), concerned);
-    return isRefused ? all.stream().limit(MOST_REFUSED_VOLUMES).toList() : all;
+    return isRefused ? all.stream().limit(MAX_REFUSED_VOLUMES).toList() : all;
   }
 
   @Nullable JsonNode changes() {
@@ -355,7 +355,7 @@ public final class Exchange {
   }
 
   /** Whether the caller prefers an asynchronous response (RFC 7240 clause 4.1). */
-  public boolean isInAHurry() {
+  public boolean prefersAsync() {
     return Optional.ofNullable(context.header("Prefer")).orElse("").contains("respond-async");
   }
 

@@ -7,13 +7,13 @@ import java.time.InstantSource;
 import java.util.Map;
 
 /**
- * Rate-limits failed logins to the admin API, by counting wrong tokens for each source address. After {@link #MOST} within {@link #WINDOW}, the address is
+ * Rate-limits failed logins to the admin API, by counting wrong tokens for each source address. After {@link #MAX_FAILURES} within {@link #WINDOW}, the address is
  * blocked until the window ends. If there are too many addresses, the oldest is forgotten. Safe for
  * all threads.
  */
 final class FailedLoginLimiter {
 
-  static final int MOST = 10;
+  static final int MAX_FAILURES = 10;
   static final Duration WINDOW = Duration.ofMinutes(1);
   private static final int MAX_ADDRESSES = 1024;
 
@@ -36,7 +36,7 @@ final class FailedLoginLimiter {
   /** How long this address stays blocked; zero if it isn't blocked. */
   synchronized Duration blockedFor(String address) {
     Tries now = current(address);
-    return now.count() < MOST
+    return now.count() < MAX_FAILURES
         ? Duration.ZERO
         : Duration.between(clock.instant(), now.since().plus(WINDOW));
   }

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class MutationHandler {
 
-  private static final int MOST_KEYS = 1000;
-  private static final int MOST_KEY_CHARACTERS = 200;
-  private static final Duration KEPT = Duration.ofHours(1);
+  private static final int MAX_KEYS = 1000;
+  private static final int MAX_KEY_CHARACTERS = 200;
+  private static final Duration KEY_RETENTION = Duration.ofHours(1);
 
   /** The total size of stored responses. Beyond it, the oldest are dropped early. */
-  static final int MOST_KEPT_BYTES = 4 << 20;
+  static final int MAX_KEPT_BYTES = 4 << 20;
 
   /** How many refused unauthenticated requests are audited each minute. */
-  static final int MOST_STRANGERS = 10;
+  static final int MAX_UNAUTHENTICATED_PER_MINUTE = 10;
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -41,13 +41,13 @@ final class MutationHandler {
   private final InstantSource clock;
 
   /** Guarded by this. */
-  private final Map<String, Known> known = BoundedMaps.map(MOST_KEYS);
+  private final Map<String, StoredRequest> known = BoundedMaps.map(MAX_KEYS);
 
   /** The start of the minute in which unauthenticated requests are counted. Guarded by this. */
   private Instant minute = Instant.EPOCH;
 
   /** The unauthenticated requests in that minute. Guarded by this. */
-  private int strangers;
+  private int unauthenticatedCount;
 
   /** Parsing a long body takes a lot of memory, so only one is handled at a time. */
   private final Semaphore longBody = new Semaphore(1);
@@ -56,7 +56,7 @@ final class MutationHandler {
    * @param fingerprint of the request
    * @param answer null while it is being carried out
    */
-  private record Known(String fingerprint, Exchange.@Nullable Answer answer, Instant at) {
+  private record StoredRequest(String fingerprint, Exchange.@Nullable Answer answer, Instant at) {
     int bytes() {
       return answer == null ? 0 : answer.body().length;
     }
@@ -72,7 +72,7 @@ final class MutationHandler {
     int status = 500;
     String detail = "";
     try {
-      inTurn(exchange, endpoint);
+      runLimitingLongBodies(exchange, endpoint);
       status = exchange.context().statusCode();
     } catch (Problem problem) {
       status = problem.status();
@@ -98,14 +98,14 @@ final class MutationHandler {
   void refused(Exchange exchange, Problem problem) {
     String detail = String.valueOf(problem.getMessage());
     AuditEntry entry = AuditEntry.of(clock.instant(), server, exchange, problem.status(), detail);
-    if (!AuditJson.isStrangers(entry.view())) {
+    if (!AuditJson.isUnauthenticated(entry.view())) {
       audit.accept(entry);
       return;
     }
-    int many = countStranger();
-    if (many <= MOST_STRANGERS) {
+    int many = countUnauthenticated();
+    if (many <= MAX_UNAUTHENTICATED_PER_MINUTE) {
       String last = "; more like it aren't recorded within this minute";
-      audit.accept(entry.shortened(many == MOST_STRANGERS ? detail + last : detail));
+      audit.accept(entry.shortened(many == MAX_UNAUTHENTICATED_PER_MINUTE ? detail + last : detail));
     }
   }
 
@@ -120,18 +120,18 @@ final class MutationHandler {
             String.valueOf(problem.getMessage())));
   }
 
-  private synchronized int countStranger() {
+  private synchronized int countUnauthenticated() {
     Instant now = clock.instant();
     if (Duration.between(minute, now).compareTo(MINUTE) >= 0) {
       minute = now;
-      strangers = 0;
+      unauthenticatedCount = 0;
     }
-    return ++strangers;
+    return ++unauthenticatedCount;
   }
 
-  private void inTurn(Exchange exchange, AdminRoutes.Endpoint endpoint) throws Exception {
+  private void runLimitingLongBodies(Exchange exchange, AdminRoutes.Endpoint endpoint) throws Exception {
     if (!exchange.isLong()) {
-      once(exchange, endpoint);
+      runIdempotently(exchange, endpoint);
       return;
     }
     if (!longBody.tryAcquire()) {
@@ -140,22 +140,22 @@ final class MutationHandler {
           503, "another request with a long body is being carried out; repeat this one after it");
     }
     try {
-      once(exchange, endpoint);
+      runIdempotently(exchange, endpoint);
     } finally {
       longBody.release();
     }
   }
 
-  private void once(Exchange exchange, AdminRoutes.Endpoint endpoint) throws Exception {
+  private void runIdempotently(Exchange exchange, AdminRoutes.Endpoint endpoint) throws Exception {
     String given = exchange.context().header("Idempotency-Key");
     if (given == null) {
       endpoint.answer(exchange);
       return;
     }
-    if (given.isBlank() || given.length() > MOST_KEY_CHARACTERS) {
+    if (given.isBlank() || given.length() > MAX_KEY_CHARACTERS) {
       throw new Problem(
           400,
-          "an Idempotency-Key has 1 to " + MOST_KEY_CHARACTERS + " characters; a UUID will do");
+          "an Idempotency-Key has 1 to " + MAX_KEY_CHARACTERS + " characters; a UUID will do");
     }
     String key = exchange.caller().name() + '\n' + given;
     String fingerprint = fingerprint(exchange);
@@ -175,9 +175,9 @@ final class MutationHandler {
   }
 
   private synchronized Exchange.@Nullable Answer begin(String key, String fingerprint) {
-    Known before = known.get(key);
-    if (before == null || before.at().plus(KEPT).isBefore(clock.instant())) {
-      known.put(key, new Known(fingerprint, null, clock.instant()));
+    StoredRequest before = known.get(key);
+    if (before == null || before.at().plus(KEY_RETENTION).isBefore(clock.instant())) {
+      known.put(key, new StoredRequest(fingerprint, null, clock.instant()));
       return null;
     }
     if (!before.fingerprint().equals(fingerprint)) {
@@ -198,14 +198,14 @@ final class MutationHandler {
     if (answer == null) {
       known.remove(key);
     } else {
-      known.put(key, new Known(fingerprint, answer, clock.instant()));
+      known.put(key, new StoredRequest(fingerprint, answer, clock.instant()));
       forgetOldest();
     }
   }
 
   private void forgetOldest() {
-    long bytes = known.values().stream().mapToLong(Known::bytes).sum();
-    for (Iterator<Known> oldest = known.values().iterator(); bytes > MOST_KEPT_BYTES; ) {
+    long bytes = known.values().stream().mapToLong(StoredRequest::bytes).sum();
+    for (Iterator<StoredRequest> oldest = known.values().iterator(); bytes > MAX_KEPT_BYTES; ) {
       long freed = oldest.next().bytes();
       if (freed > 0) {
         oldest.remove();

@@ -15,12 +15,12 @@ public interface OperationSource {
    *
    * @param operations each as {@link Operation#view}
    * @param missing servers that might know of more, and didn't answer; as {@link
-   *     io.sandrift.server.admin.query.Gathered#missing}
+   *     io.sandrift.server.admin.query.GatheredReplies#missing}
    */
-  record Known(List<? extends JsonNode> operations, ArrayNode missing) {
+  record Listing(List<? extends JsonNode> operations, ArrayNode missing) {
 
-    public static Known all(List<Operation> operations) {
-      return new Known(
+    public static Listing all(List<Operation> operations) {
+      return new Listing(
           operations.stream().map(Operation::view).toList(), JsonNodeFactory.instance.arrayNode());
     }
   }
@@ -28,10 +28,10 @@ public interface OperationSource {
   /** The prefix of the ids, without the hyphen. */
   String kind();
 
-  Known list();
+  Listing list();
 
   /** At least the operation with this id, if there is one. */
-  default Known find(String id) {
+  default Listing find(String id) {
     return list();
   }
 }

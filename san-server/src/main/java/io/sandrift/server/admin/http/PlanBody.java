@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record PlanBody(@Nullable Plan plan, RequestBody rest) {
 
   /** The most that all fields besides the plan may take: as much as any other request's body. */
-  private static final int MOST_REST_BYTES = AdminRoutes.MOST_BODY_BYTES;
+  private static final int MAX_REST_BYTES = AdminRoutes.MAX_BODY_BYTES;
 
   private static final String PLAN = "plan";
 
@@ -112,9 +112,9 @@ public record PlanBody(@Nullable Plan plan, RequestBody rest) {
         all += read;
         Exchange.requireLength(all, most);
         rest += isPlan ? 0 : read;
-        if (rest > MOST_REST_BYTES) {
+        if (rest > MAX_REST_BYTES) {
           throw new Problem(
-              413, "the body is longer than " + MOST_REST_BYTES + " bytes besides its plan");
+              413, "the body is longer than " + MAX_REST_BYTES + " bytes besides its plan");
         }
       }
       return read;

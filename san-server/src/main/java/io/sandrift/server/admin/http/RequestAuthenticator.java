@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class RequestAuthenticator {
 
   /** Streams of events that are open at a time; each costs memory and some work. */
-  static final int MOST_STREAMS = 64;
+  static final int MAX_STREAMS = 64;
 
   /** The limit for one user: about as many pages as a person keeps open. */
-  static final int MOST_STREAMS_OF_USER = 16;
+  static final int MAX_STREAMS_OF_USER = 16;
 
   private static final String INVALID_TOKEN = "Bearer realm=\"sandrift\", error=\"invalid_token\"";
 
@@ -90,9 +90,9 @@ public final class RequestAuthenticator {
   Caller caller(Context context, RouteRule rule) {
     Role needed = rule.role();
     if (!asksForToken) {
-      requireOurHost(context);
+      requireLoopbackHost(context);
     }
-    requireOurPage(context);
+    requireSameOrigin(context);
     String address = context.req().getRemoteAddr();
     Optional<String> token = token(context);
     if (needed == Role.ANYONE) {
@@ -160,25 +160,25 @@ public final class RequestAuthenticator {
 
   /** The sender of a request that {@link #caller} has refused. An unauthenticated sender has an empty name. */
   Caller refusedCaller(Context context) {
-    Caller stranger = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
+    Caller unauthenticated = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
     try {
       Optional<String> token = token(context);
-      Caller user = token.isEmpty() ? null : known(token.get(), stranger.address());
-      return user == null ? stranger : user;
+      Caller user = token.isEmpty() ? null : known(token.get(), unauthenticated.address());
+      return user == null ? unauthenticated : user;
     } catch (Problem malformed) {
-      return stranger;
+      return unauthenticated;
     }
   }
 
   /**
    * @throws Problem 429 or 503 if there are too many streams, this user's or all, to open another
    */
-  void requireRoomForStream(Caller caller) {
-    if (streams.size() >= MOST_STREAMS) {
-      throw new Problem(503, MOST_STREAMS + " streams of events are open; close some first");
+  void requireStreamSlot(Caller caller) {
+    if (streams.size() >= MAX_STREAMS) {
+      throw new Problem(503, MAX_STREAMS + " streams of events are open; close some first");
     }
     long own = streams.values().stream().filter(by -> by.user().equals(caller.name())).count();
-    if (own >= MOST_STREAMS_OF_USER) {
+    if (own >= MAX_STREAMS_OF_USER) {
       throw new Problem(
           429, "user '" + caller.name() + "' has " + own + " streams of events open; close some");
     }
@@ -229,7 +229,7 @@ public final class RequestAuthenticator {
     return Optional.of(header.substring(7).strip());
   }
 
-  private void requireOurHost(Context context) {
+  private void requireLoopbackHost(Context context) {
     String host = Optional.ofNullable(context.header("Host")).orElse("");
     String name = host.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
     if (!name.equals("localhost")
@@ -244,7 +244,7 @@ public final class RequestAuthenticator {
   }
 
   /** Refuses a change that another site's page has sent. Browsers send a request's origin; other programs don't. */
-  private static void requireOurPage(Context context) {
+  private static void requireSameOrigin(Context context) {
     String method = context.req().getMethod();
     if (method.equals("GET") || method.equals("HEAD")) {
       return;

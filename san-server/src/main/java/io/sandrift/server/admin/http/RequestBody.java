@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.monitoring.audit.Differences;
+import io.sandrift.server.monitoring.audit.JsonDiff;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -94,7 +94,7 @@ public final class RequestBody {
   public static void requireKnown(String name, Set<String> fields) {
     if (!fields.contains(name)) {
       boolean takesSecret =
-          fields.stream().anyMatch(field -> Differences.SECRET.matcher(field).find());
+          fields.stream().anyMatch(field -> JsonDiff.SECRET.matcher(field).find());
       throw new Problem(
           400,
           "unknown field"
@@ -199,7 +199,7 @@ public final class RequestBody {
     copy.properties()
         .forEach(
             entry -> {
-              if (Differences.SECRET.matcher(entry.getKey()).find()) {
+              if (JsonDiff.SECRET.matcher(entry.getKey()).find()) {
                 entry.setValue(TextNode.valueOf("(hidden)"));
               }
             });

@@ -21,7 +21,7 @@ public interface RouteRule {
   }
 
   /** A rule that also admits users with a prefix, or hosts. */
-  record Stated(Role role, boolean allowsPrefix, Hosts hosts) implements RouteRule {}
+  record Extended(Role role, boolean allowsPrefix, Hosts hosts) implements RouteRule {}
 
   Role role();
 
@@ -39,11 +39,11 @@ public interface RouteRule {
    * their requests. The endpoint must show them only what they {@linkplain Caller#sees see}.
    */
   default RouteRule orPrefix() {
-    return new Stated(role(), true, hosts());
+    return new Extended(role(), true, hosts());
   }
 
   /** Also lets in these hosts. The endpoint must check what a {@link Caller#isHost} asks for. */
   default RouteRule orHost(Hosts hosts) {
-    return new Stated(role(), allowsPrefix(), hosts);
+    return new Extended(role(), allowsPrefix(), hosts);
   }
 }

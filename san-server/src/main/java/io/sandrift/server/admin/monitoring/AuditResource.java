@@ -10,8 +10,8 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.RouteTitles;
-import io.sandrift.server.admin.query.Gathered;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.GatheredReplies;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
@@ -29,12 +29,12 @@ import java.util.function.Function;
 public final class AuditResource implements AdminResource {
 
   private static final String TOPIC = "admin.audit";
-  private static final int USUAL = 100;
-  private static final int MOST = 1000;
+  private static final int DEFAULT_ENTRIES = 100;
+  private static final int MAX_ENTRIES = 1000;
 
   private final AuditLog log;
   private final ServerStatus status;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
   private final Function<Instant, List<String>> goneSince;
 
   /**
@@ -43,7 +43,7 @@ public final class AuditResource implements AdminResource {
   public AuditResource(
       AuditLog log,
       ServerStatus status,
-      PeerQuestions peers,
+      PeerQueries peers,
       Function<Instant, List<String>> goneSince) {
     this.goneSince = goneSince;
     this.log = Objects.requireNonNull(log);
@@ -68,8 +68,8 @@ public final class AuditResource implements AdminResource {
             exchange.parameter("volume").orElse("").toLowerCase(Locale.ROOT),
             exchange.time("since").orElse(Instant.EPOCH),
             exchange.time("until").orElse(Instant.MAX),
-            exchange.number("limit", 1, MOST, USUAL));
-    Gathered gathered = Gathered.ask(status, peers, TOPIC, query.encode());
+            exchange.number("limit", 1, MAX_ENTRIES, DEFAULT_ENTRIES));
+    GatheredReplies gathered = GatheredReplies.ask(status, peers, TOPIC, query.encode());
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode shown = answer.putArray("entries");
     query

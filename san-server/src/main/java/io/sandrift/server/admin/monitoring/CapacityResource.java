@@ -10,7 +10,7 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.trend.Capacity;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.Forecast;
@@ -30,13 +30,13 @@ import java.util.function.Supplier;
 public final class CapacityResource implements AdminResource {
   private static final String TOPIC = "admin.forecast";
   private static final String CLASSES = "classes";
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Capacity capacity;
   private final DiskSpaces disks;
   private final WritableSpace writable;
   private final Supplier<List<ServerId>> forecasters;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
 
   /**
    * @param forecasters the running servers that keep trends
@@ -46,7 +46,7 @@ public final class CapacityResource implements AdminResource {
       DiskSpaces disks,
       WritableSpace writable,
       Supplier<List<ServerId>> forecasters,
-      PeerQuestions peers) {
+      PeerQueries peers) {
     this.capacity = capacity;
     this.disks = disks;
     this.writable = writable;
@@ -63,19 +63,19 @@ public final class CapacityResource implements AdminResource {
   private void show(Exchange exchange) {
     long moreBytes = moreBytes(exchange);
     Map<ServerId, Space> spaces = capacity.servers();
-    Map<ServerId, PeerQuestions.Reply> forecasts =
-        peers.askAll(forecasters.get(), TOPIC, JsonNodeFactory.instance.objectNode(), PATIENCE);
+    Map<ServerId, PeerQueries.Reply> forecasts =
+        peers.askAll(forecasters.get(), TOPIC, JsonNodeFactory.instance.objectNode(), TIMEOUT);
     ObjectNode answer =
-        view(Space.total(spaces.values(), capacity.promisedBytes() + moreBytes))
+        view(Space.total(spaces.values(), capacity.provisionedBytes() + moreBytes))
             .put("overcommitPercent", capacity.overcommitPercent());
     ArrayNode servers = answer.putArray("servers");
     ArrayNode missing = answer.putArray("missing");
     spaces.forEach(
         (id, space) -> {
           ObjectNode server = servers.addObject().put("id", id.value()).setAll(view(space));
-          PeerQuestions.Reply reply =
+          PeerQueries.Reply reply =
               forecasts.getOrDefault(
-                  id, new PeerQuestions.Reply(null, "server " + id + " is down"));
+                  id, new PeerQueries.Reply(null, "server " + id + " is down"));
           if (reply.view() instanceof ObjectNode forecast) {
             server.setAll(forecast);
             if (fullInSeconds(forecast) < fullInSeconds(answer)) {

@@ -80,7 +80,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
       sent.put(stream, "");
     }
     if (ticks == null) {
-      ticks = thread.every(Duration.ZERO, Duration.ofSeconds(1), this::tell);
+      ticks = thread.every(Duration.ZERO, Duration.ofSeconds(1), this::sendEvents);
     }
     stream.onEnd(() -> leave(stream));
   }
@@ -94,7 +94,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
     }
   }
 
-  private void tell() {
+  private void sendEvents() {
     try {
       String text = load.get().toString();
       listeners.forEach(stream -> stream.send("load", text));
@@ -102,7 +102,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
         stamps
             .get()
             .thenAccept(
-                now -> thread.after(Duration.ofMillis(SETTLE_MILLIS), () -> tellChanges(now)))
+                now -> thread.after(Duration.ofMillis(SETTLE_MILLIS), () -> sendChanges(now)))
             .exceptionally(FaultHandler::endOfChain);
       }
     } catch (RuntimeException e) {
@@ -112,7 +112,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
     }
   }
 
-  private void tellChanges(Map<String, Long> now) {
+  private void sendChanges(Map<String, Long> now) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     now.forEach((subject, stamp) -> view.put(subject, stamp.toString()));
     String text = view.toString();

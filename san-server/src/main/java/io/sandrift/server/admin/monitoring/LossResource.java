@@ -10,7 +10,7 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskService;
@@ -42,13 +42,13 @@ import java.util.function.Supplier;
  */
 public final class LossResource implements AdminResource {
   private static final String TOPIC = "admin.disk-contents";
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Supplier<ClusterFacts> survey;
   private final Supplier<PlacementTopology> topology;
   private final CatalogMirror mirror;
   private final DiskService disks;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
 
   /**
    * @param topology as the reconciler sees the servers
@@ -58,7 +58,7 @@ public final class LossResource implements AdminResource {
       Supplier<PlacementTopology> topology,
       CatalogMirror mirror,
       DiskService disks,
-      PeerQuestions peers) {
+      PeerQueries peers) {
     this.survey = survey;
     this.topology = topology;
     this.mirror = mirror;
@@ -141,13 +141,13 @@ public final class LossResource implements AdminResource {
   }
 
   private JsonNode ask(ServerId server, String disk) {
-    PeerQuestions.Reply reply =
+    PeerQueries.Reply reply =
         peers
             .askAll(
                 List.of(server),
                 TOPIC,
                 JsonNodeFactory.instance.objectNode().put("disk", disk),
-                PATIENCE)
+                TIMEOUT)
             .get(server);
     JsonNode view = reply == null ? null : reply.view();
     if (view == null) {

@@ -9,7 +9,7 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.support.ServerReport;
 import io.sandrift.server.net.peer.Feature;
 import java.time.Duration;
@@ -28,11 +28,11 @@ public final class ServerReportResource implements AdminResource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final Supplier<List<Member>> members;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
 
   /** Also registers the handler for other servers' queries. */
   public ServerReportResource(
-      ServerReport own, Supplier<List<Member>> members, PeerQuestions peers) {
+      ServerReport own, Supplier<List<Member>> members, PeerQueries peers) {
     this.members = members;
     this.peers = peers;
     peers.serve(USAGE, (from, request) -> ServerReport.usage());

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.support.Redaction;
 import java.io.ByteArrayOutputStream;
@@ -48,7 +48,7 @@ final class SupportBundle {
     return name;
   }
 
-  void addServer(ServerId server, PeerQuestions.Reply reply) {
+  void addServer(ServerId server, PeerQueries.Reply reply) {
     asked.add(server.value());
     JsonNode files = reply.view();
     if (files == null) {

@@ -10,7 +10,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.support.ServerReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,12 +27,12 @@ import java.util.stream.Stream;
 public final class SupportResource implements AdminResource {
   private static final String TOPIC = "admin.support";
   private static final String LOG_FIELD = "mostLogCharacters";
-  private static final int MOST_LOG_CHARACTERS = 1 << 20;
-  private static final int MOST_LOG_CHARACTERS_IN_ALL = 16 << 20;
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+  private static final int MAX_LOG_CHARACTERS = 1 << 20;
+  private static final int MAX_LOG_CHARACTERS_IN_ALL = 16 << 20;
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
 
   /** Commands wait a minute for the answer. */
-  private static final Duration STATUS_LIMIT = Duration.ofSeconds(30);
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
 
   /** The answers that a bundle holds, the most important first. None of them has a secret. */
   private static final List<String> STATUS =
@@ -60,7 +60,7 @@ public final class SupportResource implements AdminResource {
       List.of("/v1/operations", "/v1/repartition/plans");
 
   private final ServerReport own;
-  private final Supplier<Map<ServerId, PeerQuestions.Reply>> reports;
+  private final Supplier<Map<ServerId, PeerQueries.Reply>> reports;
   private final ZooKeeperStatus zookeeper;
   private final InstantSource clock;
   private final Semaphore making = new Semaphore(1);
@@ -69,7 +69,7 @@ public final class SupportResource implements AdminResource {
   public SupportResource(
       ServerReport own,
       Supplier<List<Member>> members,
-      PeerQuestions peers,
+      PeerQueries peers,
       ZooKeeperStatus zookeeper,
       InstantSource clock) {
     this.own = own;
@@ -85,15 +85,15 @@ public final class SupportResource implements AdminResource {
     this.zookeeper = ZooKeeperStatus.ALWAYS;
     this.clock = clock;
     this.reports =
-        () -> Map.of(own.server(), new PeerQuestions.Reply(own.files(MOST_LOG_CHARACTERS), ""));
+        () -> Map.of(own.server(), new PeerQueries.Reply(own.files(MAX_LOG_CHARACTERS), ""));
   }
 
-  private static Map<ServerId, PeerQuestions.Reply> ask(
-      PeerQuestions peers, List<ServerId> servers) {
+  private static Map<ServerId, PeerQueries.Reply> ask(
+      PeerQueries peers, List<ServerId> servers) {
     int share =
-        Math.min(MOST_LOG_CHARACTERS, MOST_LOG_CHARACTERS_IN_ALL / Math.max(1, servers.size()));
+        Math.min(MAX_LOG_CHARACTERS, MAX_LOG_CHARACTERS_IN_ALL / Math.max(1, servers.size()));
     return peers.askAll(
-        servers, TOPIC, Json.MAPPER.createObjectNode().put(LOG_FIELD, share), ANSWER_LIMIT);
+        servers, TOPIC, Json.MAPPER.createObjectNode().put(LOG_FIELD, share), REPORT_TIMEOUT);
   }
 
   @Override
@@ -123,7 +123,7 @@ public final class SupportResource implements AdminResource {
   }
 
   private void addStatus(SupportBundle bundle, Exchange exchange, AdminRoutes routes) {
-    Instant end = clock.instant().plus(STATUS_LIMIT);
+    Instant end = clock.instant().plus(STATUS_TIMEOUT);
     for (String request : Stream.concat(STATUS.stream(), STATUS_IN_ZOOKEEPER.stream()).toList()) {
       String file = request.replaceAll("^/v1/|\\?.*", "").replace('/', '-') + ".json";
       try {

@@ -10,9 +10,9 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.trend.Quantity;
-import io.sandrift.server.monitoring.trend.Reading;
+import io.sandrift.server.monitoring.trend.TrendReading;
 import io.sandrift.server.monitoring.trend.TrendFile;
 import io.sandrift.server.monitoring.trend.Trends;
 import io.sandrift.volume.text.Words;
@@ -34,15 +34,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrendsResource implements AdminResource {
   private static final String TOPIC = "admin.trends";
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
-  private static final Duration USUAL_PERIOD = Duration.ofDays(1);
-  private static final int MOST_POINTS = 750;
-  private static final int MOST_ASKED = 2;
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration DEFAULT_PERIOD = Duration.ofDays(1);
+  private static final int MAX_POINTS = 750;
+  private static final int MAX_PEERS_ASKED = 2;
 
   private final Trends trends;
   private final ServerId self;
   private final Supplier<List<ServerId>> servers;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
   private final InstantSource clock;
 
   /**
@@ -52,7 +52,7 @@ public final class TrendsResource implements AdminResource {
       Trends trends,
       ServerId self,
       Supplier<List<ServerId>> servers,
-      PeerQuestions peers,
+      PeerQueries peers,
       InstantSource clock) {
     this.trends = trends;
     this.self = self;
@@ -70,7 +70,7 @@ public final class TrendsResource implements AdminResource {
   private void show(Exchange exchange) throws IOException {
     Instant now = clock.instant();
     Instant until = exchange.time("until").filter(now::isAfter).orElse(now);
-    Instant since = exchange.time("since").orElse(until.minus(USUAL_PERIOD));
+    Instant since = exchange.time("since").orElse(until.minus(DEFAULT_PERIOD));
     if (since.isAfter(until)) {
       throw new Problem(
           400,
@@ -80,10 +80,10 @@ public final class TrendsResource implements AdminResource {
               + until
               + "; give an earlier since");
     }
-    int points = exchange.number("points", 1, MOST_POINTS, MOST_POINTS);
+    int points = exchange.number("points", 1, MAX_POINTS, MAX_POINTS);
     String server = exchange.parameter("server").orElse("");
     Duration step = TrendFile.stepFor(since, until, now, points);
-    NavigableMap<Long, Reading> readings = gather(server, since, until, step);
+    NavigableMap<Long, TrendReading> readings = gather(server, since, until, step);
     // A trend that is younger than the period is shown in finer steps.
     while (!readings.isEmpty()) {
       Instant first = Instant.ofEpochSecond(Math.max(since.getEpochSecond(), readings.firstKey()));
@@ -100,7 +100,7 @@ public final class TrendsResource implements AdminResource {
   /**
    * Returns the readings, keyed by the start of their time step. If several servers have a reading for a step, the one that covers the most time wins.
    */
-  private NavigableMap<Long, Reading> gather(
+  private NavigableMap<Long, TrendReading> gather(
       String server, Instant since, Instant until, Duration step) throws IOException {
     JsonNode question =
         JsonNodeFactory.instance
@@ -109,13 +109,13 @@ public final class TrendsResource implements AdminResource {
             .put("since", since.getEpochSecond())
             .put("until", until.getEpochSecond())
             .put("step", step.toSeconds());
-    NavigableMap<Long, Reading> readings = new TreeMap<>();
+    NavigableMap<Long, TrendReading> readings = new TreeMap<>();
     for (JsonNode answer :
         server.isEmpty()
             ? askSeveral(question)
-            : List.of(peers.ask(find(server), TOPIC, question, PATIENCE))) {
+            : List.of(peers.ask(find(server), TOPIC, question, TIMEOUT))) {
       for (ByteBuffer rows = ByteBuffer.wrap(answer.binaryValue()); rows.hasRemaining(); ) {
-        Reading reading = Reading.decode(rows);
+        TrendReading reading = TrendReading.decode(rows);
         readings.merge(
             reading.epochSecond() - reading.epochSecond() % step.toSeconds(),
             reading,
@@ -128,8 +128,8 @@ public final class TrendsResource implements AdminResource {
   private List<JsonNode> askSeveral(JsonNode question) {
     List<JsonNode> answers = new ArrayList<>(List.of(answer(question)));
     List<ServerId> others =
-        servers.get().stream().filter(id -> !id.equals(self)).limit(MOST_ASKED).toList();
-    for (PeerQuestions.Reply reply : peers.askAll(others, TOPIC, question, PATIENCE).values()) {
+        servers.get().stream().filter(id -> !id.equals(self)).limit(MAX_PEERS_ASKED).toList();
+    for (PeerQueries.Reply reply : peers.askAll(others, TOPIC, question, TIMEOUT).values()) {
       if (reply.view() != null) {
         answers.add(reply.view());
       }
@@ -152,18 +152,18 @@ public final class TrendsResource implements AdminResource {
 
   private JsonNode answer(JsonNode question) {
     TrendFile file = question.path("cluster").asBoolean() ? trends.cluster() : trends.own();
-    List<Reading> readings =
+    List<TrendReading> readings =
         file.read(
             Instant.ofEpochSecond(question.path("since").asLong()),
             Instant.ofEpochSecond(question.path("until").asLong()),
             Duration.ofSeconds(question.path("step").asLong()));
-    ByteBuffer rows = ByteBuffer.allocate(readings.size() * Reading.BYTES);
+    ByteBuffer rows = ByteBuffer.allocate(readings.size() * TrendReading.BYTES);
     readings.forEach(reading -> reading.encode(rows));
     return JsonNodeFactory.instance.binaryNode(rows.array());
   }
 
   private static ObjectNode view(
-      String server, long stepSeconds, NavigableMap<Long, Reading> readings) {
+      String server, long stepSeconds, NavigableMap<Long, TrendReading> readings) {
     List<Long> times =
         readings.isEmpty()
             ? List.of()
@@ -181,7 +181,7 @@ public final class TrendsResource implements AdminResource {
     return view;
   }
 
-  private static void append(ArrayNode values, Quantity quantity, @Nullable Reading reading) {
+  private static void append(ArrayNode values, Quantity quantity, @Nullable TrendReading reading) {
     if (reading == null
         || (quantity.overTime == Quantity.Rule.BY_OPERATIONS
             && reading.get(Quantity.OPERATIONS) == 0)) {

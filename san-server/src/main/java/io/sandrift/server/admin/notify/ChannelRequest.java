@@ -28,9 +28,9 @@ final class ChannelRequest {
               List.of("label", "onlyCritical", "smtp", "tls", "user", "password", "from", "to"),
           Channel.Kind.WEBHOOK, List.of("label", "onlyCritical", "secretUrl", "format"),
           Channel.Kind.HEARTBEAT, List.of("secretUrl", "everySeconds"));
-  private static final long LEAST_SECONDS = 10;
-  private static final long MOST_SECONDS = Duration.ofDays(1).toSeconds();
-  private static final int MOST_PASSWORD_CHARACTERS = 1000;
+  private static final long MIN_SECONDS = 10;
+  private static final long MAX_SECONDS = Duration.ofDays(1).toSeconds();
+  private static final int MAX_PASSWORD_CHARACTERS = 1000;
 
   private ChannelRequest() {}
 
@@ -71,13 +71,13 @@ final class ChannelRequest {
         body.bool("onlyCritical", false),
         body.has("format")
             ? choice(body, "format", Channel.Format.class)
-            : usualFormat(smtp == null ? secret : ""),
+            : defaultFormat(smtp == null ? secret : ""),
         kind == Channel.Kind.HEARTBEAT ? everySeconds(body) : 0,
         smtp);
   }
 
   /** Slack's and Teams' URLs are known by their hosts. */
-  private static Channel.Format usualFormat(String url) {
+  private static Channel.Format defaultFormat(String url) {
     if (url.startsWith("https://hooks.slack.com/")) {
       return Channel.Format.SLACK;
     }
@@ -90,10 +90,10 @@ final class ChannelRequest {
   private static Channel.Smtp smtp(RequestBody body) {
     String user = body.text("user", "");
     String password = body.text("password", "");
-    if (user.isEmpty() != password.isEmpty() || password.length() > MOST_PASSWORD_CHARACTERS) {
+    if (user.isEmpty() != password.isEmpty() || password.length() > MAX_PASSWORD_CHARACTERS) {
       throw new IllegalArgumentException(
           "give a user and a password of at most "
-              + MOST_PASSWORD_CHARACTERS
+              + MAX_PASSWORD_CHARACTERS
               + " characters, or neither");
     }
     return Mail.smtp(
@@ -106,7 +106,7 @@ final class ChannelRequest {
 
   private static long everySeconds(RequestBody body) {
     long seconds = body.integer("everySeconds", 60);
-    if (seconds < LEAST_SECONDS || seconds > MOST_SECONDS) {
+    if (seconds < MIN_SECONDS || seconds > MAX_SECONDS) {
       throw new IllegalArgumentException(
           "a heartbeat every " + seconds + " s is out of range; expected 10s to 1d");
     }

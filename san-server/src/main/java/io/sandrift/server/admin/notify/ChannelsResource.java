@@ -59,9 +59,9 @@ public final class ChannelsResource implements AdminResource {
   private void add(Exchange exchange) {
     Channel channel = ChannelRequest.read(exchange, notifications.sender(), clock.instant());
     zookeeper.require();
-    if (notifications.tables().channels().size() >= ChannelSender.MOST_CHANNELS) {
+    if (notifications.tables().channels().size() >= ChannelSender.MAX_CHANNELS) {
       throw new Problem(
-          409, "a cluster has at most " + ChannelSender.MOST_CHANNELS + " channels; remove one");
+          409, "a cluster has at most " + ChannelSender.MAX_CHANNELS + " channels; remove one");
     }
     if (!notifications.tables().add(channel)) {
       throw new Problem(

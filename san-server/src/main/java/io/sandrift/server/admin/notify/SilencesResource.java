@@ -31,9 +31,9 @@ import java.util.stream.Stream;
  */
 public final class SilencesResource implements AdminResource {
   private static final String PATH = "/v1/notifications/silences";
-  private static final Duration LONGEST = Duration.ofDays(90);
-  private static final int MOST = 200;
-  private static final int MOST_REASON_CHARACTERS = 200;
+  private static final Duration MAX_DURATION = Duration.ofDays(90);
+  private static final int MAX_SILENCES = 200;
+  private static final int MAX_REASON_CHARACTERS = 200;
 
   private final NotifyTables tables;
   private final ZooKeeperStatus zookeeper;
@@ -71,8 +71,8 @@ public final class SilencesResource implements AdminResource {
     Instant now = clock.instant();
     Silence silence = Problem.checked(422, () -> silence(body, exchange.caller().name(), now));
     zookeeper.require();
-    if (tables.silences(now).size() >= MOST) {
-      throw new Problem(409, "a cluster has at most " + MOST + " silences; end some");
+    if (tables.silences(now).size() >= MAX_SILENCES) {
+      throw new Problem(409, "a cluster has at most " + MAX_SILENCES + " silences; end some");
     }
     tables.add(silence);
     exchange.created(PATH + "/" + silence.id(), view(silence));
@@ -81,7 +81,7 @@ public final class SilencesResource implements AdminResource {
   private static Silence silence(RequestBody body, String user, Instant now) {
     long seconds = body.integer("seconds");
     String alert = alertName(body.text("alert", ""));
-    if (seconds < 1 || seconds > (alert.isEmpty() ? LONGEST : Durations.FOREVER).toSeconds()) {
+    if (seconds < 1 || seconds > (alert.isEmpty() ? MAX_DURATION : Durations.FOREVER).toSeconds()) {
       throw new IllegalArgumentException(
           "a silence of "
               + seconds
@@ -90,9 +90,9 @@ public final class SilencesResource implements AdminResource {
     String server = body.text("server", "");
     String volume = body.text("volume", "").toLowerCase(Locale.ROOT);
     String reason = body.text("reason", "");
-    if (reason.length() > MOST_REASON_CHARACTERS) {
+    if (reason.length() > MAX_REASON_CHARACTERS) {
       throw new IllegalArgumentException(
-          "a reason has at most " + MOST_REASON_CHARACTERS + " characters");
+          "a reason has at most " + MAX_REASON_CHARACTERS + " characters");
     }
     return new Silence(
         UUID.randomUUID().toString().substring(0, 8),

@@ -19,13 +19,13 @@ public final class DistributionCalls {
    * Only a backstop. The calls behind a query have timeouts of a few seconds, which grow while
    * either server is short of processor time, and this one must not end before them.
    */
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5).multipliedBy(StretchLevels.MAX);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5).multipliedBy(StretchLevels.MAX);
 
   private DistributionCalls() {}
 
   /** Waits for the result of a query. */
-  public static <T> T answerTo(CompletableFuture<T> question) {
-    return within(question, QUESTION_LIMIT);
+  public static <T> T answerTo(CompletableFuture<T> query) {
+    return within(query, QUERY_TIMEOUT);
   }
 
   /**

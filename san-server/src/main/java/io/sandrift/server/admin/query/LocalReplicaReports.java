@@ -93,7 +93,7 @@ public final class LocalReplicaReports
                     partitionBytes(volume),
                     Math.round(ratePerWeight * weight(its)),
                     null,
-                    withoutRoom(volume.spec().id()))));
+                    serversOutOfSpace(volume.spec().id()))));
     if (hasDiskFailed.getAsBoolean()) {
       volumes
           .allHosted()
@@ -189,7 +189,7 @@ public final class LocalReplicaReports
         .collect(Collectors.toSet());
   }
 
-  private Set<String> withoutRoom(VolumeId id) {
+  private Set<String> serversOutOfSpace(VolumeId id) {
     return Stream.concat(
             replicas.withoutSpace(id).stream(),
             replicas.statuses(id).stream().flatMap(standing -> standing.withoutSpace().stream()))

@@ -57,10 +57,10 @@ public final class Readiness {
     if (!reasons.isEmpty()) {
       return new Verdict(reasons, warnings);
     }
-    RedundancyQuery.Survey survey = redundancies.survey();
-    Optional<String> doubt = survey.doubt();
-    if (doubt.isPresent()) {
-      return new Verdict(List.of(doubt.get()), warnings);
+    RedundancyQuery.Poll survey = redundancies.poll();
+    Optional<String> staleReason = survey.staleReason();
+    if (staleReason.isPresent()) {
+      return new Verdict(List.of(staleReason.get()), warnings);
     }
     Set<ServerId> running = Set.copyOf(status.running());
     Set<ServerId> working =

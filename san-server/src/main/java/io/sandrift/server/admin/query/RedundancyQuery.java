@@ -73,16 +73,16 @@ public final class RedundancyQuery {
       Supplier<ClusterSpace> space) {}
 
   private static final String TOPIC = "admin.replicas";
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
-  private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(1);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
-  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(1);
 
   /** Long enough for a server that has just woken up to reconnect. */
-  private static final Duration CONFIRM_LIMIT = Duration.ofSeconds(3);
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(3);
 
   /** An answer that would name more replicas is abridged; one volume's never is. */
-  private static final int MOST_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
+  private static final int MAX_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
 
   private static final Logger log = LoggerFactory.getLogger(RedundancyQuery.class);
   private static final TypeReference<Map<String, Report>> REPORTS = new TypeReference<>() {};
@@ -91,7 +91,7 @@ public final class RedundancyQuery {
   private final HostedLineages volumes;
 
   private final Function<Predicate<VolumeId>, Map<String, Report>> own;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
   private final Duration rebuildAfter;
   private final CatalogMirror mirror;
   private final Assessments assessments = new Assessments();
@@ -109,7 +109,7 @@ public final class RedundancyQuery {
       HostedLineages volumes,
       Function<Predicate<VolumeId>, Map<String, Report>> own,
       Causes causes,
-      PeerQuestions peers,
+      PeerQueries peers,
       Duration rebuildAfter) {
     this.mirror = mirror;
     this.status = status;
@@ -118,7 +118,7 @@ public final class RedundancyQuery {
     this.own = own;
     this.peers = peers;
     this.rebuildAfter = rebuildAfter;
-    peers.serve(TOPIC, (from, question) -> Json.MAPPER.valueToTree(reports(question)));
+    peers.serve(TOPIC, (from, request) -> Json.MAPPER.valueToTree(reports(request)));
   }
 
   public Duration rebuildAfter() {
@@ -134,14 +134,14 @@ public final class RedundancyQuery {
   }
 
   /** What to do about these servers, if the network is why they can't be reached. */
-  public Optional<String> linkAdvice(Set<ServerId> missed) {
-    return missed.isEmpty()
-            || !missed.stream().allMatch(causes.isBehindFault)
-            || missed.stream().anyMatch(status.starved()::contains)
+  public Optional<String> linkAdvice(Set<ServerId> unreachable) {
+    return unreachable.isEmpty()
+            || !unreachable.stream().allMatch(causes.isBehindFault)
+            || unreachable.stream().anyMatch(status.starved()::contains)
         ? Optional.empty()
         : Optional.of(
             "fix the link to "
-                + Words.listed(missed)
+                + Words.listed(unreachable)
                 + "; the alert LinkFaulty says what is wrong with it");
   }
 
@@ -212,7 +212,7 @@ public final class RedundancyQuery {
   /** Reads the latest volumes and maps, if ZooKeeper answers soon. */
   public void catchUp() {
     try {
-      mirror.catchUp(CATCH_UP_LIMIT);
+      mirror.catchUp(CATCH_UP_TIMEOUT);
     } catch (CatalogException e) {
       log.debug("Using the volumes as last read: {}", e.getMessage());
     }
@@ -226,7 +226,7 @@ public final class RedundancyQuery {
    */
   private Optional<String> confirm() {
     ServerId self = status.self().id();
-    Duration timeout = CONFIRM_LIMIT.multipliedBy(ProcessorLag.SYSTEM.stretch());
+    Duration timeout = CONFIRM_TIMEOUT.multipliedBy(ProcessorLag.SYSTEM.stretch());
     long end = System.nanoTime() + timeout.toNanos();
     while (true) {
       try {
@@ -242,7 +242,7 @@ public final class RedundancyQuery {
               "server %s gets no answer from ZooKeeper, and its view may be old; repeat in a moment, or ask another server"
                   .formatted(self));
         }
-        LockSupport.parkNanos(LOOK_EVERY.toNanos());
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     }
   }
@@ -253,32 +253,32 @@ public final class RedundancyQuery {
   }
 
   /** Asks the servers; the caller may ask them other things before it looks at the result. */
-  public Survey survey() {
-    return new Survey(Json.MAPPER.createObjectNode());
+  public Poll poll() {
+    return new Poll(Json.MAPPER.createObjectNode());
   }
 
   /** Polls again while primaries are being handed over, since that is brief and isn't a fault. */
-  public Survey afterHandOvers(Survey first) {
-    Survey survey = first;
-    long end = System.nanoTime() + HAND_OVER_LIMIT.toNanos();
-    while (survey.hasHandOvers() && System.nanoTime() - end < 0) {
-      LockSupport.parkNanos(LOOK_EVERY.toNanos());
-      survey = survey();
+  public Poll afterHandOvers(Poll first) {
+    Poll poll = first;
+    long end = System.nanoTime() + HAND_OVER_TIMEOUT.toNanos();
+    while (poll.hasHandOvers() && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      poll = poll();
     }
-    return survey;
+    return poll;
   }
 
   /** Asks about these volumes only. */
-  public Survey survey(List<Volume> some) {
-    ObjectNode question = Json.MAPPER.createObjectNode();
-    question.set("lineages", Views.names(some.stream().map(Volume::lineage).toList()));
-    return new Survey(question);
+  public Poll poll(List<Volume> some) {
+    ObjectNode request = Json.MAPPER.createObjectNode();
+    request.set("lineages", Views.names(some.stream().map(Volume::lineage).toList()));
+    return new Poll(request);
   }
 
   /** The redundancy of all volumes, the worst first; empty while this server is starting. */
   public List<Redundancy> all() {
     try {
-      return survey().all();
+      return poll().all();
     } catch (CatalogException starting) {
       return List.of();
     }
@@ -296,18 +296,18 @@ public final class RedundancyQuery {
       return List.of();
     }
     open(volume);
-    return survey(List.of(volume)).of(volume).map(Redundancy::partitions).orElse(List.of());
+    return poll(List.of(volume)).of(volume).map(Redundancy::partitions).orElse(List.of());
   }
 
   /** Waits until the volume's redundancy meets the condition. Returns false on timeout. */
   public boolean await(Volume volume, Predicate<Redundancy> condition, Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
     catchUp();
-    while (survey(List.of(volume)).of(volume).filter(condition.negate()).isPresent()) {
+    while (poll(List.of(volume)).of(volume).filter(condition.negate()).isPresent()) {
       if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
         return false;
       }
-      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     return true;
   }
@@ -317,13 +317,13 @@ public final class RedundancyQuery {
     return mirror.replicasAt(server);
   }
 
-  private Map<String, Report> reports(JsonNode question) {
+  private Map<String, Report> reports(JsonNode request) {
     Set<String> asked = new HashSet<>();
-    question.path("lineages").forEach(id -> asked.add(id.asText()));
+    request.path("lineages").forEach(id -> asked.add(id.asText()));
     Map<String, Report> reports =
-        new HashMap<>(own.apply(id -> !question.has("lineages") || asked.contains(id.toString())));
+        new HashMap<>(own.apply(id -> !request.has("lineages") || asked.contains(id.toString())));
     if (reports.values().stream().mapToInt(report -> report.replicas().size()).sum()
-        > MOST_REPLICAS) {
+        > MAX_REPLICAS) {
       reports.replaceAll(
           (id, report) ->
               volumes
@@ -335,15 +335,15 @@ public final class RedundancyQuery {
   }
 
   /** The replica reports from one poll of the servers. Used by one thread. */
-  public final class Survey {
+  public final class Poll {
     private final Map<ServerId, String> zones = new HashMap<>();
     private final Map<ServerId, Map<String, Report>> answers = new HashMap<>();
-    private Supplier<Map<ServerId, PeerQuestions.Reply>> outstanding;
+    private Supplier<Map<ServerId, PeerQueries.Reply>> outstanding;
 
     private Assessments.@Nullable Round round;
 
-    private Survey(ObjectNode question) {
-      question.put("abridge", true); // release 0.5 abridges only if asked
+    private Poll(ObjectNode request) {
+      request.put("abridge", true); // release 0.5 abridges only if asked
       ServerId self = status.self().id();
       List<ServerId> asked = new ArrayList<>();
       for (Member member : status.members()) {
@@ -354,8 +354,8 @@ public final class RedundancyQuery {
           asked.add(member.id());
         }
       }
-      outstanding = peers.beginAll(asked, TOPIC, question, PATIENCE);
-      answers.put(self, reports(question));
+      outstanding = peers.beginAll(asked, TOPIC, request, TIMEOUT);
+      answers.put(self, reports(request));
     }
 
     /** The redundancy of all placed volumes outside the trash, the worst first, then by name. */
@@ -423,7 +423,7 @@ public final class RedundancyQuery {
     }
 
     /** Waits for the answers, and then reads the latest maps. Says why if they may be old. */
-    public Optional<String> doubt() {
+    public Optional<String> staleReason() {
       answers();
       return confirm();
     }

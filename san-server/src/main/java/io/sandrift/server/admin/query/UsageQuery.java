@@ -20,12 +20,12 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Asks each server how much space and how many sessions volumes have there, and how full its store is. A server that doesn't answer within {@link #PATIENCE} is reported as missing, with the reason.
+ * Asks each server how much space and how many sessions volumes have there, and how full its store is. A server that doesn't answer within {@link #TIMEOUT} is reported as missing, with the reason.
  */
 public final class UsageQuery {
 
   /** The most that a request waits for other servers. */
-  public static final Duration PATIENCE = Duration.ofSeconds(3);
+  public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final String VOLUMES = "admin.volumes";
   private static final String USE = "admin.use";
@@ -33,7 +33,7 @@ public final class UsageQuery {
 
   private final ServerStatus status;
   private final ServedVolumes served;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
 
   /**
    * One server's share of a volume.
@@ -56,7 +56,7 @@ public final class UsageQuery {
 
   /** Also registers the handler for other servers' queries. */
   public UsageQuery(
-      ServerStatus status, ServedVolumes served, Supplier<List<Volume>> all, PeerQuestions peers) {
+      ServerStatus status, ServedVolumes served, Supplier<List<Volume>> all, PeerQueries peers) {
     this.status = Objects.requireNonNull(status);
     this.served = Objects.requireNonNull(served);
     this.peers = Objects.requireNonNull(peers);
@@ -88,7 +88,7 @@ public final class UsageQuery {
   public Map<VolumeId, Long> ofAll(Figure figure) {
     Map<VolumeId, Long> sums = new HashMap<>();
     JsonNode question = JsonNodeFactory.instance.objectNode().put("figure", figure.name());
-    for (JsonNode pairs : Gathered.ask(status, peers, USE, question).views()) {
+    for (JsonNode pairs : GatheredReplies.ask(status, peers, USE, question).views()) {
       for (int i = 0; i < pairs.size(); i += 2) {
         sums.merge(VolumeId.parse(pairs.path(i).asText()), pairs.path(i + 1).asLong(), Long::sum);
       }
@@ -102,7 +102,7 @@ public final class UsageQuery {
     ObjectNode question = JsonNodeFactory.instance.objectNode();
     question.putArray("ids").add(volume.toString());
     peers
-        .askAll(status.running(), VOLUMES, question, PATIENCE)
+        .askAll(status.running(), VOLUMES, question, TIMEOUT)
         .forEach((server, reply) -> shares.put(server, share(reply, volume)));
     return shares;
   }
@@ -112,8 +112,8 @@ public final class UsageQuery {
     ObjectNode question = JsonNodeFactory.instance.objectNode();
     var ids = question.putArray("ids");
     volumes.forEach(id -> ids.add(id.toString()));
-    Map<ServerId, PeerQuestions.Reply> replies =
-        peers.askAll(status.running(), VOLUMES, question, PATIENCE);
+    Map<ServerId, PeerQueries.Reply> replies =
+        peers.askAll(status.running(), VOLUMES, question, TIMEOUT);
     Map<VolumeId, Share> totals = new LinkedHashMap<>();
     for (VolumeId id : volumes) {
       totals.put(id, total(replies.values().stream().map(reply -> share(reply, id)).toList()));
@@ -122,12 +122,12 @@ public final class UsageQuery {
   }
 
   /** Every member's store, sessions and dead disks, by server. */
-  public Map<ServerId, PeerQuestions.Reply> stores() {
+  public Map<ServerId, PeerQueries.Reply> stores() {
     return peers.askAll(
         status.running(),
         STORE,
         JsonNodeFactory.instance.objectNode().put("disks", true),
-        PATIENCE);
+        TIMEOUT);
   }
 
   /** The space of those of these servers that answer. */
@@ -135,7 +135,7 @@ public final class UsageQuery {
     List<ServerId> asked = status.running().stream().filter(servers::contains).toList();
     Map<ServerId, ServerStatus.StoreSpace> spaces = new LinkedHashMap<>();
     peers
-        .askAll(asked, STORE, JsonNodeFactory.instance.objectNode(), PATIENCE)
+        .askAll(asked, STORE, JsonNodeFactory.instance.objectNode(), TIMEOUT)
         .forEach(
             (server, reply) -> {
               JsonNode store = reply.view();
@@ -199,7 +199,7 @@ public final class UsageQuery {
         .put("damage", status.damage().orElse(""));
   }
 
-  private static Share share(PeerQuestions.Reply reply, VolumeId volume) {
+  private static Share share(PeerQueries.Reply reply, VolumeId volume) {
     JsonNode view = reply.view();
     if (view == null) {
       return new Share(0, 0, 0, Requests.NONE, false, reply.missing());

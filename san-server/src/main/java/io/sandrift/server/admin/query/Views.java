@@ -26,7 +26,7 @@ public final class Views {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** Without this limit, a list of a thousand clones would have a million names. */
-  private static final int MOST_RELATIVES = 8;
+  private static final int MAX_RELATIVES = 8;
 
   private Views() {}
 
@@ -89,7 +89,7 @@ public final class Views {
     if (!relatives.isEmpty()) {
       view.putObject("relatives")
           .put("count", relatives.size())
-          .set("names", names(relatives.stream().limit(MOST_RELATIVES).toList()));
+          .set("names", names(relatives.stream().limit(MAX_RELATIVES).toList()));
     }
     return view;
   }

@@ -20,7 +20,7 @@ public final class Detachments {
   private final BiConsumer<Volume, Attachment> fence;
 
   /**
-   * @param fence see {@link SessionEnding#fence}
+   * @param fence see {@link SessionTerminator#fence}
    */
   public Detachments(AccessLists lists, BiConsumer<Volume, Attachment> fence) {
     this.lists = lists;

@@ -16,9 +16,9 @@ import io.sandrift.server.distribution.SessionInfo;
 public final class DisconnectResource implements AdminResource {
 
   private final Distribution distribution;
-  private final SessionEnding ending;
+  private final SessionTerminator ending;
 
-  public DisconnectResource(Distribution distribution, SessionEnding ending) {
+  public DisconnectResource(Distribution distribution, SessionTerminator ending) {
     this.distribution = distribution;
     this.ending = ending;
   }

@@ -6,8 +6,8 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
-import io.sandrift.server.admin.query.Gathered;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.GatheredReplies;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.distribution.BoundedMaps;
 import io.sandrift.server.distribution.Distribution;
@@ -18,26 +18,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts asynchronous moves of iSCSI sessions between servers, and presents them as entries of {@code /v1/operations}. Each server keeps the last {@link #MOST} that it received, until it
+ * Starts asynchronous moves of iSCSI sessions between servers, and presents them as entries of {@code /v1/operations}. Each server keeps the last {@link #MAX_MOVES} that it received, until it
  * stops; the queried server gathers them from all. Safe for all threads.
  */
 public final class MoveOperations implements OperationSource {
 
   private static final String KIND = "move";
   private static final String TOPIC = "admin.moves";
-  private static final int MOST = 500;
+  private static final int MAX_MOVES = 500;
 
   private final Distribution distribution;
   private final ServerStatus status;
-  private final PeerQuestions peers;
+  private final PeerQueries peers;
   private final InstantSource clock;
 
   /** By id, the oldest first. Guarded by itself. */
-  private final Map<String, Operation> moves = BoundedMaps.map(MOST);
+  private final Map<String, Operation> moves = BoundedMaps.map(MAX_MOVES);
 
   /** Starts answering other servers' queries. */
   public MoveOperations(
-      Distribution distribution, ServerStatus status, PeerQuestions peers, InstantSource clock) {
+      Distribution distribution, ServerStatus status, PeerQueries peers, InstantSource clock) {
     this.distribution = Objects.requireNonNull(distribution);
     this.status = Objects.requireNonNull(status);
     this.peers = Objects.requireNonNull(peers);
@@ -76,9 +76,9 @@ public final class MoveOperations implements OperationSource {
   }
 
   @Override
-  public Known list() {
-    Gathered gathered = Gathered.ask(status, peers, TOPIC, JsonNodeFactory.instance.objectNode());
-    return new Known(gathered.elements(), gathered.missing());
+  public Listing list() {
+    GatheredReplies gathered = GatheredReplies.ask(status, peers, TOPIC, JsonNodeFactory.instance.objectNode());
+    return new Listing(gathered.elements(), gathered.missing());
   }
 
   private Operation ended(Operation begun, ServerId to, @Nullable Throwable failure) {

@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
 public final class SessionsResource implements AdminResource {
 
   /** Longer than a move's own timeouts. */
-  private static final Duration MOVE_LIMIT = Duration.ofSeconds(55);
+  private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(55);
 
-  private static final int MOST_DECISIONS = 100;
-  private static final int MOST_ASSIGNMENTS = 1000;
+  private static final int MAX_DECISIONS = 100;
+  private static final int MAX_ASSIGNMENTS = 1000;
 
   private final Distribution distribution;
   private final MoveOperations moves;
@@ -94,12 +94,12 @@ public final class SessionsResource implements AdminResource {
       requireServer(server);
     }
     ObjectNode view = ListRequest.answer("sessions", page.slice(), page.total(), this::view);
-    tellSilent(view, page.silent());
+    addMissingServers(view, page.silent());
     exchange.answer(view);
   }
 
   /** Names the servers whose sessions a view lacks, if there are any. */
-  public static void tellSilent(ObjectNode view, List<ServerId> silent) {
+  public static void addMissingServers(ObjectNode view, List<ServerId> silent) {
     for (ServerId server : silent) {
       view.withArray("missing")
           .addObject()
@@ -162,7 +162,7 @@ public final class SessionsResource implements AdminResource {
             .orElseThrow(() -> new Problem(404, "there is no session '" + id + "'"));
     ObjectNode view = view(session);
     var decisions = view.putArray("decisions");
-    DistributionCalls.answerTo(distribution.assignments(id, MOST_DECISIONS))
+    DistributionCalls.answerTo(distribution.assignments(id, MAX_DECISIONS))
         .forEach(each -> decisions.add(view(each)));
     return view;
   }
@@ -174,20 +174,20 @@ public final class SessionsResource implements AdminResource {
     DistributionCalls.answerTo(distribution.session(id))
         .ifPresent(session -> exchange.concerns(session.volume()));
     String reason = body.text("reason", "asked for by an administrator");
-    if (exchange.isInAHurry()) {
+    if (exchange.prefersAsync()) {
       ObjectNode session = detailed(id);
       exchange.accepted(
           moves.begin(id, to, reason, exchange.caller().name(), exchange.trace()), session);
       return;
     }
-    DistributionCalls.within(distribution.transfer(id, to, reason, exchange.trace()), MOVE_LIMIT);
+    DistributionCalls.within(distribution.transfer(id, to, reason, exchange.trace()), MOVE_TIMEOUT);
     exchange.answer(detailed(id));
   }
 
   private void assignments(Exchange exchange) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     var list = view.putArray("assignments");
-    int most = exchange.number("limit", 1, MOST_ASSIGNMENTS, MOST_DECISIONS);
+    int most = exchange.number("limit", 1, MAX_ASSIGNMENTS, MAX_DECISIONS);
     String session = exchange.parameter("session").orElse("");
     boolean ofDesignations = exchange.flag("designations");
     if (ofDesignations && !session.isEmpty()) {

@@ -22,7 +22,7 @@ import java.util.function.Function;
  */
 public final class SnapshotSizes implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int THREADS = 2;
 
   /**
@@ -32,23 +32,23 @@ public final class SnapshotSizes implements AutoCloseable {
   record Counted(Map<Long, ViewUsage> byNumber, String missing) {}
 
   private final Function<Volume, Map<Long, ViewUsage>> usage;
-  private final Duration patience;
+  private final Duration timeout;
 
   /** Each request has at most one count waiting here. */
   private final Worker threads = new Worker("admin-sizes", THREADS);
 
   public SnapshotSizes(Function<Volume, Map<Long, ViewUsage>> usage) {
-    this(usage, PATIENCE);
+    this(usage, TIMEOUT);
   }
 
-  SnapshotSizes(Function<Volume, Map<Long, ViewUsage>> usage, Duration patience) {
+  SnapshotSizes(Function<Volume, Map<Long, ViewUsage>> usage, Duration timeout) {
     this.usage = usage;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** For one answer and its thread: counts each lineage once, and all within one time limit. */
-  Function<Volume, Counted> round() {
-    long deadline = System.nanoTime() + patience.toNanos();
+  Function<Volume, Counted> forOneRequest() {
+    long deadline = System.nanoTime() + timeout.toNanos();
     Map<VolumeId, Counted> known = new HashMap<>();
     return volume -> known.computeIfAbsent(volume.lineage(), id -> count(volume, deadline));
   }
@@ -58,7 +58,7 @@ public final class SnapshotSizes implements AutoCloseable {
         new Counted(
             Map.of(),
             "they weren't counted within "
-                + Words.rounded(patience)
+                + Words.rounded(timeout)
                 + "; repeat later, ask for one volume, or see 'sandrift cluster status'");
     if (deadline - System.nanoTime() <= 0) {
       return late;

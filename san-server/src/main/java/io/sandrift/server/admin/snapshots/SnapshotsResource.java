@@ -48,10 +48,10 @@ public final class SnapshotsResource implements AdminResource {
   private static final String ONE = ALL + "/{snapshot}";
 
   /** How long a request waits for this server to present a target, or take it away. */
-  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
   /** Who has a volume or its snapshots in use: sessions, attached hosts, imports and restores. */
-  public record Consumers(Mounts mounts, Detachments detachments, ImportMarks imports) {
+  public record Consumers(TargetSessions mounts, Detachments detachments, ImportMarks imports) {
 
     /**
      * Prepares for a change of all of a volume's data.
@@ -72,7 +72,7 @@ public final class SnapshotsResource implements AdminResource {
   }
 
   private final Snapshots snapshots;
-  private final SnapshotRoom room;
+  private final SnapshotSpaceCheck spaceCheck;
   private final LineageLookup lineageLookup;
   private final SnapshotSizes sizes;
   private final ServedVolumes served;
@@ -81,13 +81,13 @@ public final class SnapshotsResource implements AdminResource {
 
   public SnapshotsResource(
       Snapshots snapshots,
-      SnapshotRoom room,
+      SnapshotSpaceCheck spaceCheck,
       LineageLookup lineageLookup,
       SnapshotSizes sizes,
       ServedVolumes served,
       Consumers consumers,
       ZooKeeperStatus coordination) {
-    this.room = room;
+    this.spaceCheck = spaceCheck;
     this.snapshots = snapshots;
     this.lineageLookup = lineageLookup;
     this.sizes = sizes;
@@ -123,7 +123,7 @@ public final class SnapshotsResource implements AdminResource {
     LabelSelector selector = LabelRequests.selector(exchange);
     Function<Snapshot, Labels> labels = labelsOf(found);
     Function<Snapshot, SnapshotName> names = lineageLookup.shownNames(found);
-    SnapshotAnswers views = views(exchange);
+    SnapshotResponseViews views = views(exchange);
     exchange.answer(
         exchange
             .page()
@@ -148,7 +148,7 @@ public final class SnapshotsResource implements AdminResource {
         LabelRequests.given(body),
         volume -> {
           requireNoHelperName(names, volume);
-          room.require(volume);
+          spaceCheck.require(volume);
         },
         volume ->
             names.stream()
@@ -317,7 +317,7 @@ public final class SnapshotsResource implements AdminResource {
 
   private void setPublished(Snapshot snapshot, boolean isPublished) {
     snapshots.publish(snapshot.name(), isPublished);
-    served.awaitPublished(snapshot.name(), isPublished, SETTLE_LIMIT);
+    served.awaitPublished(snapshot.name(), isPublished, SETTLE_TIMEOUT);
   }
 
   private Snapshot find(Exchange exchange) {
@@ -334,18 +334,18 @@ public final class SnapshotsResource implements AdminResource {
     return snapshot;
   }
 
-  private SnapshotAnswers views(Exchange exchange) {
+  private SnapshotResponseViews views(Exchange exchange) {
     boolean hasSizes = exchange.parameter("sizes").isEmpty() || exchange.flag("sizes");
-    return new SnapshotAnswers(served, snapshots, hasSizes ? sizes.round() : null);
+    return new SnapshotResponseViews(served, snapshots, hasSizes ? sizes.forOneRequest() : null);
   }
 
   /** Describes the snapshot's current state, without sizes. */
   private ObjectNode brief(SnapshotName name) {
     return view(
-        lineageLookup.snapshot(name.toString()), new SnapshotAnswers(served, snapshots, null));
+        lineageLookup.snapshot(name.toString()), new SnapshotResponseViews(served, snapshots, null));
   }
 
-  private ObjectNode view(Snapshot snapshot, SnapshotAnswers views) {
+  private ObjectNode view(Snapshot snapshot, SnapshotResponseViews views) {
     return views.of(
         snapshot,
         lineageLookup.shownNames(List.of(snapshot)).apply(snapshot),

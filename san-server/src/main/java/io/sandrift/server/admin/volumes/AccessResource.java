@@ -12,7 +12,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.DistributionCalls;
-import io.sandrift.server.admin.sessions.SessionEnding;
+import io.sandrift.server.admin.sessions.SessionTerminator;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
@@ -39,14 +39,14 @@ public final class AccessResource implements AdminResource {
   private final AccessLists lists;
   private final ZooKeeperStatus coordination;
   private final Distribution distribution;
-  private final SessionEnding ending;
+  private final SessionTerminator ending;
 
   public AccessResource(
       VolumeCatalog catalog,
       AccessLists lists,
       ZooKeeperStatus coordination,
       Distribution distribution,
-      SessionEnding ending) {
+      SessionTerminator ending) {
     this.catalog = Objects.requireNonNull(catalog);
     this.lists = Objects.requireNonNull(lists);
     this.coordination = Objects.requireNonNull(coordination);
@@ -210,7 +210,7 @@ public final class AccessResource implements AdminResource {
       view.set("disconnected", sessions(ended));
     }
     view.set("sessions", sessions(remaining));
-    SessionsResource.tellSilent(view, survey.silent());
+    SessionsResource.addMissingServers(view, survey.silent());
     exchange.answer(view);
   }
 

@@ -13,7 +13,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.sessions.Detachments;
-import io.sandrift.server.admin.sessions.SessionEnding;
+import io.sandrift.server.admin.sessions.SessionTerminator;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.iscsi.access.AccessList;
@@ -55,7 +55,7 @@ public final class AttachmentsResource implements AdminResource {
   private final AccessLists lists;
   private final AttachedHosts hosts;
 
-  private final SessionEnding ending;
+  private final SessionTerminator ending;
   private final Detachments detachments;
   private final Portals portals;
   private final HostTokensResource tokens;
@@ -66,7 +66,7 @@ public final class AttachmentsResource implements AdminResource {
       VolumeCatalog catalog,
       AccessLists lists,
       AttachedHosts hosts,
-      SessionEnding ending,
+      SessionTerminator ending,
       Portals portals,
       HostTokensResource tokens,
       ZooKeeperStatus coordination,
@@ -105,7 +105,7 @@ public final class AttachmentsResource implements AdminResource {
     if (!all.isEmpty()) {
       AttachedHosts.Survey survey = hosts.poll(volume.id());
       all.forEach(each -> views.add(withContacts(view(volume, each), each, survey)));
-      SessionsResource.tellSilent(answer, survey.silent());
+      SessionsResource.addMissingServers(answer, survey.silent());
     }
     exchange.answer(answer);
   }

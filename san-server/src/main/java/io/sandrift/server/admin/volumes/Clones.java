@@ -35,27 +35,27 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   /** How long a completed copy stays among the operations, counted from its start. */
   private static final Duration LISTED = Duration.ofDays(7);
 
-  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(2);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
   private final Snapshots snapshots;
   private final CatalogMirror mirror;
   private final ImportMarks imports;
-  private final Consumer<Volume> roomCheck;
+  private final Consumer<Volume> spaceCheck;
   private final InstantSource clock;
 
   /**
-   * @param roomCheck throws if the volume's servers lack the free space for a snapshot
+   * @param spaceCheck throws if the volume's servers lack the free space for a snapshot
    */
   public Clones(
       Snapshots snapshots,
       CatalogMirror mirror,
       ImportMarks imports,
-      Consumer<Volume> roomCheck,
+      Consumer<Volume> spaceCheck,
       InstantSource clock) {
     this.snapshots = snapshots;
     this.mirror = mirror;
     this.imports = imports;
-    this.roomCheck = roomCheck;
+    this.spaceCheck = spaceCheck;
     this.clock = clock;
   }
 
@@ -82,7 +82,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
       return snapshots.clone(parent, snapshot == null ? null : snapshot.name(), wanted, guard);
     }
     if (snapshot == null) {
-      roomCheck.accept(from.volume());
+      spaceCheck.accept(from.volume());
     }
     return snapshots.copy(from.volume(), snapshot == null ? null : snapshot.name(), wanted, guard);
   }
@@ -105,10 +105,10 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   }
 
   @Override
-  public Known list() {
+  public Listing list() {
     mirror.catchUp();
     Instant since = clock.instant().minus(LISTED);
-    return Known.all(
+    return Listing.all(
         mirror.volumes().stream()
             .filter(
                 volume ->
@@ -132,7 +132,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
       return operation(clone, false);
     }
     try {
-      mirror.catchUp(CATCH_UP_LIMIT);
+      mirror.catchUp(CATCH_UP_TIMEOUT);
     } catch (CatalogException unknown) {
       return operation(clone, false);
     }

@@ -33,9 +33,9 @@ import org.apache.curator.framework.CuratorFramework;
 public final class HostTokensResource implements AdminResource, AutoCloseable {
 
   private static final int FORMAT = 1;
-  private static final int MOST = 1000;
-  private static final Duration USUAL_LIFE = Duration.ofHours(1);
-  private static final Duration LONGEST_LIFE = Duration.ofDays(7);
+  private static final int MAX_TOKENS = 1000;
+  private static final Duration DEFAULT_LIFETIME = Duration.ofHours(1);
+  private static final Duration MAX_LIFETIME = Duration.ofDays(7);
 
   /**
    * @param text what the host is given
@@ -93,9 +93,9 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
     coordination.require();
     Volume volume = VolumesResource.find(exchange, catalog);
     RequestBody body = exchange.body("exclusive", "readOnly", "expiresInSeconds");
-    long seconds = body.integer("expiresInSeconds", USUAL_LIFE.toSeconds());
-    if (seconds < 1 || seconds > LONGEST_LIFE.toSeconds()) {
-      throw new Problem(422, "a host's token lasts from 1 s to " + LONGEST_LIFE.toDays() + " days");
+    long seconds = body.integer("expiresInSeconds", DEFAULT_LIFETIME.toSeconds());
+    if (seconds < 1 || seconds > MAX_LIFETIME.toSeconds()) {
+      throw new Problem(422, "a host's token lasts from 1 s to " + MAX_LIFETIME.toDays() + " days");
     }
     Instant now = clock.instant();
     Map.copyOf(grants.cached())
@@ -105,9 +105,9 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
                 grants.delete(key);
               }
             });
-    if (grants.cached().size() >= MOST) {
+    if (grants.cached().size() >= MAX_TOKENS) {
       throw new Problem(
-          409, "too-many-tokens", MOST + " tokens wait for hosts; use some, or let them expire");
+          409, "too-many-tokens", MAX_TOKENS + " tokens wait for hosts; use some, or let them expire");
     }
     Grant grant =
         new Grant(

@@ -29,11 +29,11 @@ public final class LimitsResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final ClassLimits classes;
-  private final VolumeUse use;
+  private final VolumeTrafficQuery use;
   private final ZooKeeperStatus coordination;
 
   public LimitsResource(
-      VolumeCatalog catalog, ClassLimits classes, VolumeUse use, ZooKeeperStatus coordination) {
+      VolumeCatalog catalog, ClassLimits classes, VolumeTrafficQuery use, ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.classes = classes;
     this.use = use;

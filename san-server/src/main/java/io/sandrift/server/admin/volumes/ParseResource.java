@@ -19,7 +19,7 @@ import io.sandrift.volume.text.Durations;
  */
 public final class ParseResource implements AdminResource {
 
-  private static final int MOST_CHARACTERS = 100;
+  private static final int MAX_CHARACTERS = 100;
 
   @Override
   public void routes(AdminRoutes routes) {
@@ -28,8 +28,8 @@ public final class ParseResource implements AdminResource {
 
   private static void answer(Exchange exchange) {
     String text = exchange.parameter("text").orElse("");
-    if (text.length() > MOST_CHARACTERS) {
-      throw new Problem(422, "a value has at most " + MOST_CHARACTERS + " characters");
+    if (text.length() > MAX_CHARACTERS) {
+      throw new Problem(422, "a value has at most " + MAX_CHARACTERS + " characters");
     }
     exchange.answer(Problem.checked(422, () -> parse(exchange.path("kind"), text)));
   }

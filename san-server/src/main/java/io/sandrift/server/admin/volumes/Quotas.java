@@ -25,7 +25,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 public final class Quotas {
 
   private static final String LOCKS = ZnodeTree.QUOTA_LOCKS.path() + "/";
-  private static final Duration LOCK_LIMIT = Duration.ofSeconds(30);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
   private final CuratorFramework zookeeper;
   private final VolumeCatalog catalog;
@@ -55,11 +55,11 @@ public final class Quotas {
     }
     InterProcessMutex lock = new InterProcessMutex(zookeeper, LOCKS + scope.prefix());
     if (!Znodes.asking(
-        "lock the quota", () -> lock.acquire(LOCK_LIMIT.toMillis(), TimeUnit.MILLISECONDS))) {
+        "lock the quota", () -> lock.acquire(LOCK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))) {
       throw new Problem(503, "other requests of this user are ahead; repeat in a moment");
     }
     try {
-      requireRoom(scope, name, sizeBytes);
+      requireWithinQuota(scope, name, sizeBytes);
       return change.get();
     } finally {
       Znodes.asking(
@@ -71,7 +71,7 @@ public final class Quotas {
     }
   }
 
-  private void requireRoom(Scope scope, VolumeName name, long sizeBytes) {
+  private void requireWithinQuota(Scope scope, VolumeName name, long sizeBytes) {
     List<Volume> volumes = counted(scope).toList();
     long used = volumes.stream().mapToLong(Volume::sizeBytes).sum();
     long more =

@@ -40,7 +40,7 @@ public final class RecoveryResource implements AdminResource {
 
   private static final Logger log = LoggerFactory.getLogger(RecoveryResource.class);
   private static final String PATH = "/v1/volumes/{name}/recovery";
-  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
   /** How often the map is read again when other partitions change meanwhile. */
   private static final int ATTEMPTS = 20;
@@ -117,7 +117,7 @@ public final class RecoveryResource implements AdminResource {
     redundancies.await(
         volume,
         now -> taken.stream().allMatch(number -> now.partitions().get(number).isLed()),
-        SETTLE_LIMIT);
+        SETTLE_TIMEOUT);
     exchange.answer(view(volume, recovery));
   }
 
@@ -139,7 +139,7 @@ public final class RecoveryResource implements AdminResource {
   private Recovery plan(Volume volume, ServerId from) {
     redundancies.open(volume);
     PartitionMap map = VolumeMapResource.find(volume, maps);
-    RedundancyQuery.Survey survey = redundancies.survey(List.of(volume));
+    RedundancyQuery.Poll survey = redundancies.poll(List.of(volume));
     if (!survey.answering().contains(from)) {
       throw refused(
           "no server '"

@@ -14,7 +14,7 @@ import java.time.Duration;
  * Deletes a volume, into the trash or permanently, and removes its attachments. Calls block until this server has applied the deletion.
  */
 public final class VolumeDeletions implements DeletionRequests.Deletions {
-  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Trash trash;
   private final Holds holds;
@@ -51,9 +51,9 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
         .ifPresentOrElse(
             left -> {
               dropAttachments(access, left);
-              served.awaitOnline(left, SETTLE_LIMIT);
+              served.awaitOnline(left, SETTLE_TIMEOUT);
             },
-            () -> served.awaitGone(volume.id(), SETTLE_LIMIT));
+            () -> served.awaitGone(volume.id(), SETTLE_TIMEOUT));
   }
 
   /** Removes the attachments that were made while a volume was being deleted. */

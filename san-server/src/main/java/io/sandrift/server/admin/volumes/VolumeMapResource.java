@@ -60,7 +60,7 @@ public final class VolumeMapResource implements AdminResource {
     coordination.require();
     Volume volume = VolumesResource.find(exchange, catalog);
     PartitionMap map = find(volume, maps);
-    RedundancyQuery.Survey survey = redundancies.survey(List.of(volume));
+    RedundancyQuery.Poll survey = redundancies.poll(List.of(volume));
     Map<ServerId, UsageQuery.Share> held = usageQuery.of(volume.id());
     exchange.answer(view(survey.of(volume, map), map, held));
   }

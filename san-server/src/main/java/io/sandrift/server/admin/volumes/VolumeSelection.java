@@ -178,7 +178,7 @@ final class VolumeSelection {
 
   private Optional<Redundancy> health(Volume volume) {
     if (health == null) {
-      health = redundancies.survey().byVolume();
+      health = redundancies.poll().byVolume();
     }
     return Optional.ofNullable(health.get(volume.id()));
   }

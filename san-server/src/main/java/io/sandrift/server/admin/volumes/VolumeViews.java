@@ -29,13 +29,13 @@ import java.util.function.Supplier;
 public final class VolumeViews {
 
   /** How long a request waits for this server to serve, or forget, what it changed. */
-  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
   /** How long a creation waits for the further copies; they are made all the same. */
-  private static final Duration COPIES_LIMIT = Duration.ofSeconds(15);
+  private static final Duration COPIES_TIMEOUT = Duration.ofSeconds(15);
 
   /** After so long a new volume is opened, so that it doesn't wait behind a rebuild of others. */
-  private static final Duration TURN_LIMIT = Duration.ofSeconds(2);
+  private static final Duration OPEN_AFTER = Duration.ofSeconds(2);
 
   /** Fields that another feature adds to the views of volumes. */
   @FunctionalInterface
@@ -48,9 +48,9 @@ public final class VolumeViews {
   private final UsageQuery usageQuery;
   private final RedundancyQuery redundancies;
   private final LineageLookup lineageLookup;
-  private final ServiceClasses classes;
+  private final ServiceClassTypoCheck classes;
   private final MoreFields more;
-  private final VolumePlaces places;
+  private final VolumeDiskQuery places;
   private final Function<Volume, List<String>> warnings;
 
   /**
@@ -61,9 +61,9 @@ public final class VolumeViews {
       UsageQuery usageQuery,
       RedundancyQuery redundancies,
       LineageLookup lineageLookup,
-      ServiceClasses classes,
+      ServiceClassTypoCheck classes,
       MoreFields more,
-      VolumePlaces places,
+      VolumeDiskQuery places,
       Function<Volume, List<String>> warnings) {
     this.served = served;
     this.usageQuery = usageQuery;
@@ -84,7 +84,7 @@ public final class VolumeViews {
     List<Volume> matching =
         selection.matching(volumes.stream().filter(each -> !each.isDeleted()).toList());
     Slice<Volume> page = selection.page(matching, familyOf, more);
-    RedundancyQuery.Survey survey = redundancies.survey(page.elements());
+    RedundancyQuery.Poll survey = redundancies.poll(page.elements());
     Function<Volume, ObjectNode> moreOf = more.of(page.elements());
     Map<VolumeId, UsageQuery.Share> totals =
         usageQuery.totals(page.elements().stream().map(Volume::id).toList());
@@ -103,24 +103,24 @@ public final class VolumeViews {
 
   /** Waits until this server has applied the volume's last change. */
   void settle(Volume volume) {
-    served.awaitOnline(volume, SETTLE_LIMIT);
+    served.awaitOnline(volume, SETTLE_TIMEOUT);
   }
 
   void awaitCopies(Volume volume) {
     Predicate<Redundancy> areMade = now -> now.isComplete() || !now.hasEnoughServers();
-    if (!redundancies.await(volume, areMade, TURN_LIMIT)) {
+    if (!redundancies.await(volume, areMade, OPEN_AFTER)) {
       redundancies.open(volume);
-      redundancies.await(volume, areMade, COPIES_LIMIT.minus(TURN_LIMIT));
+      redundancies.await(volume, areMade, COPIES_TIMEOUT.minus(OPEN_AFTER));
     }
   }
 
-  ObjectNode warned(Volume volume) {
+  ObjectNode viewWithWarnings(Volume volume) {
     ObjectNode view = view(volume);
     warnings.apply(volume).forEach(warning -> view.withArray("warnings").add(warning));
     return view;
   }
 
-  ObjectNode warnedOfClass(ObjectNode view, Volume volume, RequestBody asked) {
+  ObjectNode withClassWarning(ObjectNode view, Volume volume, RequestBody asked) {
     if (asked.has("serviceClass")) {
       classes.warningFor(volume).ifPresent(warning -> view.withArray("warnings").add(warning));
     }
@@ -152,13 +152,13 @@ public final class VolumeViews {
     return view(
             volume,
             lineageLookup.of(volume),
-            redundancies.survey(List.of(volume)),
+            redundancies.poll(List.of(volume)),
             UsageQuery.total(shares.values()))
         .setAll(more.of(List.of(volume)).apply(volume));
   }
 
   private ObjectNode view(
-      Volume volume, NamedLineage family, RedundancyQuery.Survey survey, UsageQuery.Share total) {
+      Volume volume, NamedLineage family, RedundancyQuery.Poll survey, UsageQuery.Share total) {
     ServedVolumes.Served here = served.served(volume.id());
     ObjectNode view = Views.volume(volume, here, total);
     long most = family.lineage().points().isEmpty() ? volume.sizeBytes() : Long.MAX_VALUE;

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class VolumesResource implements AdminResource {
 
   /** The most relatives that a refusal names. */
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_NAMED = 10;
 
   private final VolumeCatalog catalog;
   private final VolumeViews views;
@@ -127,18 +127,18 @@ public final class VolumesResource implements AdminResource {
     views.settle(volume);
     if (volume.isBeingCopied()) {
       exchange.accepted(
-          Clones.operationOf(volume), views.warnedOfClass(views.warned(volume), volume, body));
+          Clones.operationOf(volume), views.withClassWarning(views.viewWithWarnings(volume), volume, body));
       return;
     }
     if (creation.created()
         && !volume.isClone()
         && volume.live().replicas() > 1
-        && !exchange.isInAHurry()) {
+        && !exchange.prefersAsync()) {
       views.awaitCopies(volume);
     }
     exchange.context().header("Location", "/v1/volumes/" + volume.name());
     exchange.answer(
-        creation.created() ? 201 : 200, views.warnedOfClass(views.warned(volume), volume, body));
+        creation.created() ? 201 : 200, views.withClassWarning(views.viewWithWarnings(volume), volume, body));
   }
 
   private void show(Exchange exchange) {
@@ -158,7 +158,7 @@ public final class VolumesResource implements AdminResource {
     if (Stream.of(fields).noneMatch(body::has)) {
       throw new Problem(422, "say what to change: " + String.join(", ", fields));
     }
-    boolean promisesMore = body.has("sizeBytes") || body.has("replicas");
+    boolean provisionsMore = body.has("sizeBytes") || body.has("replicas");
     Volume volume;
     try {
       Volume before = find(exchange, catalog);
@@ -177,8 +177,8 @@ public final class VolumesResource implements AdminResource {
     }
     views.settle(volume);
     exchange.answer(
-        views.warnedOfClass(
-            promisesMore ? views.warned(volume) : views.view(volume), volume, body));
+        views.withClassWarning(
+            provisionsMore ? views.viewWithWarnings(volume) : views.view(volume), volume, body));
   }
 
   private void admitChange(Caller caller, Volume before, Volume after) {
@@ -210,7 +210,7 @@ public final class VolumesResource implements AdminResource {
   private Problem lowerAtOldest(Volume volume, LiveProperties to) {
     NamedLineage family = lineageLookup.of(volume);
     List<String> relatives = family.relativesOf(volume).stream().map(VolumeName::value).toList();
-    int named = Math.min(relatives.size(), MOST_NAMED);
+    int named = Math.min(relatives.size(), MAX_NAMED);
     return new Problem(
         409,
         "volume-has-relatives",

@@ -18,7 +18,7 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.diagnosis.CauseShare;
 import io.sandrift.server.monitoring.diagnosis.Diagnosis;
 import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
-import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
+import io.sandrift.server.monitoring.diagnosis.ClusterProfiler;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.text.Words;
@@ -36,24 +36,24 @@ import java.util.function.Supplier;
  */
 public final class WhyResource implements AdminResource {
 
-  private static final int USUAL_SECONDS = 3;
+  private static final int DEFAULT_SECONDS = 3;
 
   /** Each holds one of the admin API's threads for seconds. */
-  private static final int MOST_AT_ONCE = 2;
+  private static final int MAX_AT_ONCE = 2;
 
   private final VolumeCatalog catalog;
   private final ClassLimits classes;
-  private final VolumeWatches watches;
+  private final ClusterProfiler watches;
   private final Supplier<Set<ServerId>> servers;
   private final ZooKeeperStatus coordination;
   private final Function<Volume, List<String>> diskTroubles;
   private final Supplier<List<Alert>> alerts;
-  private final Semaphore places = new Semaphore(MOST_AT_ONCE);
+  private final Semaphore places = new Semaphore(MAX_AT_ONCE);
 
   public WhyResource(
       VolumeCatalog catalog,
       ClassLimits classes,
-      VolumeWatches watches,
+      ClusterProfiler watches,
       Supplier<Set<ServerId>> servers,
       ZooKeeperStatus coordination,
       Function<Volume, List<String>> diskTroubles,
@@ -75,10 +75,10 @@ public final class WhyResource implements AdminResource {
   private void diagnose(Exchange exchange) {
     coordination.require();
     Volume volume = VolumesResource.find(exchange, catalog);
-    int seconds = exchange.number("seconds", 1, VolumeWatches.MOST_SECONDS, USUAL_SECONDS);
+    int seconds = exchange.number("seconds", 1, ClusterProfiler.MAX_SECONDS, DEFAULT_SECONDS);
     if (!places.tryAcquire()) {
       throw new Problem(
-          429, MOST_AT_ONCE + " diagnoses are running here; try again in a few seconds");
+          429, MAX_AT_ONCE + " diagnoses are running here; try again in a few seconds");
     }
     try {
       exchange.answer(view(volume, seconds, watches.watch(servers.get(), volume.name(), seconds)));
@@ -88,7 +88,7 @@ public final class WhyResource implements AdminResource {
   }
 
   /** The alerts' texts of the starved servers that have the volume's copies or sessions. */
-  private Map<String, String> starvedServers(Volume volume, VolumeWatches.Result seen) {
+  private Map<String, String> starvedServers(Volume volume, ClusterProfiler.Result seen) {
     Set<String> involved = new HashSet<>();
     seen.observations().stream()
         .filter(server -> server.sessions() > 0)
@@ -105,7 +105,7 @@ public final class WhyResource implements AdminResource {
     return starved;
   }
 
-  private ObjectNode view(Volume volume, int seconds, VolumeWatches.Result seen) {
+  private ObjectNode view(Volume volume, int seconds, ClusterProfiler.Result seen) {
     String name = volume.name().value();
     Traffic traffic = Diagnosis.traffic(seen.observations());
     Map<String, String> starved = starvedServers(volume, seen);

@@ -51,7 +51,7 @@ public record Alert(
   }
 
   /** The same alert with another summary, and without its volumes. */
-  public Alert saying(String words) {
+  public Alert withSummary(String words) {
     return new Alert(name, severity, server, words, List.of(), sinceMillis, updatedMillis);
   }
 

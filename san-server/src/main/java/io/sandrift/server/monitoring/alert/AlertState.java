@@ -58,18 +58,18 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   /** Sets the complete list of registered servers. */
   AlertState withMembers(List<Member> members, long now) {
     Map<String, Presence> next = new HashMap<>();
-    List<JsonNode> news = new ArrayList<>();
-    members.forEach(member -> next.put(member.id().value(), present(member, now, news)));
+    List<JsonNode> newEvents = new ArrayList<>();
+    members.forEach(member -> next.put(member.id().value(), present(member, now, newEvents)));
     servers.forEach(
         (id, was) -> {
           if (!next.containsKey(id) && was.state() == State.RUNNING) {
             next.put(id, new Presence(State.LOST, was.startedMillis(), now));
-            news.add(serverEvent(now, id, "lost", "was lost: it left the cluster without notice"));
+            newEvents.add(serverEvent(now, id, "lost", "was lost: it left the cluster without notice"));
           } else {
             next.putIfAbsent(id, was);
           }
         });
-    return with(next, alerts, news);
+    return with(next, alerts, newEvents);
   }
 
   /** Drops the servers that have been down for a long time, with their alerts. */
@@ -88,26 +88,26 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
         List.of());
   }
 
-  private Presence present(Member member, long now, List<JsonNode> news) {
+  private Presence present(Member member, long now, List<JsonNode> newEvents) {
     String id = member.id().value();
     long started = member.started().toEpochMilli();
     String version = " (version " + member.version() + ")";
     Presence was = servers.get(id);
     if (was == null) {
-      news.add(serverEvent(started, id, "joined", "started" + version));
+      newEvents.add(serverEvent(started, id, "joined", "started" + version));
     } else if (was.startedMillis() == started && was.state() != State.LOST) {
       return was;
     } else if (was.state() == State.RUNNING) {
-      news.add(
+      newEvents.add(
           serverEvent(
               now - 1,
               id,
               "lost",
               "was lost: it ended without notice, some time before this restart"));
-      news.add(serverEvent(now, id, "returned", "returned" + version));
+      newEvents.add(serverEvent(now, id, "returned", "returned" + version));
     } else {
       String away = Words.rounded(Duration.ofMillis(Math.max(0, now - was.sinceMillis())));
-      news.add(
+      newEvents.add(
           serverEvent(
               now,
               id,
@@ -122,27 +122,27 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   /** Records that a server is stopping. */
   AlertState withStopped(Member member, long now) {
     String id = member.id().value();
-    List<JsonNode> news = new ArrayList<>();
-    Presence was = present(member, now - 1, news);
+    List<JsonNode> newEvents = new ArrayList<>();
+    Presence was = present(member, now - 1, newEvents);
     if (was.state() == State.STOPPED) {
       return this;
     }
     Map<String, Presence> next = new HashMap<>(servers);
     next.put(id, new Presence(State.STOPPED, was.startedMillis(), now));
-    news.add(serverEvent(now, id, "stopped", "was stopped"));
-    return with(next, alerts, news);
+    newEvents.add(serverEvent(now, id, "stopped", "was stopped"));
+    return with(next, alerts, newEvents);
   }
 
   /** Sets all open alerts of a server, or of the cluster if the server's name is empty. */
   AlertState withAlerts(String server, List<Alert> open, long now) {
     List<Alert> before = alertsOf(server);
-    List<JsonNode> news = new ArrayList<>();
-    without(before, open).forEach(alert -> news.add(alert.cleared(now)));
-    without(open, before).forEach(alert -> news.add(alert.raised()));
+    List<JsonNode> newEvents = new ArrayList<>();
+    without(before, open).forEach(alert -> newEvents.add(alert.cleared(now)));
+    without(open, before).forEach(alert -> newEvents.add(alert.raised()));
     List<Alert> next = new ArrayList<>(alerts);
     next.removeAll(before);
     next.addAll(open);
-    return with(servers, next, news);
+    return with(servers, next, newEvents);
   }
 
   /**
@@ -170,9 +170,9 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   /**
    * An alert for each server that has been stopped or lost for a while.
    *
-   * @param missedMillis how long a server has been absent by the caller's uptime; the recorded time may come from a wrong clock
+   * @param absentMillis how long a server has been absent by the caller's uptime; the recorded time may come from a wrong clock
    */
-  Stream<Alert> serversDown(long now, ToLongFunction<String> missedMillis) {
+  Stream<Alert> serversDown(long now, ToLongFunction<String> absentMillis) {
     return new TreeMap<>(servers)
         .entrySet().stream()
             .filter(each -> each.getValue().state() != State.RUNNING)
@@ -180,7 +180,7 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
                 each ->
                     Math.max(
                             now - each.getValue().sinceMillis(),
-                            missedMillis.applyAsLong(each.getKey()))
+                            absentMillis.applyAsLong(each.getKey()))
                         >= AlertType.SERVER_DOWN.delay.toMillis())
             .map(
                 each ->
@@ -188,7 +188,7 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
                         Instant.ofEpochMilli(
                             each.getValue().sinceMillis() <= now
                                 ? each.getValue().sinceMillis()
-                                : now - missedMillis.applyAsLong(each.getKey())),
+                                : now - absentMillis.applyAsLong(each.getKey())),
                         AlertType.SERVER_DOWN,
                         each.getKey(),
                         "server %s %s; start it, or run 'sandrift server remove %s' if it won't come back"
@@ -219,11 +219,11 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   }
 
   private AlertState with(
-      Map<String, Presence> nextServers, List<Alert> nextAlerts, List<JsonNode> news) {
-    int dropped = news.isEmpty() ? 0 : Math.max(0, events.size() - EVENTS_KEPT);
+      Map<String, Presence> nextServers, List<Alert> nextAlerts, List<JsonNode> newEvents) {
+    int dropped = newEvents.isEmpty() ? 0 : Math.max(0, events.size() - EVENTS_KEPT);
     return new AlertState(
         nextServers,
         nextAlerts,
-        Stream.concat(events.stream().skip(dropped), news.stream()).toList());
+        Stream.concat(events.stream().skip(dropped), newEvents.stream()).toList());
   }
 }

@@ -62,7 +62,7 @@ public enum AlertType {
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ofSeconds(10));
 
   /** Skips the alerts' delays of up to half an hour, so that system tests see them within seconds. */
-  public static final boolean ARE_HURRIED = Boolean.getBoolean("sandrift.hurry-alerts");
+  public static final boolean SKIP_DELAYS = Boolean.getBoolean("sandrift.hurry-alerts");
 
   private final String title;
   final String severity;

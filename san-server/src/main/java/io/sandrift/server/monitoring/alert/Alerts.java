@@ -50,12 +50,12 @@ public final class Alerts implements AutoCloseable {
   private final AuditTrail trail;
   private final CheckedClock clock;
   private final AlertStateZnode znode;
-  private final Map<String, Debounce> debounces = new HashMap<>();
+  private final Map<String, AlertDebouncer> debounces = new HashMap<>();
 
   private final long begunUptime = BootClock.SYSTEM.uptimeMillis();
 
   /** The uptime at which this server saw each absent one leave. */
-  private final Map<String, Long> missedSince = new ConcurrentHashMap<>();
+  private final Map<String, Long> absentSince = new ConcurrentHashMap<>();
 
   /** The ids of the events that the audit log has; null until it was read. */
   private @Nullable Set<String> copied;
@@ -86,22 +86,22 @@ public final class Alerts implements AutoCloseable {
   }
 
   /**
-   * @param onNews called on Curator's thread when {@link #copyEvents} has work; must not block
+   * @param onNewEvents called on Curator's thread when {@link #copyEvents} has work; must not block
    */
-  public void start(Runnable onNews) {
+  public void start(Runnable onNewEvents) {
     membership.addListener(
         new Membership.Listener() {
           @Override
           public void present(Member member) {
-            missedSince.remove(member.id().value());
+            absentSince.remove(member.id().value());
           }
 
           @Override
           public void gone(ServerId id) {
-            missedSince.put(id.value(), BootClock.SYSTEM.uptimeMillis());
+            absentSince.put(id.value(), BootClock.SYSTEM.uptimeMillis());
           }
         });
-    znode.start(onNews);
+    znode.start(onNewEvents);
   }
 
   public CheckedClock clock() {
@@ -125,8 +125,8 @@ public final class Alerts implements AutoCloseable {
                     .map(since -> Alert.of(AWAY, "", since, since))
                     .stream(),
                 state
-                    .serversDown(clock.millis(), this::missedFor)
-                    .filter(alert -> isMissed(alert.server())),
+                    .serversDown(clock.millis(), this::absentMillis)
+                    .filter(alert -> isDown(alert.server())),
                 state.alerts().stream()
                     .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())),
                 starvation.stream()
@@ -144,20 +144,20 @@ public final class Alerts implements AutoCloseable {
    */
   public Set<ServerId> lostWhileStarved() {
     return StarvedServers.in(znode.known().alerts()).ids().stream()
-        .filter(id -> isMissed(id.value()) && missedFor(id.value()) < STARVED_ABSENCE.toMillis())
+        .filter(id -> isDown(id.value()) && absentMillis(id.value()) < STARVED_ABSENCE.toMillis())
         .collect(Collectors.toSet());
   }
 
   /** Whether the server is down, or in maintenance. On any thread; doesn't block. */
   public boolean isAbsent(String server) {
-    return isMissed(server) || isInMaintenance.test(new ServerId(server));
+    return isDown(server) || isInMaintenance.test(new ServerId(server));
   }
 
-  private long missedFor(String server) {
-    return BootClock.SYSTEM.uptimeMillis() - missedSince.getOrDefault(server, begunUptime);
+  private long absentMillis(String server) {
+    return BootClock.SYSTEM.uptimeMillis() - absentSince.getOrDefault(server, begunUptime);
   }
 
-  private boolean isMissed(String server) {
+  private boolean isDown(String server) {
     ServerId id = new ServerId(server);
     return !isRunning(server) && !isRemoved.test(id) && !isInMaintenance.test(id);
   }
@@ -207,7 +207,7 @@ public final class Alerts implements AutoCloseable {
     String server = self.value();
     unrecorded =
         debounces
-            .computeIfAbsent(server, Debounce::new)
+            .computeIfAbsent(server, AlertDebouncer::new)
             .next(openAt(server, znode.known()), findings, clock.millis());
   }
 
@@ -223,7 +223,7 @@ public final class Alerts implements AutoCloseable {
 
   private void report(String server, List<Finding> findings) throws Exception {
     long now = clock.millis();
-    Debounce debounce = debounces.computeIfAbsent(server, Debounce::new);
+    AlertDebouncer debounce = debounces.computeIfAbsent(server, AlertDebouncer::new);
     znode.change(
         old -> old.withAlerts(server, debounce.next(openAt(server, old), findings, now), now));
   }

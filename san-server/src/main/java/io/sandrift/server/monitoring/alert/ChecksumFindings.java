@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Produces the finding for the alert {@code ChecksumErrors}, which names the disks that have returned corrupt blocks within the last hour. Does no I/O; for one thread.
  */
 public final class ChecksumFindings {
-  private static final Duration TOLD = Duration.ofHours(1);
+  private static final Duration OPEN_FOR = Duration.ofHours(1);
 
   private final Map<String, Long> lastFoundNanos = new TreeMap<>();
   private Map<String, Long> before = Map.of();
@@ -21,7 +21,7 @@ public final class ChecksumFindings {
         .filter(disk -> found.getOrDefault(disk, 0L) > before.getOrDefault(disk, 0L))
         .forEach(disk -> lastFoundNanos.put(disk, nowNanos));
     before = found;
-    lastFoundNanos.values().removeIf(at -> nowNanos - at >= TOLD.toNanos());
+    lastFoundNanos.values().removeIf(at -> nowNanos - at >= OPEN_FOR.toNanos());
     return lastFoundNanos.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -14,12 +14,12 @@ import java.util.Map;
  * @param volumes the affected volumes; only the first few are kept
  */
 public record Finding(AlertType type, String summary, List<String> volumes) {
-  private static final int MOST_VOLUMES = 32;
-  private static final int MOST_CHARACTERS = 1000;
+  private static final int MAX_VOLUMES = 32;
+  private static final int MAX_CHARACTERS = 1000;
 
   public Finding {
-    summary = Words.shortened(summary, MOST_CHARACTERS);
-    volumes = volumes.stream().limit(MOST_VOLUMES).toList();
+    summary = Words.shortened(summary, MAX_CHARACTERS);
+    volumes = volumes.stream().limit(MAX_VOLUMES).toList();
   }
 
   public Finding(AlertType type, String summary) {

@@ -14,7 +14,7 @@ public final class HostFindings {
   /** File systems that flush at all do so within half a minute. */
   public static final Duration WITHOUT_FLUSH = Duration.ofMinutes(2);
 
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_NAMED = 3;
 
   private HostFindings() {}
 
@@ -30,9 +30,9 @@ public final class HostFindings {
     if (writers.isEmpty()) {
       return Optional.empty();
     }
-    String named = writers.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
+    String named = writers.stream().limit(MAX_NAMED).collect(Collectors.joining(", "));
     String more =
-        writers.size() > MOST_NAMED ? " and " + (writers.size() - MOST_NAMED) + " more" : "";
+        writers.size() > MAX_NAMED ? " and " + (writers.size() - MAX_NAMED) + " more" : "";
     List<String> volumes = List.copyOf(hosts.keySet());
     return Optional.of(
         new Finding(

@@ -15,12 +15,12 @@ import java.util.Set;
  * Checks load samples against thresholds, and produces alert findings for saturation, high latency, slow flushes, low heap and an imbalanced cluster. Does no I/O.
  */
 public final class LoadFindings {
-  private static final double MOST_PRESSURE = 0.9;
-  private static final double MOST_P99_MILLIS = 100;
-  private static final double MOST_FLUSH_MILLIS = 250;
-  private static final double MOST_GC_PAUSE = 0.1;
-  private static final double MOST_HEAP = 0.95;
-  private static final double MOST_IMBALANCE = 1.5;
+  private static final double MAX_PRESSURE = 0.9;
+  private static final double MAX_P99_MILLIS = 100;
+  private static final double MAX_FLUSH_MILLIS = 250;
+  private static final double MAX_GC_PAUSE = 0.1;
+  private static final double MAX_HEAP = 0.95;
+  private static final double MAX_IMBALANCE = 1.5;
   private static final double BUSY = 0.5;
 
   private LoadFindings() {}
@@ -35,7 +35,7 @@ public final class LoadFindings {
     Impairment impairment = load.impairment();
     if (impairment != null) {
       findings.add(new Finding(AlertType.SERVER_IMPAIRED, describe(load.server(), impairment)));
-    } else if (load.pressure().value() > MOST_PRESSURE
+    } else if (load.pressure().value() > MAX_PRESSURE
         && load.pressure().largest().bottleneck() != Bottleneck.DISK) {
       findings.add(
           new Finding(
@@ -44,14 +44,14 @@ public final class LoadFindings {
                   .formatted(load.server(), load.pressure().value())));
     }
     double p99Millis = sample.latencyP99Micros() / 1000;
-    if (p99Millis > MOST_P99_MILLIS) {
+    if (p99Millis > MAX_P99_MILLIS) {
       findings.add(
           new Finding(
               AlertType.LATENCY_HIGH,
               "one command in a hundred takes %.0f ms at server %s; check its disk and 'sandrift load'"
                   .formatted(p99Millis, load.server())));
     }
-    if (sample.flushMillis() > MOST_FLUSH_MILLIS) {
+    if (sample.flushMillis() > MAX_FLUSH_MILLIS) {
       findings.add(
           new Finding(
               AlertType.FLUSH_SLOW,
@@ -64,7 +64,7 @@ public final class LoadFindings {
               AlertType.STORE_STALLED,
               "server %s holds writes back; check its disks".formatted(load.server())));
     }
-    if (sample.gcPause() > MOST_GC_PAUSE || heapShare > MOST_HEAP) {
+    if (sample.gcPause() > MAX_GC_PAUSE || heapShare > MAX_HEAP) {
       findings.add(
           new Finding(
               AlertType.MEMORY_SHORT,
@@ -90,7 +90,7 @@ public final class LoadFindings {
     SystemLoad load =
         SystemLoad.of(all.at(), all.alive().stream().filter(each -> !each.isDraining()).toList());
     String words = "the busiest server has %.1f times the mean pressure; see 'sandrift load'";
-    return load.imbalance() > MOST_IMBALANCE && load.max() > BUSY
+    return load.imbalance() > MAX_IMBALANCE && load.max() > BUSY
         ? Optional.of(new Finding(AlertType.IMBALANCED, words.formatted(load.imbalance())))
         : Optional.empty();
   }

@@ -26,9 +26,9 @@ public final class VolumeFindings {
   /**
    * While a problem lasts, the servers are polled in each of this many runs after a change, and then once in this many runs.
    */
-  private static final int ROUNDS = 6;
+  private static final int RUNS_PER_POLL = 6;
 
-  private final Supplier<List<Redundancy>> survey;
+  private final Supplier<List<Redundancy>> poll;
   private final Supplier<MaintenanceEffect> maintenances;
   private final Predicate<ServerId> isRemoved;
   private final Duration rebuildAfter;
@@ -36,20 +36,20 @@ public final class VolumeFindings {
   private MaintenanceEffect maintenance = new MaintenanceEffect(Set.of());
   private final AtomicBoolean hasChanged = new AtomicBoolean(true);
   private List<Finding> findings = List.of();
-  private long quietRounds;
+  private long quietRuns;
   private long lackingVolumes;
 
   /**
-   * @param survey returns at least the volumes that lack replicas; may ask other servers
+   * @param poll returns at least the volumes that lack replicas; may ask other servers
    */
   public VolumeFindings(
-      Supplier<List<Redundancy>> survey,
+      Supplier<List<Redundancy>> poll,
       Supplier<MaintenanceEffect> maintenances,
       Predicate<ServerId> isRemoved,
       Duration rebuildAfter) {
     this.isRemoved = isRemoved;
-    this.rebuildAfter = AlertType.ARE_HURRIED ? Duration.ZERO : rebuildAfter;
-    this.survey = survey;
+    this.rebuildAfter = AlertType.SKIP_DELAYS ? Duration.ZERO : rebuildAfter;
+    this.poll = poll;
     this.maintenances = maintenances;
   }
 
@@ -66,11 +66,11 @@ public final class VolumeFindings {
   public List<Finding> next(long nowNanos, List<Alert> open) {
     MaintenanceEffect before = maintenance;
     maintenance = maintenances.get();
-    quietRounds = hasChanged.getAndSet(false) || !maintenance.equals(before) ? 0 : quietRounds + 1;
-    if (quietRounds == 0
+    quietRuns = hasChanged.getAndSet(false) || !maintenance.equals(before) ? 0 : quietRuns + 1;
+    if (quietRuns == 0
         || ((!findings.isEmpty() || !maintenance.servers().isEmpty())
-            && (quietRounds < ROUNDS || quietRounds % ROUNDS == 0))) {
-      List<Redundancy> volumes = survey.get();
+            && (quietRuns < RUNS_PER_POLL || quietRuns % RUNS_PER_POLL == 0))) {
+      List<Redundancy> volumes = poll.get();
       Predicate<Redundancy> isShort = each -> !each.isComplete() && !maintenance.explains(each);
       Set<ServerId> out =
           volumes.stream().filter(isShort).flatMap(VolumeFindings::out).collect(toSet());

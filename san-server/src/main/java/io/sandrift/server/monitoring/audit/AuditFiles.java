@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
  */
 final class AuditFiles {
   private static final Logger log = LoggerFactory.getLogger(AuditFiles.class);
-  private static final int MOST_UNWRITTEN = 1000;
+  private static final int MAX_UNWRITTEN = 1000;
 
   /**
    * Entries are in order of time, except after clock changes and for events that were learned late.
    */
-  private static final int MOST_OUT_OF_ORDER = 1000;
+  private static final int MAX_OUT_OF_ORDER = 1000;
 
   private final Path directory;
   private final String name;
@@ -47,7 +47,7 @@ final class AuditFiles {
    * Never throws, so that the admin requests that free a full disk still work. Entries wait in memory until they can be written.
    */
   synchronized void record(JsonNode entry) {
-    if (unwritten.size() == MOST_UNWRITTEN) {
+    if (unwritten.size() == MAX_UNWRITTEN) {
       unwritten.remove();
     }
     unwritten.add(entry);
@@ -89,7 +89,7 @@ final class AuditFiles {
     int tooOld = 0;
     for (ReverseLineReader reader : readers) {
       for (String line = reader.next(); line != null; line = reader.next()) {
-        if (found.size() >= query.limit() || tooOld > MOST_OUT_OF_ORDER) {
+        if (found.size() >= query.limit() || tooOld > MAX_OUT_OF_ORDER) {
           return;
         }
         if (query.mayMatch(line)) {

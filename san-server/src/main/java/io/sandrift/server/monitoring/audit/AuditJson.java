@@ -57,7 +57,7 @@ public final class AuditJson {
    * Whether the entry is a change requested without a valid token. A user whose role is too low has
    * one.
    */
-  public static boolean isStrangers(JsonNode entry) {
+  public static boolean isUnauthenticated(JsonNode entry) {
     int status = entry.path("status").asInt();
     return AuditKind.of(entry) == AuditKind.CHANGE
         && (status == 401 || (entry.path("user").asText().isEmpty() && status != 403));
@@ -143,10 +143,10 @@ public final class AuditJson {
 
   private static String sentence(String opening, JsonNode entry, JsonNode body) {
     String what =
-        Differences.inWords(
+        JsonDiff.inWords(
             entry.has("changes")
                 ? entry.path("changes")
-                : Differences.between(Json.MAPPER.missingNode(), withoutUnusedOptions(body)));
+                : JsonDiff.between(Json.MAPPER.missingNode(), withoutUnusedOptions(body)));
     if (what.isEmpty() && entry.has("changes")) {
       what = "nothing changed";
     }

@@ -32,7 +32,7 @@ public record AuditQuery(
   /**
    * Anybody can cause refused requests, so at most one in this many results may be a refusal that displaces another entry.
    */
-  public static final int ONE_STRANGER_OF = 5;
+  public static final int ENTRIES_PER_REFUSAL = 5;
 
   private static final Comparator<JsonNode> NEWEST_FIRST =
       Comparator.comparing(AuditJson::at).reversed();
@@ -50,17 +50,17 @@ public record AuditQuery(
     Set<String> ids = new HashSet<>();
     List<JsonNode> chosen = new ArrayList<>();
     List<JsonNode> spareLogins = new ArrayList<>();
-    int strangers = 0;
+    int refusals = 0;
     for (JsonNode entry : entries.filter(this::matches).sorted(NEWEST_FIRST).toList()) {
       if (entry.has("id") && !ids.add(entry.path("id").asText())) {
         continue;
       }
       boolean isLogin = AuditKind.of(entry) == AuditKind.LOGIN;
-      if (!isLogin && !AuditJson.isStrangers(entry)) {
+      if (!isLogin && !AuditJson.isUnauthenticated(entry)) {
         chosen.add(entry);
-      } else if (strangers < limit / ONE_STRANGER_OF) {
+      } else if (refusals < limit / ENTRIES_PER_REFUSAL) {
         chosen.add(entry);
-        strangers++;
+        refusals++;
       } else if (isLogin) {
         spareLogins.add(entry);
       }

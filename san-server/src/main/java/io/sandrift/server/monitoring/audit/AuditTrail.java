@@ -14,7 +14,7 @@ import java.util.List;
  * for all threads.
  */
 public final class AuditTrail {
-  public static final long USUAL_FILE_BYTES = 4 << 20;
+  public static final long DEFAULT_FILE_BYTES = 4 << 20;
 
   /** The number of files for users' actions. */
   public static final int FILES = 8;
@@ -22,10 +22,10 @@ public final class AuditTrail {
   private static final int OTHER_FILES = 2;
 
   private final AuditFiles users;
-  private final AuditFiles strangers;
+  private final AuditFiles unauthenticated;
   private final AuditFiles logins;
   private final AuditFiles cluster;
-  private final RefusedLogins refusedLogins = new RefusedLogins();
+  private final RefusedLoginAggregator refusedLogins = new RefusedLoginAggregator();
 
   /**
    * @throws IOException if the directory isn't there and can't be made
@@ -33,14 +33,14 @@ public final class AuditTrail {
   public AuditTrail(Path directory, long maxFileBytes) throws IOException {
     AuditFiles.createDirectory(directory);
     this.users = new AuditFiles(directory, "audit", FILES, maxFileBytes);
-    this.strangers = new AuditFiles(directory, "strangers", OTHER_FILES, maxFileBytes);
+    this.unauthenticated = new AuditFiles(directory, "strangers", OTHER_FILES, maxFileBytes);
     this.logins = new AuditFiles(directory, "logins", OTHER_FILES, maxFileBytes);
     this.cluster = new AuditFiles(directory, "cluster", OTHER_FILES, maxFileBytes);
   }
 
   /** Writes an entry. */
   public void record(JsonNode entry) {
-    (AuditJson.isStrangers(entry) ? strangers : filesOf(AuditKind.of(entry))).record(entry);
+    (AuditJson.isUnauthenticated(entry) ? unauthenticated : filesOf(AuditKind.of(entry))).record(entry);
   }
 
   /** Notes a refused login for the next {@link #flush}. Doesn't block. */
@@ -61,7 +61,7 @@ public final class AuditTrail {
         found.addAll(files.search(query));
       }
       if (query.kinds().contains(AuditKind.CHANGE)) {
-        found.addAll(strangers.search(query));
+        found.addAll(unauthenticated.search(query));
       }
     } catch (IOException e) {
       throw new UncheckedIOException("the audit log can't be read", e);

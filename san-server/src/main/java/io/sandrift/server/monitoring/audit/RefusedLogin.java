@@ -15,11 +15,11 @@ import java.time.Instant;
  */
 public record RefusedLogin(
     Instant at, String server, String address, String initiator, String target, String reason) {
-  private static final int MOST_CHARACTERS = 300;
+  private static final int MAX_CHARACTERS = 300;
 
   public RefusedLogin {
     // The reason may quote text that the client sent.
-    reason = Words.shortened(reason, MOST_CHARACTERS);
+    reason = Words.shortened(reason, MAX_CHARACTERS);
   }
 
   boolean isLike(RefusedLogin other) {

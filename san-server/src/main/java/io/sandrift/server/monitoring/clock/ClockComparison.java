@@ -26,7 +26,7 @@ public final class ClockComparison implements CheckedClock {
   /** The longest time for which a clock is distrusted after a jump, and the longest downtime that is assumed for a machine. */
   private static final long DAY = Duration.ofDays(1).toMillis();
 
-  private static final int MOST_JUMPS = 16;
+  private static final int MAX_JUMPS = 16;
 
   /**
    * @param isSteady whether that clock is free of recent jumps
@@ -86,17 +86,17 @@ public final class ClockComparison implements CheckedClock {
     saved.former().forEach(reading -> former.add(reading.shifted(shift)));
     saved.others().forEach(reading -> others.add(reading.shifted(shift)));
     lead = saved.lead() - shift;
-    look(isNewBoot);
+    readClock(isNewBoot);
   }
 
   synchronized Saved saved() {
-    look(false);
+    readClock(false);
     return new Saved(
         Saved.FORMAT, boot, uptimeMillis.getAsLong(), lead, List.copyOf(former), contradicting());
   }
 
   synchronized Answer answer() {
-    return new Answer(look(false), jumps().isEmpty());
+    return new Answer(readClock(false), jumps().isEmpty());
   }
 
   /**
@@ -107,7 +107,7 @@ public final class ClockComparison implements CheckedClock {
    * @param at the uptime when they were asked
    */
   synchronized void compare(int asked, Map<String, Answer> answers, long at) {
-    look(false);
+    readClock(false);
     others.removeIf(other -> answers.containsKey(other.server()) || agrees(other.lead()));
     answers.forEach(
         (server, answer) -> others.add(new Reading(server, answer.millis() - at, at, false)));
@@ -126,13 +126,13 @@ public final class ClockComparison implements CheckedClock {
 
   @Override
   public synchronized Instant earliest() {
-    long now = look(false);
+    long now = readClock(false);
     return Instant.ofEpochMilli(isCompared ? now + differences().min().orElseThrow() : 0);
   }
 
   @Override
   public synchronized Instant latest() {
-    return Instant.ofEpochMilli(look(false) + differences().max().orElseThrow());
+    return Instant.ofEpochMilli(readClock(false) + differences().max().orElseThrow());
   }
 
   @Override
@@ -148,7 +148,7 @@ public final class ClockComparison implements CheckedClock {
 
   /** What is wrong with this server's clock, if anything is. */
   public synchronized Optional<String> trouble() {
-    look(false);
+    readClock(false);
     if (isOutvoted()) {
       List<Reading> against = contradicting();
       Reading first = against.stream().min(Comparator.comparing(Reading::server)).orElseThrow();
@@ -178,19 +178,19 @@ public final class ClockComparison implements CheckedClock {
   }
 
   /** Reads the clock, and notes a jump. A jump back to a former clock undoes those since. */
-  private long look(boolean isNewBoot) {
+  private long readClock(boolean isNewBoot) {
     long before = uptimeMillis.getAsLong();
     long now = clock.millis();
     long uptime = uptimeMillis.getAsLong();
     if (uptime - before > TOLERANCE.toMillis() / 2) {
       // This process was paused between the readings.
-      return look(isNewBoot);
+      return readClock(isNewBoot);
     }
     long was = lead;
     lead = now - uptime;
     if (!agrees(was)) {
-      if (former.size() == MOST_JUMPS) {
-        former.remove(MOST_JUMPS - 1);
+      if (former.size() == MAX_JUMPS) {
+        former.remove(MAX_JUMPS - 1);
       }
       former.add(new Reading(self, was, uptime, isNewBoot));
       long kept = former.stream().takeWhile(reading -> !agrees(reading.lead())).count();

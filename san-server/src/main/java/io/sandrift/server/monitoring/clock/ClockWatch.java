@@ -35,7 +35,7 @@ public final class ClockWatch implements AutoCloseable {
       Topic.json("clock.time", Answer.class, Answer.class);
   private static final Duration PAUSE = Duration.ofSeconds(10);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SAVE_EVERY = Duration.ofMinutes(10);
 
   private final ServerId self;
@@ -77,17 +77,17 @@ public final class ClockWatch implements AutoCloseable {
       log.warn("{} can't be read, so a jump of the clock may go unnoticed: {}", file, e.toString());
     }
     rpc.serve(TIME, (from, theirs) -> CompletableFuture.completedFuture(comparison.answer()));
-    thread.execute(this::round);
-    thread.whileNeeded(() -> comparison.isCompared() ? PAUSE : FIRST_PAUSE, this::round).wake();
+    thread.execute(this::compareOnce);
+    thread.whileNeeded(() -> comparison.isCompared() ? PAUSE : FIRST_PAUSE, this::compareOnce).wake();
     return comparison;
   }
 
-  private boolean round() {
+  private boolean compareOnce() {
     List<ServerId> others =
         membership.members().stream().map(Member::id).filter(id -> !id.equals(self)).toList();
     long asked = BootClock.SYSTEM.uptimeMillis();
     Map<String, Answer> answers = new HashMap<>();
-    rpc.askAll(others, TIME, comparison.answer(), ANSWER_LIMIT)
+    rpc.askAll(others, TIME, comparison.answer(), REPLY_TIMEOUT)
         .join()
         .forEach((server, answer) -> answers.put(server.value(), answer));
     // After a pause of this process, nobody knows when the answers were given.

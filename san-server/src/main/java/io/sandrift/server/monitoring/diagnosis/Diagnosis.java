@@ -38,7 +38,7 @@ public final class Diagnosis {
   private static final double FULL_NETWORK = 0.7;
 
   /** A busy thread delays a batch of commands by about this at most. */
-  private static final double LONGEST_TURN_SECONDS = 0.005;
+  private static final double MAX_BATCH_DELAY_SECONDS = 0.005;
 
   /** Below this depth, more commands in flight would overlap the servers' work. */
   static final double SHALLOW = 3;
@@ -46,7 +46,7 @@ public final class Diagnosis {
   /** A disk that is waited for this much of the time has commands queued behind it. */
   private static final double QUEUEING = 0.2;
 
-  private static final double LEAST_SHARE = 0.05;
+  private static final double MIN_SHARE = 0.05;
 
   private final List<Observation> servers;
   private final Traffic traffic;
@@ -248,7 +248,7 @@ public final class Diagnosis {
    * writes may wait for one sync.
    */
   private double addQueueing(double share) {
-    if (traffic.busySeconds() <= traffic.commands() * LONGEST_TURN_SECONDS) {
+    if (traffic.busySeconds() <= traffic.commands() * MAX_BATCH_DELAY_SECONDS) {
       return 0;
     }
     Observation worst = Collections.max(servers, Comparator.comparingDouble(Diagnosis::diskDelay));
@@ -267,7 +267,7 @@ public final class Diagnosis {
       return 0;
     }
     double batches = server.traffic().commands() / Math.max(1, server.traffic().queueDepth());
-    return server.processor().busy() * Math.min(1, unexplained + batches * LONGEST_TURN_SECONDS);
+    return server.processor().busy() * Math.min(1, unexplained + batches * MAX_BATCH_DELAY_SECONDS);
   }
 
   /** Divides the time at a resource among its users. The volume's own part goes to {@code own}. */
@@ -311,7 +311,7 @@ public final class Diagnosis {
         Comparator.<CauseShare>comparingDouble(finding -> sums.getOrDefault(finding.cause(), 0.0))
             .thenComparingDouble(CauseShare::share)
             .reversed());
-    ranked.subList(1, ranked.size()).removeIf(finding -> finding.share() < LEAST_SHARE);
+    ranked.subList(1, ranked.size()).removeIf(finding -> finding.share() < MIN_SHARE);
     return ranked;
   }
 }

@@ -29,7 +29,7 @@ public final class LoadGauges {
   private LoadGauges() {}
 
   /** Registers the gauges of load, system and process. */
-  public static void tell(
+  public static void register(
       Measurements measurements,
       ServerId self,
       ServerSampler sampler,
@@ -50,8 +50,8 @@ public final class LoadGauges {
     sample(measurements, sampler, ServerMetrics.CPU, Sample::cpu);
     sample(measurements, sampler, ServerMetrics.NETWORK, Sample::network);
     sample(measurements, sampler, ServerMetrics.GC_PAUSE, Sample::gcPause);
-    measurements.tell(ServerMetrics.STORE_FLUSHES, () -> server.storeActivity().flushes());
-    measurements.tell(
+    measurements.register(ServerMetrics.STORE_FLUSHES, () -> server.storeActivity().flushes());
+    measurements.register(
         ServerMetrics.STORE_FLUSH_SECONDS,
         () -> server.storeActivity().flushNanos() / NANOS_PER_SECOND);
     system(measurements, self, monitor);
@@ -60,25 +60,25 @@ public final class LoadGauges {
   }
 
   /** Registers the gauges of data in flight. */
-  public static void tell(Measurements measurements, DataInFlight data) {
-    measurements.tell(ServerMetrics.DATA_IN_FLIGHT, data::bytes);
-    measurements.tell(ServerMetrics.DATA_IN_FLIGHT_MAX, data::limit);
-    measurements.tell(ServerMetrics.DATA_WAITS, data::waits);
+  public static void register(Measurements measurements, DataInFlight data) {
+    measurements.register(ServerMetrics.DATA_IN_FLIGHT, data::bytes);
+    measurements.register(ServerMetrics.DATA_IN_FLIGHT_MAX, data::limit);
+    measurements.register(ServerMetrics.DATA_WAITS, data::waits);
   }
 
   private static void system(Measurements measurements, ServerId self, LoadMonitor monitor) {
-    measurements.tell(ServerMetrics.PRESSURE, () -> pressure(self, monitor).value());
+    measurements.register(ServerMetrics.PRESSURE, () -> pressure(self, monitor).value());
     for (Pressure.Part part : Pressure.Part.values()) {
-      measurements.tell(
+      measurements.register(
           ServerMetrics.PRESSURE_PART,
           part.name().toLowerCase(Locale.ROOT),
           () -> pressure(self, monitor).parts().getOrDefault(part, 0.0));
     }
-    measurements.tell(ServerMetrics.SYSTEM_MEAN, () -> monitor.get().mean());
-    measurements.tell(ServerMetrics.SYSTEM_MAX, () -> monitor.get().max());
-    measurements.tell(ServerMetrics.IMBALANCE, () -> monitor.get().imbalance());
+    measurements.register(ServerMetrics.SYSTEM_MEAN, () -> monitor.get().mean());
+    measurements.register(ServerMetrics.SYSTEM_MAX, () -> monitor.get().max());
+    measurements.register(ServerMetrics.IMBALANCE, () -> monitor.get().imbalance());
     for (Liveness liveness : Liveness.values()) {
-      measurements.tell(
+      measurements.register(
           ServerMetrics.SERVERS,
           liveness.name().toLowerCase(Locale.ROOT),
           () ->
@@ -100,14 +100,14 @@ public final class LoadGauges {
   }
 
   private static void process(Measurements measurements) {
-    Machine machine = new Machine();
-    measurements.tell(ServerMetrics.INTERNAL_ERRORS, FaultHandler::count);
-    measurements.tell(ServerMetrics.GC_SECONDS, () -> machine.gcMillis() / MILLIS_PER_SECOND);
+    MachineStats machine = new MachineStats();
+    measurements.register(ServerMetrics.INTERNAL_ERRORS, FaultHandler::count);
+    measurements.register(ServerMetrics.GC_SECONDS, () -> machine.gcMillis() / MILLIS_PER_SECOND);
     Supplier<MemoryUsage> heap = () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    measurements.tell(ServerMetrics.HEAP_USED, () -> heap.get().getUsed());
-    measurements.tell(ServerMetrics.HEAP_MAX, () -> Math.max(0, heap.get().getMax()));
-    measurements.tell(ServerMetrics.BUFFERS, Machine::directBytes);
-    measurements.tell(
+    measurements.register(ServerMetrics.HEAP_USED, () -> heap.get().getUsed());
+    measurements.register(ServerMetrics.HEAP_MAX, () -> Math.max(0, heap.get().getMax()));
+    measurements.register(ServerMetrics.BUFFERS, MachineStats::directBytes);
+    measurements.register(
         ServerMetrics.THREADS, () -> ManagementFactory.getThreadMXBean().getThreadCount());
   }
 
@@ -121,7 +121,7 @@ public final class LoadGauges {
       ServerSampler sampler,
       Metric metric,
       ToDoubleFunction<Sample> number) {
-    measurements.tell(
+    measurements.register(
         metric,
         () -> {
           @Nullable Sample last = sampler.last();
@@ -134,6 +134,6 @@ public final class LoadGauges {
       LoadMonitor monitor,
       Metric metric,
       ToLongFunction<GossipTraffic> number) {
-    measurements.tell(metric, () -> number.applyAsLong(monitor.traffic()));
+    measurements.register(metric, () -> number.applyAsLong(monitor.traffic()));
   }
 }

@@ -6,6 +6,6 @@ package io.sandrift.server.monitoring.metrics;
  * @param resource {@code <volume id>/<partition>}
  * @param operations completed requests
  * @param bytes read and written
- * @param underWay requests in flight now
+ * @param inFlight requests in flight now
  */
-public record MeasuredResource(String resource, long operations, long bytes, int underWay) {}
+public record MeasuredResource(String resource, long operations, long bytes, int inFlight) {}

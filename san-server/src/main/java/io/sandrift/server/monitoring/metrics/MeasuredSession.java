@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param operations commands that were answered
  * @param bytes read and written
  * @param busyNanos the total time of the answered commands
- * @param underWay commands in flight now
+ * @param inFlight commands in flight now
  * @param operationsByOwner how many of its block requests went to each primary; empty when that
  *     isn't counted
  * @param homeServer the server on the host's machine, or else its volume's home server; null if
@@ -32,7 +32,7 @@ public record MeasuredSession(
     long operations,
     long bytes,
     long busyNanos,
-    int underWay,
+    int inFlight,
     Map<ServerId, Long> operationsByOwner,
     ConnectionCounts connection,
     @Nullable ServerId homeServer,

@@ -34,12 +34,12 @@ public final class Measurements implements AutoCloseable {
    * Registers a function that supplies a gauge, or a counter that is kept elsewhere. Replaces an
    * earlier function.
    */
-  public void tell(Metric metric, Supplier<? extends Number> number) {
-    tell(metric, null, number);
+  public void register(Metric metric, Supplier<? extends Number> number) {
+    register(metric, null, number);
   }
 
   /** Registers a function for one value of a metric's label. The function must not block. */
-  public void tell(Metric metric, @Nullable String value, Supplier<? extends Number> number) {
+  public void register(Metric metric, @Nullable String value, Supplier<? extends Number> number) {
     if (metric.type() == Metric.Type.SUMMARY) {
       throw new IllegalArgumentException(metric.name() + " is a summary, not a number");
     }

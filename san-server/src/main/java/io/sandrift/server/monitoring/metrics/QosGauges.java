@@ -11,39 +11,39 @@ import java.util.Map;
 public final class QosGauges {
 
   /** Bounds the series on the metrics page. */
-  private static final int MOST_VOLUMES = 500;
+  private static final int MAX_VOLUMES = 500;
 
   private QosGauges() {}
 
   /** Adds the metrics of the busiest volumes at this server, and returns the page. */
   public static Measurements addTo(Measurements page, Qos qos, HostedLineages lineages) {
-    page.tell(ServerMetrics.GUARANTEED_IOPS, qos::guaranteedIops);
+    page.register(ServerMetrics.GUARANTEED_IOPS, qos::guaranteedIops);
     qos.usage().stream()
         .sorted(Comparator.comparingDouble(usage -> -usage.total().commands()))
-        .limit(MOST_VOLUMES)
+        .limit(MAX_VOLUMES)
         .forEach(usage -> addVolume(page, usage.name(), usage.limits(), usage.total()));
     lineages.allHosted().stream()
         .map(open -> Map.entry(open.spec().name().value(), open.reads().sum()))
         .filter(its -> its.getValue().all() > 0)
         .sorted(Comparator.comparingLong(its -> -its.getValue().all()))
-        .limit(MOST_VOLUMES)
+        .limit(MAX_VOLUMES)
         .forEach(
             its -> {
-              page.tell(ServerMetrics.VOLUME_LOCAL_READS, its.getKey(), its.getValue()::local);
-              page.tell(
+              page.register(ServerMetrics.VOLUME_LOCAL_READS, its.getKey(), its.getValue()::local);
+              page.register(
                   ServerMetrics.VOLUME_FORWARDED_READS, its.getKey(), its.getValue()::forwarded);
             });
     return page;
   }
 
   private static void addVolume(Measurements page, String name, Limits limits, Traffic total) {
-    page.tell(ServerMetrics.VOLUME_COMMANDS, name, total::commands);
-    page.tell(ServerMetrics.VOLUME_TRANSFERRED, name, total::bytes);
+    page.register(ServerMetrics.VOLUME_COMMANDS, name, total::commands);
+    page.register(ServerMetrics.VOLUME_TRANSFERRED, name, total::bytes);
     if (!limits.equals(Limits.NONE)) {
-      page.tell(ServerMetrics.VOLUME_LIMITED, name, total::heldSeconds);
-      page.tell(ServerMetrics.VOLUME_MAX_IOPS, name, limits::maxIops);
-      page.tell(ServerMetrics.VOLUME_MAX_BANDWIDTH, name, limits::maxBytesPerSecond);
-      page.tell(ServerMetrics.VOLUME_MIN_IOPS, name, limits::minIops);
+      page.register(ServerMetrics.VOLUME_LIMITED, name, total::heldSeconds);
+      page.register(ServerMetrics.VOLUME_MAX_IOPS, name, limits::maxIops);
+      page.register(ServerMetrics.VOLUME_MAX_BANDWIDTH, name, limits::maxBytesPerSecond);
+      page.register(ServerMetrics.VOLUME_MIN_IOPS, name, limits::minIops);
     }
   }
 }

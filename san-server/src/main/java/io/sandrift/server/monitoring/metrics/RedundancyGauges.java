@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
 public final class RedundancyGauges {
 
   /** Bounds the number of series, because every server reports on the whole cluster. */
-  static final int MOST_VOLUMES = 500;
+  static final int MAX_VOLUMES = 500;
 
   private static final Map<Metric, ToLongFunction<Redundancy>> BY_VOLUME =
       Map.of(
@@ -43,23 +43,23 @@ public final class RedundancyGauges {
    */
   public static Measurements of(List<Redundancy> volumes, MaintenanceEffect maintenance) {
     Measurements gauges = new Measurements();
-    gauges.tell(
+    gauges.register(
         ServerMetrics.VOLUMES_IN_MAINTENANCE,
         () -> volumes.stream().filter(maintenance::explains).count());
     for (Redundancy.State state : Redundancy.State.values()) {
-      gauges.tell(
+      gauges.register(
           ServerMetrics.VOLUMES,
           state.toString(),
           () -> volumes.stream().filter(each -> each.state() == state).count());
     }
-    for (Redundancy volume : volumes.subList(0, Math.min(MOST_VOLUMES, volumes.size()))) {
-      gauges.tell(
+    for (Redundancy volume : volumes.subList(0, Math.min(MAX_VOLUMES, volumes.size()))) {
+      gauges.register(
           ServerMetrics.VOLUME_IN_MAINTENANCE,
           volume.volume().name().value(),
           () -> maintenance.explains(volume) ? 1 : 0);
       BY_VOLUME.forEach(
           (metric, number) ->
-              gauges.tell(
+              gauges.register(
                   metric, volume.volume().name().value(), () -> number.applyAsLong(volume)));
     }
     return gauges;

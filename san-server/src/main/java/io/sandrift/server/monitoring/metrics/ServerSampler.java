@@ -57,10 +57,10 @@ public final class ServerSampler implements Sampler {
 
   private final ServerId self;
   private final MeasuredServer server;
-  private final CommandMeasure commands;
+  private final CommandMetrics commands;
   private final SamplerOptions options;
   private final Clock clock;
-  private final Machine machine = new Machine();
+  private final MachineStats machine = new MachineStats();
   private final long networkBits;
   private final SessionSampler sessions = new SessionSampler();
   private final WaitSampler waits;
@@ -105,7 +105,7 @@ public final class ServerSampler implements Sampler {
   public ServerSampler(
       ServerId self,
       MeasuredServer server,
-      CommandMeasure commands,
+      CommandMetrics commands,
       SamplerOptions options,
       Clock clock) {
     this.self = self;
@@ -119,7 +119,7 @@ public final class ServerSampler implements Sampler {
     this.networkBits =
         options.networkBitsPerSecond() > 0 || CalmReadings.ARE_ON
             ? options.networkBitsPerSecond()
-            : Machine.networkBitsPerSecond();
+            : MachineStats.networkBitsPerSecond();
     this.totals = totals(System.nanoTime());
   }
 
@@ -201,17 +201,17 @@ public final class ServerSampler implements Sampler {
 
   private Commands measureCommands(Totals before, Totals now, double seconds, double cpu) {
     List<MeasuredSession> present = server.sessions();
-    int underWay = present.stream().mapToInt(MeasuredSession::underWay).sum();
+    int outstanding = present.stream().mapToInt(MeasuredSession::inFlight).sum();
     long operations = now.reads() - before.reads() + now.writes() - before.writes();
-    double depth = depth(now.busyNanos() - before.busyNanos(), operations, underWay, seconds);
+    double depth = depth(now.busyNanos() - before.busyNanos(), operations, outstanding, seconds);
     inFlight += SMOOTHING * (depth - inFlight);
-    sessions.turn(present, seconds);
+    sessions.endWindow(present, seconds);
     double held = Math.min(depth, sessions.heldByHosts());
     heldByHosts = smooth(heldByHosts, held);
-    if (underWay > 0) {
+    if (outstanding > 0) {
       quietWindows = 0;
     }
-    Histogram times = commands.turn();
+    Histogram times = commands.endWindow();
     if (operations > 0 && !CalmReadings.ARE_ON) {
       double p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO;
       double p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO;
@@ -224,7 +224,7 @@ public final class ServerSampler implements Sampler {
     if (latencies.size() > LATENCY_WINDOWS) {
       latencies.removeFirst();
     }
-    boolean isIdle = operations == 0 && underWay == 0;
+    boolean isIdle = operations == 0 && outstanding == 0;
     return new Commands(
         present.size(),
         isIdle ? 0 : steady(Latency::p50Micros),
@@ -236,9 +236,9 @@ public final class ServerSampler implements Sampler {
    * The mean number of commands in flight, by Little's law. If no command completed, the stuck
    * commands are counted instead.
    */
-  static double depth(long busyNanos, long operations, int underWay, double seconds) {
+  static double depth(long busyNanos, long operations, int outstanding, double seconds) {
     double mean = busyNanos / NANOS_PER_SECOND / seconds;
-    return operations == 0 ? Math.max(mean, underWay) : mean;
+    return operations == 0 ? Math.max(mean, outstanding) : mean;
   }
 
   /**
@@ -285,7 +285,7 @@ public final class ServerSampler implements Sampler {
               now.resource(),
               smooth(earlier == null ? ops : earlier.operationsPerSecond(), ops),
               smooth(earlier == null ? bytes : earlier.bytesPerSecond(), bytes),
-              smooth(earlier == null ? now.underWay() : earlier.queue(), now.underWay()));
+              smooth(earlier == null ? now.inFlight() : earlier.queue(), now.inFlight()));
       if (load.operationsPerSecond() > 0.01 || load.queue() > 0.01) {
         loads.put(now.resource(), load);
       }

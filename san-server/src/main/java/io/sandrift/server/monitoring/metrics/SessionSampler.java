@@ -3,7 +3,7 @@ package io.sandrift.server.monitoring.metrics;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.server.monitoring.waits.ConnectionWait;
-import io.sandrift.server.monitoring.waits.Distances;
+import io.sandrift.server.monitoring.waits.BaselineRtt;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ final class SessionSampler {
           .reversed()
           .thenComparing(SessionLoad::session);
 
-  private final Distances distances = new Distances();
+  private final BaselineRtt baselineRtt = new BaselineRtt();
   private Map<String, Known> known = new HashMap<>();
   private double heldByHosts;
   private long failures;
@@ -36,10 +36,10 @@ final class SessionSampler {
   private record Known(MeasuredSession counts, SessionLoad load, boolean isMeasured) {}
 
   /** Ends a window. */
-  void turn(List<MeasuredSession> present, double seconds) {
+  void endWindow(List<MeasuredSession> present, double seconds) {
     heldByHosts = 0;
     failures = 0;
-    distances.advance(seconds);
+    baselineRtt.advance(seconds);
     Map<String, Known> next = new HashMap<>();
     for (MeasuredSession now : present) {
       next.put(now.session(), measure(now, known.get(now.session()), seconds));
@@ -82,7 +82,7 @@ final class SessionSampler {
   }
 
   private Known measure(MeasuredSession now, @Nullable Known last, double seconds) {
-    double distance = distances.of(now.connection());
+    double distance = baselineRtt.of(now.connection());
     if (last == null || !last.counts().since().equals(now.since())) {
       return new Known(
           now,
@@ -94,7 +94,7 @@ final class SessionSampler {
     long ended = now.operations() - before.operations();
     long busyNanos = now.busyNanos() - before.busyNanos();
     long failed = now.connection().failures() - before.connection().failures();
-    double queue = ServerSampler.depth(busyNanos, ended, now.underWay(), seconds);
+    double queue = ServerSampler.depth(busyNanos, ended, now.inFlight(), seconds);
     ConnectionWait wait =
         ConnectionWait.between(
             before.connection(),
@@ -134,7 +134,7 @@ final class SessionSampler {
    */
   private static Map<ServerId, Double> locality(
       MeasuredSession now, MeasuredSession before, Map<ServerId, Double> earlier) {
-    if (now.operations() == before.operations() && now.underWay() == 0) {
+    if (now.operations() == before.operations() && now.inFlight() == 0) {
       return earlier;
     }
     Map<ServerId, Long> grown = new HashMap<>();

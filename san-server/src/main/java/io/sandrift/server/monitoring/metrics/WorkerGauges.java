@@ -12,11 +12,11 @@ public final class WorkerGauges {
   public static Measurements addTo(Measurements page) {
     for (WorkerStats.Snapshot worker : WorkerStats.all()) {
       String name = worker.name();
-      page.tell(ServerMetrics.WORKER_QUEUED, name, worker::queued);
-      page.tell(ServerMetrics.WORKER_TASKS, name, worker::tasks);
-      page.tell(ServerMetrics.WORKER_DELAY, name, worker::delaySeconds);
-      page.tell(ServerMetrics.WORKER_LAST_SUCCESS, name, () -> worker.lastSuccessMillis() / 1e3);
-      page.tell(ServerMetrics.WORKER_LAST_FAILURE, name, () -> worker.lastFailureMillis() / 1e3);
+      page.register(ServerMetrics.WORKER_QUEUED, name, worker::queued);
+      page.register(ServerMetrics.WORKER_TASKS, name, worker::tasks);
+      page.register(ServerMetrics.WORKER_DELAY, name, worker::delaySeconds);
+      page.register(ServerMetrics.WORKER_LAST_SUCCESS, name, () -> worker.lastSuccessMillis() / 1e3);
+      page.register(ServerMetrics.WORKER_LAST_FAILURE, name, () -> worker.lastFailureMillis() / 1e3);
     }
     return page;
   }

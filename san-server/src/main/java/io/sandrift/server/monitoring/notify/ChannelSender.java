@@ -5,7 +5,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.access.SecretCipher;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
-import io.sandrift.server.monitoring.notify.transport.Courier;
+import io.sandrift.server.monitoring.notify.transport.ChannelTransport;
 import io.sandrift.server.monitoring.notify.transport.DeliveryException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -22,18 +22,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChannelSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChannelSender.class);
-  private static final Duration STEP_LIMIT = Duration.ofSeconds(15);
-  private static final Duration WHOLE_LIMIT = Duration.ofSeconds(45);
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(45);
 
   /** The most channels of a cluster. Each has a thread, so that a slow one delays no other. */
-  public static final int MOST_CHANNELS = 16;
+  public static final int MAX_CHANNELS = 16;
 
-  private final Courier courier;
+  private final ChannelTransport courier;
   private final SecretCipher cipher;
-  private final Worker threads = new Worker("notify-send", MOST_CHANNELS);
+  private final Worker threads = new Worker("notify-send", MAX_CHANNELS);
 
   public ChannelSender(ServerId self, Supplier<String> dashboard, byte[] clusterSecret) {
-    this.courier = new Courier(self, dashboard, STEP_LIMIT);
+    this.courier = new ChannelTransport(self, dashboard, STEP_TIMEOUT);
     this.cipher = new SecretCipher(clusterSecret);
   }
 
@@ -65,7 +65,7 @@ public final class ChannelSender implements AutoCloseable {
                 delivery ->
                     threads
                         .submit(() -> deliver(delivery))
-                        .orTimeout(WHOLE_LIMIT.toSeconds(), TimeUnit.SECONDS)
+                        .orTimeout(DELIVERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         // An unforeseen exception's text may quote the URL.
                         .exceptionally(
                             failure ->

@@ -12,7 +12,7 @@ import io.sandrift.server.monitoring.notify.policy.Notifier;
 import io.sandrift.server.monitoring.notify.policy.NotifierEnvironment;
 import io.sandrift.server.monitoring.notify.policy.Outbox;
 import io.sandrift.server.monitoring.notify.policy.Silence;
-import io.sandrift.server.monitoring.notify.policy.Standing;
+import io.sandrift.server.monitoring.notify.policy.NotifierStatus;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -35,15 +35,15 @@ import org.slf4j.LoggerFactory;
 public final class Notifications implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   /** A channel that has failed this often in a row is a warning in the cluster's status. */
   private static final int FAILURES_WARNED = 3;
 
-  private static final Topic<Offer, Standing> SHARE =
-      Topic.json("notify.share", Offer.class, Standing.class);
+  private static final Topic<Offer, NotifierStatus> SHARE =
+      Topic.json("notify.share", Offer.class, NotifierStatus.class);
 
   record Offer(Map<String, Outbox> outboxes) {}
 
@@ -77,7 +77,7 @@ public final class Notifications implements AutoCloseable {
     this.peers = new PeerRpc(calls);
     this.clock = clock;
     this.sender = sender;
-    this.pause = Collections.min(List.of(groupWait, LONGEST_PAUSE));
+    this.pause = Collections.min(List.of(groupWait, MAX_PAUSE));
     this.tables = new NotifyTables(zookeeper, alerts.clock()::earliest);
     this.notifier = new Notifier(self, new Environment(), (int) groupWait.dividedBy(pause), clock);
   }
@@ -138,10 +138,10 @@ public final class Notifications implements AutoCloseable {
   @Override
   public void close() {
     rounds.close();
-    rounds.awaitEnd(STOP_LIMIT);
+    rounds.awaitEnd(STOP_TIMEOUT);
     storing.execute(this::store);
     storing.finish();
-    storing.awaitEnd(STOP_LIMIT);
+    storing.awaitEnd(STOP_TIMEOUT);
     tables.close();
   }
 
@@ -188,8 +188,8 @@ public final class Notifications implements AutoCloseable {
     }
 
     @Override
-    public Map<ServerId, Standing> share(List<ServerId> servers, Map<String, Outbox> outboxes) {
-      return peers.askAll(servers, SHARE, new Offer(outboxes), ANSWER_LIMIT).join();
+    public Map<ServerId, NotifierStatus> share(List<ServerId> servers, Map<String, Outbox> outboxes) {
+      return peers.askAll(servers, SHARE, new Offer(outboxes), REPLY_TIMEOUT).join();
     }
 
     @Override

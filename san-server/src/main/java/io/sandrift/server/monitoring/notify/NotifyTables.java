@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 public final class NotifyTables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NotifyTables.class);
   private static final int FORMAT = 1;
-  private static final Duration LOAD_LIMIT = Duration.ofSeconds(30);
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
 
   /** ZooKeeper drops the connection of a client that writes 1 MB. */
-  private static final int MOST_OUTBOX_BYTES = 512 << 10;
+  private static final int MAX_OUTBOX_BYTES = 512 << 10;
 
   private final ZnodeTable<Channel> channels;
   private final ZnodeTable<Silence> silences;
@@ -54,7 +54,7 @@ public final class NotifyTables implements AutoCloseable {
   void start() {
     List<ZnodeTable<?>> all = List.of(channels, silences, outboxes);
     all.forEach(ZnodeTable::start);
-    all.forEach(table -> table.awaitLoaded(LOAD_LIMIT));
+    all.forEach(table -> table.awaitLoaded(LOAD_TIMEOUT));
   }
 
   public List<Channel> channels() {
@@ -117,7 +117,7 @@ public final class NotifyTables implements AutoCloseable {
         channelId,
         before -> {
           Outbox merged = before.orElse(Outbox.EMPTY).merged(outbox, earliest.millis());
-          if (Json.bytes(merged).length > MOST_OUTBOX_BYTES) {
+          if (Json.bytes(merged).length > MAX_OUTBOX_BYTES) {
             LOG.warn(
                 "The messages for channel {} are too many for ZooKeeper; the servers keep them in memory",
                 channelId);

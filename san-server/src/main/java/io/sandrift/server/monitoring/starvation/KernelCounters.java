@@ -1,8 +1,8 @@
 package io.sandrift.server.monitoring.starvation;
 
-import io.sandrift.server.monitoring.starvation.Reading.Paging;
-import io.sandrift.server.monitoring.starvation.Reading.Stalls;
-import io.sandrift.server.monitoring.starvation.Reading.Throttling;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Paging;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Stalls;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Throttling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,10 +47,10 @@ record KernelCounters(Path root) {
     }
   }
 
-  Reading read(double at, double paused) {
+  StarvationReading read(double at, double paused) {
     Cgroups own = cgroups();
     String stat = text(root.resolve("proc/self/stat"));
-    return new Reading(
+    return new StarvationReading(
         at,
         paused,
         (number(USER_TICKS, stat) + number(SYSTEM_TICKS, stat)) / TICKS_PER_SECOND,

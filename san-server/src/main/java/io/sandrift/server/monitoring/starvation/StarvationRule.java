@@ -41,17 +41,17 @@ final class StarvationRule {
   private static final double MIN_MEMORY_STALL = 0.1;
 
   /** The time between two readings. */
-  private record Interval(Reading from, Reading to, boolean isWarmingUp) {
+  private record Interval(StarvationReading from, StarvationReading to, boolean isWarmingUp) {
 
     double seconds() {
       return to.at() - from.at();
     }
 
-    double growth(ToDoubleFunction<Reading> counter) {
+    double growth(ToDoubleFunction<StarvationReading> counter) {
       return Math.max(0, counter.applyAsDouble(to) - counter.applyAsDouble(from));
     }
 
-    double rate(ToDoubleFunction<Reading> counter) {
+    double rate(ToDoubleFunction<StarvationReading> counter) {
       return growth(counter) / seconds();
     }
 
@@ -65,7 +65,7 @@ final class StarvationRule {
     boolean isThrottled() {
       return waitsCount()
           && rate(each -> each.throttling().periods()) >= MIN_WAITING
-          && rate(each -> each.throttling().waited()) >= Math.max(MIN_WAITING, rate(Reading::used));
+          && rate(each -> each.throttling().waited()) >= Math.max(MIN_WAITING, rate(StarvationReading::used));
     }
 
     boolean isCrowdedOut() {
@@ -73,25 +73,25 @@ final class StarvationRule {
     }
 
     private boolean waitsCount() {
-      return !isWarmingUp || rate(Reading::used) < WARM_UP_CORES;
+      return !isWarmingUp || rate(StarvationReading::used) < WARM_UP_CORES;
     }
   }
 
   private final Deque<Interval> intervals = new ArrayDeque<>();
   private final double startedAt;
-  private Reading last;
+  private StarvationReading last;
   private @Nullable String verdict;
 
   /**
    * @param first taken when the server began to serve
    */
-  StarvationRule(Reading first) {
+  StarvationRule(StarvationReading first) {
     this.startedAt = first.at();
     this.last = first;
   }
 
   /** Says what the server lacks and what to do, to follow its name; empty if it lacks nothing. */
-  Optional<String> next(Reading now) {
+  Optional<String> next(StarvationReading now) {
     if (now.at() > last.at()) {
       intervals.add(new Interval(last, now, now.at() - startedAt < WARM_UP_SECONDS));
       last = now;
@@ -110,7 +110,7 @@ final class StarvationRule {
     }
     if (lasts(recent, Interval::isThrottled)) {
       return "is short of processor time: its CPU limit holds it to %.2f cores. Raise or remove the limit of its container or service"
-          .formatted(rate(recent, Reading::used));
+          .formatted(rate(recent, StarvationReading::used));
     }
     if (lasts(recent, Interval::isCrowdedOut)) {
       return "is short of processor time: it waits for a processor %.0f %% of the time. Stop or move other programs on its machine, or reserve cores for it"
@@ -118,7 +118,7 @@ final class StarvationRule {
     }
     List<Double> pauses =
         intervals.stream()
-            .map(each -> each.growth(Reading::paused))
+            .map(each -> each.growth(StarvationReading::paused))
             .filter(seconds -> seconds >= MIN_PAUSE_SECONDS)
             .toList();
     double paused = pauses.stream().mapToDouble(Double::doubleValue).sum();
@@ -139,7 +139,7 @@ final class StarvationRule {
         >= (verdict == null ? RAISE_SECONDS : CLEAR_SECONDS);
   }
 
-  private static double rate(List<Interval> some, ToDoubleFunction<Reading> counter) {
+  private static double rate(List<Interval> some, ToDoubleFunction<StarvationReading> counter) {
     return some.stream().mapToDouble(each -> each.growth(counter)).sum()
         / some.stream().mapToDouble(Interval::seconds).sum();
   }

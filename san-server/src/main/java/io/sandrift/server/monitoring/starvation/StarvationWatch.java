@@ -35,7 +35,7 @@ public final class StarvationWatch implements AutoCloseable {
 
   private long stoppedNanos = RunningClock.SYSTEM.paused();
   private long collectingMillis = collectingMillis();
-  private volatile Reading last = kernel.read(System.nanoTime() / 1e9, 0);
+  private volatile StarvationReading last = kernel.read(System.nanoTime() / 1e9, 0);
   private volatile Optional<Finding> finding = Optional.empty();
 
   /**
@@ -44,12 +44,12 @@ public final class StarvationWatch implements AutoCloseable {
   public StarvationWatch(ServerId self, Worker thread, Measurements metrics) {
     this.self = self;
     this.thread = thread;
-    metrics.tell(ServerMetrics.PAUSED, () -> last.paused());
-    metrics.tell(ServerMetrics.TIMEOUT_STRETCH, ProcessorLag.SYSTEM::stretch);
-    metrics.tell(ServerMetrics.CPU_THROTTLED, () -> last.throttling().waited());
-    metrics.tell(ServerMetrics.CPU_STALLED, () -> last.stalls().cgroup());
-    metrics.tell(ServerMetrics.MAJOR_FAULTS, () -> last.paging().majorFaults());
-    metrics.tell(ServerMetrics.SWAPPED, () -> last.paging().swappedBytes());
+    metrics.register(ServerMetrics.PAUSED, () -> last.paused());
+    metrics.register(ServerMetrics.TIMEOUT_STRETCH, ProcessorLag.SYSTEM::stretch);
+    metrics.register(ServerMetrics.CPU_THROTTLED, () -> last.throttling().waited());
+    metrics.register(ServerMetrics.CPU_STALLED, () -> last.stalls().cgroup());
+    metrics.register(ServerMetrics.MAJOR_FAULTS, () -> last.paging().majorFaults());
+    metrics.register(ServerMetrics.SWAPPED, () -> last.paging().swappedBytes());
   }
 
   /**
@@ -82,13 +82,13 @@ public final class StarvationWatch implements AutoCloseable {
   }
 
   /** Pauses for garbage collection are left out, since they call for more heap. */
-  private Reading read() {
+  private StarvationReading read() {
     long stopped = RunningClock.SYSTEM.paused();
     long collecting = collectingMillis();
     double paused = (stopped - stoppedNanos) / 1e9 - (collecting - collectingMillis) / 1e3;
     stoppedNanos = stopped;
     collectingMillis = collecting;
-    Reading now = kernel.read(System.nanoTime() / 1e9, last.paused() + Math.max(0, paused));
+    StarvationReading now = kernel.read(System.nanoTime() / 1e9, last.paused() + Math.max(0, paused));
     last = now;
     return now;
   }

@@ -19,7 +19,7 @@ public final class Redaction {
   static final String HIDDEN = "(hidden)";
 
   /** Hiding a shorter secret would hide ordinary words, and so give it away. */
-  private static final int LEAST_CHARACTERS = 6;
+  private static final int MIN_CHARACTERS = 6;
 
   private static final Pattern SECRET_NAME =
       Pattern.compile("(?i)(secret|token|password|passphrase)(url|key)?$");
@@ -41,7 +41,7 @@ public final class Redaction {
     this.secrets =
         known.stream()
             .map(String::strip)
-            .filter(secret -> secret.length() >= LEAST_CHARACTERS)
+            .filter(secret -> secret.length() >= MIN_CHARACTERS)
             .sorted(Comparator.comparingInt(String::length).reversed())
             .toList();
   }

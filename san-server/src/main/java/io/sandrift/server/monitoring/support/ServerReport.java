@@ -8,7 +8,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.WorkerStats;
-import io.sandrift.server.monitoring.metrics.Machine;
+import io.sandrift.server.monitoring.metrics.MachineStats;
 import io.sandrift.volume.text.Words;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * Collects this server's diagnostic files for a support bundle, with secrets removed: its settings, system information, log, internal errors and thread dump. The dashboard shows some of the same data. Safe for all threads.
  */
 public final class ServerReport {
-  private static final int MOST_FRAMES = 64;
+  private static final int MAX_FRAMES = 64;
   private static final int MAX_FAULT_CHARACTERS = 8 << 10;
   private static final List<String> PROPERTIES =
       List.of(
@@ -93,7 +93,7 @@ public final class ServerReport {
         .put("loadAverage", ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
         .put("heapUsedBytes", heap.getUsed())
         .put("heapMaxBytes", heap.getMax())
-        .put("directBytes", Machine.directBytes());
+        .put("directBytes", MachineStats.directBytes());
   }
 
   /** Leaves out the environment and the values of system properties, where passwords are usual. */
@@ -135,7 +135,7 @@ public final class ServerReport {
   private static String threads() {
     StringBuilder dump = new StringBuilder();
     for (ThreadInfo thread :
-        ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, MOST_FRAMES)) {
+        ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, MAX_FRAMES)) {
       dump.append('"').append(thread.getThreadName()).append("\" ").append(thread.getThreadState());
       if (thread.getLockName() != null) {
         dump.append(" on ").append(thread.getLockName());

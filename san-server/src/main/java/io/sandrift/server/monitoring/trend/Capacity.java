@@ -26,19 +26,19 @@ import java.util.stream.Stream;
  */
 public final class Capacity {
   /** Less is too little for a new file system. */
-  private static final long LEAST_USEFUL_BYTES = 16 << 20;
+  private static final long MIN_USEFUL_BYTES = 16 << 20;
 
-  private static final int MOST_WARNINGS = 10;
+  private static final int MAX_WARNINGS = 10;
   private static final Duration FORECAST_LIFE = Duration.ofMinutes(1);
-  private static final Duration FIRST_SAMPLE_LIMIT = LoadMonitor.WINDOW.multipliedBy(2);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+  private static final Duration FIRST_SAMPLE_TIMEOUT = LoadMonitor.WINDOW.multipliedBy(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** A disk's own alert says better why a server has no space, and gets this long to open. */
   private static final int ROUNDS_FOR_DISK_ALERT = 5;
 
   private final ServerId self;
   private final Supplier<SystemLoad> load;
-  private final ProvisionedSpace promises;
+  private final ProvisionedSpace provisioned;
   private final TrendFile trend;
   private final Supplier<List<Alert>> alerts;
   private final int overcommitPercent;
@@ -58,14 +58,14 @@ public final class Capacity {
   public Capacity(
       ServerId self,
       Supplier<SystemLoad> load,
-      ProvisionedSpace promises,
+      ProvisionedSpace provisioned,
       TrendFile trend,
       Supplier<List<Alert>> alerts,
       int overcommitPercent,
       InstantSource clock) {
     this.self = self;
     this.load = load;
-    this.promises = promises;
+    this.provisioned = provisioned;
     this.trend = trend;
     this.alerts = alerts;
     this.overcommitPercent = overcommitPercent;
@@ -89,7 +89,7 @@ public final class Capacity {
                     || (alert.is(AlertType.STORE_FILLING) && SpaceRules.isOfAPart(alert)))
         .map(Alert::summary)
         .forEach(warnings::add);
-    return warnings.stream().limit(MOST_WARNINGS).toList();
+    return warnings.stream().limit(MAX_WARNINGS).toList();
   }
 
   /**
@@ -100,7 +100,7 @@ public final class Capacity {
     // A server that is down, or whose disks are missing, counts with neither its space nor its copies.
     Map<ServerId, Space> present = servers();
     present.values().removeIf(space -> space.capacityBytes() == 0);
-    long promised = promisedBytes() - promises.bytesBeside(present.keySet());
+    long promised = provisionedBytes() - provisioned.bytesBeside(present.keySet());
     return isKnown()
         ? SpaceRules.overcommit(present, promised + moreBytes, overcommitPercent)
         : Optional.empty();
@@ -152,8 +152,8 @@ public final class Capacity {
     return forecast;
   }
 
-  public long promisedBytes() {
-    return promises.totalBytes();
+  public long provisionedBytes() {
+    return provisioned.totalBytes();
   }
 
   public int overcommitPercent() {
@@ -169,7 +169,7 @@ public final class Capacity {
         spaces.put(
             server.server(),
             new Space(
-                sample.capacityBytes(), sample.usedBytes(), promises.bytesAt(server.server())));
+                sample.capacityBytes(), sample.usedBytes(), provisioned.bytesAt(server.server())));
       }
     }
     return spaces;
@@ -177,9 +177,9 @@ public final class Capacity {
 
   /** The cluster's free space. Right after the start, this waits for the server's first sample. */
   public long freeBytes() {
-    long end = System.nanoTime() + FIRST_SAMPLE_LIMIT.toNanos();
+    long end = System.nanoTime() + FIRST_SAMPLE_TIMEOUT.toNanos();
     while (own().isEmpty() && end - System.nanoTime() > 0) {
-      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     return Space.total(servers().values(), 0).freeBytes();
   }
@@ -187,7 +187,7 @@ public final class Capacity {
   /** Whether no server has free space for new data. False while one hasn't reported its space. */
   public boolean isFull() {
     return isKnown()
-        && servers().values().stream().allMatch(space -> space.freeBytes() < LEAST_USEFUL_BYTES);
+        && servers().values().stream().allMatch(space -> space.freeBytes() < MIN_USEFUL_BYTES);
   }
 
   private boolean isKnown() {

@@ -26,7 +26,7 @@ public final class DiskSpaces {
 
   private final ServerId self;
   private final Trends trends;
-  private final ProvisionedSpace promises;
+  private final ProvisionedSpace provisioned;
   private final int overcommitPercent;
   private final InstantSource clock;
   private volatile List<OfClass> classes = List.of();
@@ -34,12 +34,12 @@ public final class DiskSpaces {
   public DiskSpaces(
       ServerId self,
       Trends trends,
-      ProvisionedSpace promises,
+      ProvisionedSpace provisioned,
       int overcommitPercent,
       InstantSource clock) {
     this.self = self;
     this.trends = trends;
-    this.promises = promises;
+    this.provisioned = provisioned;
     this.overcommitPercent = overcommitPercent;
     this.clock = clock;
   }
@@ -57,21 +57,21 @@ public final class DiskSpaces {
     List<Finding> findings = new ArrayList<>();
     List<OfClass> now = new ArrayList<>();
     if (sums.size() > 1) {
-      sums.forEach((name, sum) -> now.add(lookAtClass(name, sum, server, findings)));
+      sums.forEach((name, sum) -> now.add(checkClass(name, sum, server, findings)));
     }
     classes = List.copyOf(now);
     for (Disk disk : disks) {
       Fullness ofClass = sums.getOrDefault(disk.diskClass, Fullness.NONE);
       if (ofClass.capacityBytes() > disk.fullness.capacityBytes()) {
-        lookAtDisk(disk, server.isAbove(Level.FILLING) || ofClass.isAbove(Level.FILLING), findings);
+        checkDisk(disk, server.isAbove(Level.FILLING) || ofClass.isAbove(Level.FILLING), findings);
       }
     }
     return findings;
   }
 
-  private OfClass lookAtClass(String name, Fullness sum, Fullness server, List<Finding> findings) {
+  private OfClass checkClass(String name, Fullness sum, Fullness server, List<Finding> findings) {
     String where = "the class %s of server %s".formatted(name, self);
-    Space space = new Space(sum.capacityBytes(), sum.usedBytes(), promises.bytesAt(self, name));
+    Space space = new Space(sum.capacityBytes(), sum.usedBytes(), provisioned.bytesAt(self, name));
     Optional<Forecast> forecast =
         Forecast.of(record("class-" + name, space), space.freeBytes(), clock.instant());
     if (!server.isAbove(Level.FILLING)) {
@@ -83,11 +83,11 @@ public final class DiskSpaces {
   }
 
   /** Data is moved off a disk automatically once it is filling up, so its trend means nothing below that level. */
-  private void lookAtDisk(Disk disk, boolean isToldOf, List<Finding> findings) {
+  private void checkDisk(Disk disk, boolean isAlreadyReported, List<Finding> findings) {
     String where = "disk %s:%s (%s)".formatted(self, disk.name, disk.diskClass);
     Space space = new Space(disk.fullness.capacityBytes(), disk.fullness.usedBytes(), 0);
     TrendFile trend = record("disk-" + disk.name, space);
-    if (!isToldOf && disk.fullness.isAbove(Level.FILLING)) {
+    if (!isAlreadyReported && disk.fullness.isAbove(Level.FILLING)) {
       SpaceRules.filling(where, space).ifPresent(findings::add);
       Forecast.of(trend, space.freeBytes(), clock.instant())
           .flatMap(its -> SpaceRules.fullSoon(where, space, its))
@@ -99,7 +99,7 @@ public final class DiskSpaces {
     Instant now = clock.instant();
     TrendFile trend = trends.part(name);
     trend.add(
-        new Reading(
+        new TrendReading(
             now.getEpochSecond(),
             1,
             quantity ->

@@ -25,7 +25,7 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
    */
   private static final int REACH = 12;
 
-  private static final int LEAST_READINGS = 4;
+  private static final int MIN_READINGS = 4;
 
   /** Longer growth may pause and resume, as that of a nightly job does. */
   private static final Duration LONGEST_BURST = Duration.ofHours(3);
@@ -77,13 +77,13 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
     return fullIn().filter(time -> time.compareTo(basis.multipliedBy(REACH)) <= 0).isPresent();
   }
 
-  private static Optional<Forecast> fit(List<Reading> readings, long freeBytes) {
+  private static Optional<Forecast> fit(List<TrendReading> readings, long freeBytes) {
     int count = readings.size();
-    if (count < LEAST_READINGS) {
+    if (count < MIN_READINGS) {
       return Optional.empty();
     }
     double[] used = readings.stream().mapToDouble(each -> each.get(Quantity.USED)).toArray();
-    long[] seconds = readings.stream().mapToLong(Reading::epochSecond).toArray();
+    long[] seconds = readings.stream().mapToLong(TrendReading::epochSecond).toArray();
     double[] slopes = new double[count * (count - 1) / 2];
     int pair = 0;
     for (int later = 1; later < count; later++) {
@@ -111,12 +111,12 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
   /**
    * The capacity that is lost each second in every third of the time. One step spans at most two.
    */
-  private static double recurringLoss(List<Reading> readings) {
+  private static double recurringLoss(List<TrendReading> readings) {
     int steps = readings.size() - 1;
     double least = Double.MAX_VALUE;
     for (int third = 0; third < 3; third++) {
-      Reading before = readings.get(steps * third / 3);
-      Reading after = readings.get(steps * (third + 1) / 3);
+      TrendReading before = readings.get(steps * third / 3);
+      TrendReading after = readings.get(steps * (third + 1) / 3);
       double lost = before.get(Quantity.CAPACITY) - after.get(Quantity.CAPACITY);
       least = Math.min(least, lost / (after.epochSecond() - before.epochSecond()));
     }

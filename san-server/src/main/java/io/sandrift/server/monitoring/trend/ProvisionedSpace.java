@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProvisionedSpace implements VolumeListener {
   private final Function<VolumeId, Optional<PackedMap>> maps;
-  private final Map<VolumeId, Promise> byLineage = new HashMap<>();
+  private final Map<VolumeId, Provision> byLineage = new HashMap<>();
   private final Map<ServerId, Long> byServer = new HashMap<>();
   private final Map<Pinned, Long> byClass = new HashMap<>();
   private final Map<Integer, Long> byCopies = new HashMap<>();
@@ -27,7 +27,7 @@ public final class ProvisionedSpace implements VolumeListener {
   private record Pinned(ServerId server, String diskClass) {}
 
   /** One lineage's provisioned space. Its map is null until the lineage is placed. */
-  private record Promise(long bytes, int partitions, String diskClass, @Nullable PackedMap map) {}
+  private record Provision(long bytes, int partitions, String diskClass, @Nullable PackedMap map) {}
 
   /**
    * @param maps returns a lineage's partition map, from memory
@@ -85,10 +85,10 @@ public final class ProvisionedSpace implements VolumeListener {
 
   /** A lineage's partitions were placed or moved. */
   public synchronized void placed(PackedMap map) {
-    Promise before = byLineage.get(map.volume());
+    Provision before = byLineage.get(map.volume());
     if (before != null) {
       replace(
-          map.volume(), new Promise(before.bytes(), before.partitions(), before.diskClass(), map));
+          map.volume(), new Provision(before.bytes(), before.partitions(), before.diskClass(), map));
     }
   }
 
@@ -99,33 +99,33 @@ public final class ProvisionedSpace implements VolumeListener {
     totalBytes += moreBytes * volume.live().replicas();
     byCopies.merge(volume.live().replicas(), moreBytes, Long::sum);
     byCopies.remove(volume.live().replicas(), 0L);
-    Promise before = byLineage.get(volume.lineage());
+    Provision before = byLineage.get(volume.lineage());
     replace(
         volume.lineage(),
-        new Promise(
+        new Provision(
             moreBytes + (before == null ? 0 : before.bytes()),
             volume.fixed().partitions(),
             volume.live().diskClass(),
             maps.apply(volume.lineage()).orElse(null)));
   }
 
-  private void replace(VolumeId lineage, Promise promise) {
-    Promise before =
-        promise.bytes() == 0 ? byLineage.remove(lineage) : byLineage.put(lineage, promise);
+  private void replace(VolumeId lineage, Provision provision) {
+    Provision before =
+        provision.bytes() == 0 ? byLineage.remove(lineage) : byLineage.put(lineage, provision);
     if (before != null) {
       spread(before, -1);
     }
-    spread(promise, 1);
+    spread(provision, 1);
   }
 
-  private void spread(Promise promise, int sign) {
-    PackedMap map = promise.map();
+  private void spread(Provision provision, int sign) {
+    PackedMap map = provision.map();
     if (map != null) {
-      long partitionBytes = promise.bytes() / promise.partitions();
+      long partitionBytes = provision.bytes() / provision.partitions();
       for (ServerId server : map.servers()) {
         long bytes = sign * partitionBytes * map.replicasAt(server);
         byServer.merge(server, bytes, Long::sum);
-        byClass.merge(new Pinned(server, promise.diskClass()), bytes, Long::sum);
+        byClass.merge(new Pinned(server, provision.diskClass()), bytes, Long::sum);
       }
     }
   }

@@ -23,7 +23,7 @@ public record Space(long capacityBytes, long usedBytes, long promisedBytes) {
     return new Fullness(capacityBytes, usedBytes);
   }
 
-  double promisedPercent() {
+  double provisionedPercent() {
     return capacityBytes == 0 ? 0 : 100.0 * promisedBytes / capacityBytes;
   }
 }

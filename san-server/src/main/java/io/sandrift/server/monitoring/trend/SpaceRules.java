@@ -26,11 +26,11 @@ final class SpaceRules {
   /** An alert's text may be this old, so a shorter time could be over when it is read. */
   private static final Duration SHORTEST = Duration.ofMinutes(1);
 
-  private static final String MAKE_ROOM =
+  private static final String SERVER_SPACE_ADVICE =
       "; delete snapshots or volumes, run fstrim on the hosts, or add space. If other servers have"
           + " free space, the planner moves data there in the mode full ('sandrift balance status')";
 
-  private static final String MAKE_ROOM_THERE =
+  private static final String DISK_SPACE_ADVICE =
       "; add a disk of that class, free space there, or give volumes another class with 'sandrift"
           + " volume set --disk-class'. Once it is full, copies go to other disks, which may be"
           + " slower";
@@ -44,12 +44,12 @@ final class SpaceRules {
   static Optional<Finding> overcommit(
       Map<ServerId, Space> servers, long promisedBytes, int allowedPercent) {
     Space total = Space.total(servers.values(), promisedBytes);
-    if (total.promisedPercent() > allowedPercent) {
+    if (total.provisionedPercent() > allowedPercent) {
       return Optional.of(overcommit("the cluster", total, "add space"));
     }
     return servers.entrySet().stream()
-        .filter(server -> server.getValue().promisedPercent() > allowedPercent)
-        .max(Comparator.comparingDouble(server -> server.getValue().promisedPercent()))
+        .filter(server -> server.getValue().provisionedPercent() > allowedPercent)
+        .max(Comparator.comparingDouble(server -> server.getValue().provisionedPercent()))
         .map(
             worst ->
                 overcommit(
@@ -67,21 +67,21 @@ final class SpaceRules {
                 where,
                 new ByteSize(space.capacityBytes()),
                 new ByteSize(space.promisedBytes()),
-                Math.ceil(space.promisedPercent()),
+                Math.ceil(space.provisionedPercent()),
                 remedy));
   }
 
   static Optional<Finding> filling(ServerId server, Space space) {
     AlertType type =
         space.fullness().isAbove(Level.FULL) ? AlertType.STORE_FULL : AlertType.STORE_FILLING;
-    return filling("server " + server, space, type, MAKE_ROOM);
+    return filling("server " + server, space, type, SERVER_SPACE_ADVICE);
   }
 
   /**
    * @param where names a class of disks, or a disk, at a server that has other space
    */
   static Optional<Finding> filling(String where, Space space) {
-    return filling(where, space, AlertType.STORE_FILLING, MAKE_ROOM_THERE);
+    return filling(where, space, AlertType.STORE_FILLING, DISK_SPACE_ADVICE);
   }
 
   private static Optional<Finding> filling(
@@ -101,7 +101,7 @@ final class SpaceRules {
 
   /** Finds a class of disks to which more is pinned than it has. */
   static Optional<Finding> overcommit(String where, Space space, int allowedPercent) {
-    return space.promisedPercent() > allowedPercent
+    return space.provisionedPercent() > allowedPercent
         ? Optional.of(
             new Finding(
                 AlertType.OVERCOMMITTED,
@@ -111,7 +111,7 @@ final class SpaceRules {
                         where,
                         new ByteSize(space.capacityBytes()),
                         new ByteSize(space.promisedBytes()),
-                        Math.ceil(space.promisedPercent()))))
+                        Math.ceil(space.provisionedPercent()))))
         : Optional.empty();
   }
 
@@ -145,11 +145,11 @@ final class SpaceRules {
   }
 
   static Optional<Finding> fullSoon(ServerId server, Space space, Forecast forecast) {
-    return fullSoon("server " + server, space, forecast, MAKE_ROOM);
+    return fullSoon("server " + server, space, forecast, SERVER_SPACE_ADVICE);
   }
 
   static Optional<Finding> fullSoon(String where, Space space, Forecast forecast) {
-    return fullSoon(where, space, forecast, MAKE_ROOM_THERE);
+    return fullSoon(where, space, forecast, DISK_SPACE_ADVICE);
   }
 
   private static Optional<Finding> fullSoon(

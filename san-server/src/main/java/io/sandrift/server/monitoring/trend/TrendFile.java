@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores one time series of load and space in a round-robin file of 119 KiB: a row for each minute of a day, then one for each
- * hour of 31 days. A row is a {@link Reading} and its CRC-32C, and its time gives its place. So the
+ * hour of 31 days. A row is a {@link TrendReading} and its CRC-32C, and its time gives its place. So the
  * file never grows, needs no sync, and damage costs only the rows that it hits.
  *
  * <p>Safe for all threads. Only the constructor and {@link #save} touch the disk.
  */
 public final class TrendFile {
   private static final Logger log = LoggerFactory.getLogger(TrendFile.class);
-  private static final int ROW_BYTES = Reading.BYTES + Integer.BYTES;
+  private static final int ROW_BYTES = TrendReading.BYTES + Integer.BYTES;
   private static final Ring MINUTES = new Ring(60, 0, 24 * 60);
   private static final Ring HOURS = new Ring(3600, MINUTES.rows(), 31 * 24);
   private static final int ROWS = MINUTES.rows() + HOURS.rows();
@@ -87,10 +87,10 @@ public final class TrendFile {
   }
 
   /** Adds a reading to its minute and its hour. */
-  public synchronized void add(Reading reading) {
+  public synchronized void add(TrendReading reading) {
     for (Ring ring : List.of(MINUTES, HOURS)) {
       int row = ring.rowOf(reading.epochSecond());
-      Reading before = find(ring, reading.epochSecond());
+      TrendReading before = find(ring, reading.epochSecond());
       ByteBuffer out = ByteBuffer.wrap(image, row * ROW_BYTES, ROW_BYTES);
       (before == null ? reading : before.followedBy(reading)).encode(out);
       out.putInt(checksum(row));
@@ -104,15 +104,15 @@ public final class TrendFile {
    * @param until not in the future
    * @param step whole minutes, which reach back a day, or whole hours
    */
-  public synchronized List<Reading> read(Instant since, Instant until, Duration step) {
+  public synchronized List<TrendReading> read(Instant since, Instant until, Duration step) {
     Ring ring = step.toMinutesPart() == 0 ? HOURS : MINUTES;
     long end = until.getEpochSecond();
     long start = Math.max(since.getEpochSecond(), end - ring.spanSeconds());
-    Map<Long, Reading> steps = new LinkedHashMap<>();
+    Map<Long, TrendReading> steps = new LinkedHashMap<>();
     for (long at = start - start % ring.stepSeconds(); at <= end; at += ring.stepSeconds()) {
-      Reading found = find(ring, at);
+      TrendReading found = find(ring, at);
       if (found != null) {
-        steps.merge(at / step.toSeconds(), found, Reading::followedBy);
+        steps.merge(at / step.toSeconds(), found, TrendReading::followedBy);
       }
     }
     return List.copyOf(steps.values());
@@ -155,18 +155,18 @@ public final class TrendFile {
   }
 
   /** Null if the row is empty, damaged, or left from an earlier pass through the ring. */
-  private @Nullable Reading find(Ring ring, long epochSecond) {
+  private @Nullable TrendReading find(Ring ring, long epochSecond) {
     int row = ring.rowOf(epochSecond);
     ByteBuffer in = ByteBuffer.wrap(image, row * ROW_BYTES, ROW_BYTES).slice();
     boolean isValid =
         in.getLong(0) / ring.stepSeconds() == epochSecond / ring.stepSeconds()
-            && in.getInt(Reading.BYTES) == checksum(row);
-    return isValid ? Reading.decode(in) : null;
+            && in.getInt(TrendReading.BYTES) == checksum(row);
+    return isValid ? TrendReading.decode(in) : null;
   }
 
   private int checksum(int row) {
     CRC32C crc = new CRC32C();
-    crc.update(image, row * ROW_BYTES, Reading.BYTES);
+    crc.update(image, row * ROW_BYTES, TrendReading.BYTES);
     return (int) crc.getValue();
   }
 }

@@ -51,7 +51,7 @@ public final class Trends {
    * Doesn't block.
    */
   public void add(Sample window, SystemLoad load, long promisedHereBytes, long promisedBytes) {
-    List<Reading> servers = new ArrayList<>();
+    List<TrendReading> servers = new ArrayList<>();
     boolean isComplete = true;
     for (ServerLoad server : load.servers().values()) {
       Sample sample = server.sample();
@@ -67,7 +67,7 @@ public final class Trends {
       }
     }
     if (isComplete && !servers.isEmpty()) {
-      cluster.add(Reading.together(servers));
+      cluster.add(TrendReading.together(servers));
     }
   }
 
@@ -78,11 +78,11 @@ public final class Trends {
     parts.values().forEach(TrendFile::save);
   }
 
-  private static Reading reading(
+  private static TrendReading reading(
       Sample window, Sample sample, ServerLoad server, long promisedBytes) {
     // A silent server still has its space, but its last load is no longer true.
     boolean isHeard = server.liveness() == Liveness.ALIVE;
-    return new Reading(
+    return new TrendReading(
         window.takenAt().getEpochSecond(),
         window.window().toMillis() / 1000.0,
         quantity ->

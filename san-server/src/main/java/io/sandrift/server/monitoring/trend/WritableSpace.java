@@ -24,7 +24,7 @@ public final class WritableSpace {
   private final Supplier<ClusterSpace> space;
   private final Supplier<List<Member>> members;
   private final Supplier<Set<ServerId>> holders;
-  private final ProvisionedSpace promises;
+  private final ProvisionedSpace provisioned;
   private final Supplier<Map<Integer, Long>> storedByCopies;
 
   private volatile Map<Integer, Long> shares = Map.of();
@@ -38,12 +38,12 @@ public final class WritableSpace {
       Supplier<ClusterSpace> space,
       Supplier<List<Member>> members,
       Supplier<Set<ServerId>> holders,
-      ProvisionedSpace promises,
+      ProvisionedSpace provisioned,
       Supplier<Map<Integer, Long>> storedByCopies) {
     this.space = space;
     this.members = members;
     this.holders = holders;
-    this.promises = promises;
+    this.provisioned = provisioned;
     this.storedByCopies = storedByCopies;
   }
 
@@ -56,7 +56,7 @@ public final class WritableSpace {
   private List<Headroom> headroom(ClusterSpace now, Map<Integer, Long> data) {
     Map<ServerId, String> zones = new HashMap<>();
     members.get().forEach(member -> zones.put(member.id(), member.zone()));
-    Set<Integer> inUse = new TreeSet<>(promises.copiesInUse());
+    Set<Integer> inUse = new TreeSet<>(provisioned.copiesInUse());
     if (inUse.isEmpty()) {
       inUse.add(now.servers().size() > 1 ? 2 : 1);
     }
@@ -94,7 +94,7 @@ public final class WritableSpace {
   }
 
   private Map<Integer, Long> shares() {
-    Set<Integer> inUse = promises.copiesInUse();
+    Set<Integer> inUse = provisioned.copiesInUse();
     if (inUse.size() == 1) {
       return Map.of(inUse.iterator().next(), 1L);
     }

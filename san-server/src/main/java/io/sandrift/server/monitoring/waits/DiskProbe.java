@@ -30,7 +30,7 @@ final class DiskProbe implements RequestLatencies.Listener {
   }
 
   /** Returns what the last window showed, and begins the next. */
-  synchronized Result turn() {
+  synchronized Result endWindow() {
     long now = System.nanoTime();
     long listened = Math.max(1, (isListening ? now : endedNanos) - beganNanos);
     Result result = new Result(count == 0 ? 0 : nanos / 1e9 / count, (double) nanos / listened);
@@ -47,7 +47,7 @@ final class DiskProbe implements RequestLatencies.Listener {
   @Override
   public synchronized void served(VolumeId lineage, BlockRequest request, long took) {
     if (isListening) {
-      nanos += Math.min(ServerProbes.LONGEST_NANOS, took);
+      nanos += Math.min(ServerProbes.MAX_NANOS, took);
       if (++count == REQUESTS) {
         isListening = false;
         endedNanos = System.nanoTime();

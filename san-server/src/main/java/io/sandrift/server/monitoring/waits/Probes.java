@@ -30,5 +30,5 @@ public interface Probes {
    *
    * @param isBusy whether the server has work; an idle one isn't probed
    */
-  Readings turn(boolean isBusy);
+  Readings endWindow(boolean isBusy);
 }

@@ -27,7 +27,7 @@ public final class ServerProbes implements Probes {
   static final long TIMER_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** One standstill, such as a paused process, counts only this much. */
-  static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final int ENOUGH_SEGMENTS = 50;
 
@@ -58,7 +58,7 @@ public final class ServerProbes implements Probes {
     private int count;
 
     void add(long more) {
-      nanos += Math.max(0, Math.min(LONGEST_NANOS, more));
+      nanos += Math.max(0, Math.min(MAX_NANOS, more));
       count++;
     }
 
@@ -74,7 +74,7 @@ public final class ServerProbes implements Probes {
   }
 
   @Override
-  public Readings turn(boolean isBusy) {
+  public Readings endWindow(boolean isBusy) {
     double delay;
     Collection<Peer> probed;
     synchronized (this) {
@@ -83,7 +83,7 @@ public final class ServerProbes implements Probes {
       delays = new Mean();
       links = new HashMap<>();
     }
-    DiskProbe.Result requests = disk.turn();
+    DiskProbe.Result requests = disk.endWindow();
     long failedBefore = peerFailures;
     peerFailures = peers.failedRequests();
     if (isBusy) {

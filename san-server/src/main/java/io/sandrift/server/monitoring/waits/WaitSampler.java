@@ -23,17 +23,17 @@ public final class WaitSampler {
   private static final double STRAY_FAILURES = 0.1;
 
   /** How often a ping, or a request to the disk, waits for a processor on its way. */
-  private static final int TURNS_OF_PING = 3;
+  private static final int SCHEDULINGS_PER_PING = 3;
 
-  private static final int TURNS_OF_REQUEST = 2;
+  private static final int SCHEDULINGS_PER_REQUEST = 2;
 
   private final Probes probes;
-  private final Smoothed roundTrip = new Smoothed();
-  private final Smoothed losses = new Smoothed();
-  private final Smoothed disk = new Smoothed();
-  private final Smoothed diskRequests = new Smoothed();
-  private final Smoothed loopDelay = new Smoothed();
-  private final Smoothed processor = new Smoothed();
+  private final SmoothedReading roundTrip = new SmoothedReading();
+  private final SmoothedReading losses = new SmoothedReading();
+  private final SmoothedReading disk = new SmoothedReading();
+  private final SmoothedReading diskRequests = new SmoothedReading();
+  private final SmoothedReading loopDelay = new SmoothedReading();
+  private final SmoothedReading processor = new SmoothedReading();
 
   /** The share of the failures that began here and not at another server. */
   private double ownFailures;
@@ -74,33 +74,33 @@ public final class WaitSampler {
       failing += session.operationsPerSecond() * session.failedShare();
     }
     double work = Math.max(commands, activity.requestsPerSecond());
-    Probes.Readings read = probes.turn(work >= 1);
+    Probes.Readings read = probes.endWindow(work >= 1);
     double delay = loopDelay.after(read.processorSeconds());
     // A ping waits for the processors at both ends.
     double ping =
         roundTrip.after(read.peersSeconds())
-            - TURNS_OF_PING * turn(Math.max(delay, theirDelayMillis / 1000));
-    double pingMillis = ping <= 0 ? 0 : felt(ping, commands * ping);
+            - SCHEDULINGS_PER_PING * schedulingDelay(Math.max(delay, theirDelayMillis / 1000));
+    double pingMillis = ping <= 0 ? 0 : weightedMillis(ping, commands * ping);
     double lost = LOSS_SECONDS * read.peerLoss();
-    double lossMillis = losses.after(felt(lost, commands * lost));
+    double lossMillis = losses.after(weightedMillis(lost, commands * lost));
     double request = disk.after(read.diskSeconds());
-    double onDisk = request - TURNS_OF_REQUEST * turn(delay);
+    double onDisk = request - SCHEDULINGS_PER_REQUEST * schedulingDelay(delay);
     double requests = diskRequests.after(read.diskRequests());
-    double diskMillis = onDisk <= 0 ? 0 : felt(onDisk, requests * onDisk / request);
+    double diskMillis = onDisk <= 0 ? 0 : weightedMillis(onDisk, requests * onDisk / request);
     double processorMillis =
-        processor.after(felt(read.processorSeconds(), work * read.processorSeconds()));
+        processor.after(weightedMillis(read.processorSeconds(), work * read.processorSeconds()));
     if (activity.failures() > 0) {
       double own = 1 - (double) read.peerFailures() / activity.failures();
       ownFailures = own < STRAY_FAILURES ? 0 : own;
     }
-    Witnesses witnesses = new Witnesses(activity.sessions(), activity.addresses());
+    ServerWaitEstimate estimate = new ServerWaitEstimate(activity.sessions(), activity.addresses());
     Bottleneck cause = known == null ? null : known.cause();
     return new Waits(
-        felt(witnesses.linkMillis(cause == Bottleneck.LINK) / 1000, onLink),
+        weightedMillis(estimate.linkMillis(cause == Bottleneck.LINK) / 1000, onLink),
         Math.max(lossMillis, pingMillis),
         diskMillis,
         processorMillis,
-        witnesses.failedShare(cause == Bottleneck.ERRORS)
+        estimate.failedShare(cause == Bottleneck.ERRORS)
             * ownFailures
             * Math.min(1, failing / FREQUENT_FAILURES),
         onLink,
@@ -111,12 +111,12 @@ public final class WaitSampler {
   }
 
   /** One wait for a processor. The timers that measure it don't show its first millisecond. */
-  private static double turn(double delaySeconds) {
+  private static double schedulingDelay(double delaySeconds) {
     return delaySeconds + Math.min(delaySeconds, ServerProbes.TIMER_SLACK_NANOS / 1e9);
   }
 
   /** A wait in milliseconds. One slow request now and then is no load, so it counts less. */
-  private static double felt(double seconds, double waiting) {
+  private static double weightedMillis(double seconds, double waiting) {
     return 1000 * seconds * Math.min(1, waiting);
   }
 }

@@ -98,7 +98,7 @@ class AdminSecurityTest {
             null,
             new RequestAuthenticator(loopback, true, users, FIRST, () -> now),
             new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
-            RequestLimits.USUAL,
+            RequestLimits.DEFAULTS,
             List.of(new Thing(), new UsersResource(users, () -> now)));
     server.start();
   }
@@ -232,9 +232,9 @@ class AdminSecurityTest {
     try {
       // Four times as many as there are threads; none of them reads more than the first line.
       for (int i = 0;
-          i < RequestAuthenticator.MOST_STREAMS / RequestAuthenticator.MOST_STREAMS_OF_USER;
+          i < RequestAuthenticator.MAX_STREAMS / RequestAuthenticator.MAX_STREAMS_OF_USER;
           i++) {
-        watch(create("viewer-" + i, "viewer"), RequestAuthenticator.MOST_STREAMS_OF_USER, viewers);
+        watch(create("viewer-" + i, "viewer"), RequestAuthenticator.MAX_STREAMS_OF_USER, viewers);
       }
       String another = create("ann", "viewer");
       assertThat(send("GET", "/look", another, null).statusCode()).isEqualTo(200);
@@ -253,7 +253,7 @@ class AdminSecurityTest {
     String greedy = create("greedy", "viewer");
     List<Socket> viewers = new ArrayList<>();
     try {
-      watch(greedy, RequestAuthenticator.MOST_STREAMS_OF_USER, viewers);
+      watch(greedy, RequestAuthenticator.MAX_STREAMS_OF_USER, viewers);
       HttpResponse<String> refused = send("GET", "/stream", greedy, null);
       assertThat(refused.statusCode()).isEqualTo(429);
       assertThat(detail(refused)).contains("'greedy' has 16 streams");
@@ -289,7 +289,7 @@ class AdminSecurityTest {
   @Test
   void guessingTokensIsStopped() throws Exception {
     List<Integer> answers = new ArrayList<>();
-    for (int i = 0; i <= FailedLoginLimiter.MOST; i++) {
+    for (int i = 0; i <= FailedLoginLimiter.MAX_FAILURES; i++) {
       answers.add(send("GET", "/look", "wrong-" + i, null).statusCode());
     }
     assertThat(answers).startsWith(401).endsWith(429);
@@ -298,7 +298,7 @@ class AdminSecurityTest {
   @Test
   void validTokenIsAcceptedFromABlockedAddress() throws Exception {
     String token = create("ann", "viewer");
-    for (int i = 0; i <= FailedLoginLimiter.MOST; i++) {
+    for (int i = 0; i <= FailedLoginLimiter.MAX_FAILURES; i++) {
       send("GET", "/look", "wrong-" + i, null);
     }
     assertThat(send("GET", "/look", token, null).statusCode()).isEqualTo(200);
@@ -338,7 +338,7 @@ class AdminSecurityTest {
                 null,
                 new RequestAuthenticator(loopback, false, users, null, InstantSource.fixed(NOW)),
                 new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
-                RequestLimits.USUAL,
+                RequestLimits.DEFAULTS,
                 List.of(new Thing()));
         Socket socket = new Socket()) {
       open.start();
@@ -455,12 +455,12 @@ class AdminSecurityTest {
 
   @Test
   void onlyAFewUnauthenticatedRequestsAMinuteAreAuditedInShortForm() throws Exception {
-    for (int i = 0; i < 3 * MutationHandler.MOST_STRANGERS; i++) {
+    for (int i = 0; i < 3 * MutationHandler.MAX_UNAUTHENTICATED_PER_MINUTE; i++) {
       send("POST", "/poke?" + "x".repeat(4000), null, "{}");
     }
     List<JsonNode> entries = audit.newest(AuditQuery.newest(1000, AuditKind.CHANGE));
     assertThat(entries)
-        .hasSize(MutationHandler.MOST_STRANGERS)
+        .hasSize(MutationHandler.MAX_UNAUTHENTICATED_PER_MINUTE)
         .allSatisfy(entry -> assertThat(entry.toString()).hasSizeLessThan(1000));
     assertThat(entries.get(0).path("detail").asText()).contains("aren't recorded");
   }
@@ -478,7 +478,7 @@ class AdminSecurityTest {
         assertThat(log.newest(AuditQuery.newest(limit, AuditKind.CHANGE)))
             .extracting(each -> each.path("request").asText())
             .contains("POST /ann")
-            .hasSizeLessThanOrEqualTo(1 + limit / AuditQuery.ONE_STRANGER_OF);
+            .hasSizeLessThanOrEqualTo(1 + limit / AuditQuery.ENTRIES_PER_REFUSAL);
       }
     }
   }

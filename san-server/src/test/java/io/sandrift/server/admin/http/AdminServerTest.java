@@ -9,7 +9,7 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.ServerResource;
-import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
@@ -17,9 +17,9 @@ import io.sandrift.server.admin.volumes.DeletionRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.Quotas;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
-import io.sandrift.server.admin.volumes.ServiceClasses;
+import io.sandrift.server.admin.volumes.ServiceClassTypoCheck;
 import io.sandrift.server.admin.volumes.VolumeCreation;
-import io.sandrift.server.admin.volumes.VolumePlaces;
+import io.sandrift.server.admin.volumes.VolumeDiskQuery;
 import io.sandrift.server.admin.volumes.VolumeViews;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.iscsi.access.AccessLists;
@@ -305,7 +305,7 @@ class AdminServerTest {
   }
 
   @Test
-  void garbageOnThePortIsAnsweredOrDroppedAndTheServerGoesOn() throws Exception {
+  void garbageOnThePortIsAnsweredOrDroppedAndTheServerContinues() throws Exception {
     try (Socket socket = new Socket("127.0.0.1", server.port())) {
       socket.setSoTimeout(40_000);
       socket.getOutputStream().write(new byte[] {0, 1, 2, 3, (byte) 0xff, '\n', '\r', '\n', 0});
@@ -533,7 +533,7 @@ class AdminServerTest {
       FakeVolumes volumes, FakePeers peers, CatalogMirror mirror) {
     FakeServer status = new FakeServer();
     UsageQuery usageQuery =
-        new UsageQuery(status, volumes, volumes::list, new PeerQuestions(peers));
+        new UsageQuery(status, volumes, volumes::list, new PeerQueries(peers));
     ReplicaAdmission admission =
         new ReplicaAdmission(
             status,
@@ -558,7 +558,7 @@ class AdminServerTest {
                 lineage -> Optional.empty(),
                 ReconcileInputs.NONE::servers,
                 () -> ClusterSpace.UNKNOWN),
-            new PeerQuestions(peers),
+            new PeerQueries(peers),
             Duration.ofMinutes(15));
     LineageLookup lineages =
         new LineageLookup(
@@ -577,13 +577,13 @@ class AdminServerTest {
                 usageQuery,
                 redundancies,
                 lineages,
-                new ServiceClasses(volumes::list, List.of(() -> List.of("gold"))),
+                new ServiceClassTypoCheck(volumes::list, List.of(() -> List.of("gold"))),
                 all -> volume -> JSON.createObjectNode(),
-                new VolumePlaces(
+                new VolumeDiskQuery(
                     id -> List.of(),
                     id -> Optional.empty(),
                     Standings.NORMAL,
-                    new PeerQuestions(peers)),
+                    new PeerQueries(peers)),
                 volume -> List.of()),
             new VolumeCreation(
                 volumes,

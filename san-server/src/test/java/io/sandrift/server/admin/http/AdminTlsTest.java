@@ -54,7 +54,7 @@ class AdminTlsTest {
             OpenServers.authenticator(loopback),
             new AuditLog(directory.resolve("audit")),
             "server-1",
-            RequestLimits.USUAL,
+            RequestLimits.DEFAULTS,
             List.of())) {
       server.start();
       HttpResponse<String> response =

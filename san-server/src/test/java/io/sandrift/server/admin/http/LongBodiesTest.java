@@ -54,7 +54,7 @@ class LongBodiesTest {
   }
 
   private void hold(Exchange exchange) throws Exception {
-    if (exchange.bytes().length > AdminRoutes.MOST_BODY_BYTES) {
+    if (exchange.bytes().length > AdminRoutes.MAX_BODY_BYTES) {
       arrived.countDown();
       released.await();
     }
@@ -62,13 +62,13 @@ class LongBodiesTest {
   }
 
   private static void answerMuch(Exchange exchange) {
-    String much = "x".repeat(MutationHandler.MOST_KEPT_BYTES / 2);
+    String much = "x".repeat(MutationHandler.MAX_KEPT_BYTES / 2);
     exchange.answer(JsonNodeFactory.instance.objectNode().put("much", much));
   }
 
   @Test
   void whileOneLongBodyIsWorkedOnAnotherIsPutOffAndShortOnesAreNot() throws Exception {
-    String body = " ".repeat(AdminRoutes.MOST_BODY_BYTES + 1);
+    String body = " ".repeat(AdminRoutes.MAX_BODY_BYTES + 1);
     CompletableFuture<HttpResponse<String>> first = post("/long", body);
     arrived.await();
     HttpResponse<String> second = answer(post("/long", body));

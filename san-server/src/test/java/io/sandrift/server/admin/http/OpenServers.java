@@ -49,7 +49,7 @@ final class OpenServers {
         null,
         authenticator(address.getAddress()),
         new MutationHandler(entry -> {}, "", InstantSource.system()),
-        RequestLimits.USUAL,
+        RequestLimits.DEFAULTS,
         resources);
   }
 

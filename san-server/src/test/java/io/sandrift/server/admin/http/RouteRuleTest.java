@@ -54,7 +54,7 @@ class RouteRuleTest {
             null,
             new RequestAuthenticator(loopback, true, users, null, InstantSource.system()),
             new MutationHandler(entry -> {}, "alpha", InstantSource.system()),
-            RequestLimits.USUAL,
+            RequestLimits.DEFAULTS,
             List.of(new Ruled()));
     server.start();
   }

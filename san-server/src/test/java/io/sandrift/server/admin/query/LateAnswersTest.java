@@ -35,7 +35,7 @@ class LateAnswersTest {
   @Test
   void aQuestionToOneServerLeavesTheTimeoutToItsCall() {
     try (MemoryPeers peers = new MemoryPeers(any -> true);
-        PeerQuestions questions = new PeerQuestions(peers.at(A))) {
+        PeerQueries questions = new PeerQueries(peers.at(A))) {
       questions.serve(
           "admin.late",
           (from, question) ->

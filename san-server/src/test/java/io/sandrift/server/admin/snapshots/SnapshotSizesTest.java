@@ -24,7 +24,7 @@ class SnapshotSizesTest {
     AtomicInteger counts = new AtomicInteger();
     try (SnapshotSizes sizes =
         new SnapshotSizes(volume -> Map.of(1L, new ViewUsage(counts.incrementAndGet(), 0)))) {
-      var round = sizes.round();
+      var round = sizes.forOneRequest();
       assertThat(round.apply(VOLUME)).isEqualTo(round.apply(VOLUME));
     }
     assertThat(counts).hasValue(1);
@@ -34,7 +34,7 @@ class SnapshotSizesTest {
   void anAnswerDoesNotWaitForACountThatHangs() {
     CompletableFuture<Map<Long, ViewUsage>> hanging = new CompletableFuture<>();
     try (SnapshotSizes sizes = new SnapshotSizes(volume -> hanging.join(), Duration.ofMillis(20))) {
-      assertThat(sizes.round().apply(VOLUME).missing()).contains("weren't counted");
+      assertThat(sizes.forOneRequest().apply(VOLUME).missing()).contains("weren't counted");
     } finally {
       hanging.complete(Map.of());
     }

@@ -19,7 +19,7 @@ class AlertStateTest {
   private static final Finding MISSING = new Finding(AlertType.COPIES_MISSING, "of db");
 
   private AlertState board = AlertState.EMPTY;
-  private Debounce debounce = new Debounce("");
+  private AlertDebouncer debounce = new AlertDebouncer("");
   private long now = 1_000_000;
 
   @Test
@@ -72,7 +72,7 @@ class AlertStateTest {
   void aServerThatTakesOverChangesNothingOfAnOpenAlert() {
     find(4, MISSING);
     AlertState before = board;
-    debounce = new Debounce("");
+    debounce = new AlertDebouncer("");
     find(100, MISSING);
     assertThat(board).isEqualTo(before);
   }

@@ -71,7 +71,7 @@ class AuditTrailTest {
   @Test
   void aChangeRecordsOldAndNewValuesButNoSecret() {
     JsonNode changes =
-        Differences.between(
+        JsonDiff.between(
             AuditJson.parse(
                 "{\"sizeBytes\":1024,\"same\":1,\"users\":[\"a\",\"b\"],\"secret\":{\"b\":\"hush\"}}"),
             AuditJson.parse(
@@ -85,22 +85,22 @@ class AuditTrailTest {
   @Test
   void aDecimalRateIsWordedAsItWasTyped() {
     JsonNode changes =
-        Differences.between(
+        JsonDiff.between(
             AuditJson.parse("{\"maxBytesPerSecond\":1048576}"),
             AuditJson.parse("{\"maxBytesPerSecond\":200000000}"));
 
-    assertThat(Differences.inWords(changes)).endsWith("1MiB/s -> 200MB/s");
+    assertThat(JsonDiff.inWords(changes)).endsWith("1MiB/s -> 200MB/s");
   }
 
   @Test
   @Tag("S11")
   void fieldsAreToldInWords() {
     JsonNode changes =
-        Differences.between(
+        JsonDiff.between(
             AuditJson.parse("{\"replicas\":2,\"maxBytesPerSecond\":0,\"skipDamaged\":false}"),
             AuditJson.parse("{\"replicas\":3,\"maxBytesPerSecond\":1024,\"skipDamaged\":true}"));
 
-    assertThat(Differences.inWords(changes))
+    assertThat(JsonDiff.inWords(changes))
         .isEqualTo("copies 2 -> 3, max throughput 0B/s -> 1KiB/s, skip damaged no -> yes");
   }
 
@@ -158,7 +158,7 @@ class AuditTrailTest {
     }
     trail.flush(NOON.plusSeconds(120));
     List<JsonNode> entries = trail.newest(ALL);
-    assertThat(entries).hasSize(RefusedLogins.MOST_DISTINCT + 2);
+    assertThat(entries).hasSize(RefusedLoginAggregator.MAX_DISTINCT + 2);
     assertThat(entries.stream().mapToLong(entry -> entry.path("count").asLong()).sum())
         .isEqualTo(6000);
   }

@@ -33,7 +33,7 @@ class DiagnosisTest {
 
   private int commands = 1000;
   private int depth = 4;
-  private int underWay;
+  private int inFlight;
   private double busy = 0.05;
   private double held;
   private double running = 0.05;
@@ -181,7 +181,7 @@ class DiagnosisTest {
   @Test
   void aHangingDiskIsBlamed() {
     commands = 0;
-    underWay = 4;
+    inFlight = 4;
 
     assertMain(Cause.DISK, "", 1);
   }
@@ -196,7 +196,7 @@ class DiagnosisTest {
 
   @Test
   void aServerThatDoesNotAnswerIsBlamed() {
-    underWay = 4;
+    inFlight = 4;
     link = new Link("b", 0, 3, false, 0);
 
     assertMain(Cause.NETWORK, "a and b", 1);
@@ -260,7 +260,7 @@ class DiagnosisTest {
         new Observation(
             "a",
             1,
-            underWay,
+            inFlight,
             new Traffic(commands, 4096.0 * commands, busy, held, (double) depth * commands),
             new Disk(disk, 0.004, 8, storeComputing),
             List.of(link),

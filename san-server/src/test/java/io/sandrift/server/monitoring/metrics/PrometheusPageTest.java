@@ -13,7 +13,7 @@ class PrometheusPageTest {
 
   @Test
   void aCounterHasItsSentenceItsTypeAndItsLabels() {
-    CommandMeasure commands = new CommandMeasure(measurements);
+    CommandMetrics commands = new CommandMetrics(measurements);
     commands.ended(CommandKind.READ, 1_000_000);
     commands.ended(CommandKind.READ, 1_000_000);
     assertThat(text())
@@ -25,11 +25,11 @@ class PrometheusPageTest {
 
   @Test
   void aSummaryIsInSeconds() {
-    CommandMeasure commands = new CommandMeasure(measurements);
+    CommandMetrics commands = new CommandMetrics(measurements);
     for (int i = 0; i < 100; i++) {
       commands.ended(CommandKind.WRITE, 2_000_000_000);
     }
-    commands.turn();
+    commands.endWindow();
     assertThat(text())
         .contains("# TYPE sandrift_command_seconds summary")
         .containsPattern(
@@ -41,7 +41,7 @@ class PrometheusPageTest {
   @Test
   void aGaugeIsAskedEachTime() {
     int[] sessions = {3};
-    measurements.tell(ServerMetrics.SESSIONS, () -> sessions[0]);
+    measurements.register(ServerMetrics.SESSIONS, () -> sessions[0]);
     assertThat(text()).contains("sandrift_sessions 3.0");
     sessions[0] = 4;
     assertThat(text()).contains("sandrift_sessions 4.0");

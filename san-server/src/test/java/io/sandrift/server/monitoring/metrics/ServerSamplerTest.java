@@ -27,7 +27,7 @@ class ServerSamplerTest {
 
   private final FakeServer server = new FakeServer();
   private final Measurements measurements = new Measurements();
-  private final CommandMeasure commands = new CommandMeasure(measurements);
+  private final CommandMetrics commands = new CommandMetrics(measurements);
   private final ServerSampler sampler = sampler(SamplerOptions.LEARN);
 
   @Test

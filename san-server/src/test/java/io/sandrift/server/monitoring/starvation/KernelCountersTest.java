@@ -2,9 +2,9 @@ package io.sandrift.server.monitoring.starvation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.server.monitoring.starvation.Reading.Paging;
-import io.sandrift.server.monitoring.starvation.Reading.Stalls;
-import io.sandrift.server.monitoring.starvation.Reading.Throttling;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Paging;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Stalls;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Throttling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ class KernelCountersTest {
 
   @Test
   void aSystemWithoutTheFilesReportsNothing() {
-    assertThat(read()).isEqualTo(new Reading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE));
+    assertThat(read()).isEqualTo(new StarvationReading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE));
   }
 
   @Test
@@ -65,7 +65,7 @@ class KernelCountersTest {
         .formatted(someSeconds, fullSeconds);
   }
 
-  private Reading read() {
+  private StarvationReading read() {
     return new KernelCounters(root).read(0, 0);
   }
 

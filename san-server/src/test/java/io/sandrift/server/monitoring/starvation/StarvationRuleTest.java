@@ -2,16 +2,16 @@ package io.sandrift.server.monitoring.starvation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.server.monitoring.starvation.Reading.Paging;
-import io.sandrift.server.monitoring.starvation.Reading.Stalls;
-import io.sandrift.server.monitoring.starvation.Reading.Throttling;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Paging;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Stalls;
+import io.sandrift.server.monitoring.starvation.StarvationReading.Throttling;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S11")
 class StarvationRuleTest {
 
-  private Reading now = new Reading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE);
+  private StarvationReading now = new StarvationReading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE);
   private final StarvationRule rule = new StarvationRule(now);
 
   // What happens in each second from now on.
@@ -118,7 +118,7 @@ class StarvationRuleTest {
 
   private String step(int seconds, double paused) {
     now =
-        new Reading(
+        new StarvationReading(
             now.at() + seconds,
             now.paused() + paused,
             now.used() + seconds * cores,

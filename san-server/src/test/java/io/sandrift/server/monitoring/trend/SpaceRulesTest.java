@@ -123,7 +123,7 @@ class SpaceRulesTest {
       double capacity = (double) (capacityMib.applyAsLong(ago) << 20);
       double used = (double) (usedMib.applyAsLong(ago) << 20);
       trend.add(
-          new Reading(
+          new TrendReading(
               NOW.getEpochSecond() - 60 * ago,
               60,
               quantity -> quantity == Quantity.CAPACITY ? capacity : used));

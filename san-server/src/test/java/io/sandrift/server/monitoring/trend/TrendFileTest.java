@@ -47,12 +47,12 @@ class TrendFileTest {
   }
 
   @Test
-  void anHourGoesOnAfterARestartAndIdleTimeDoesNotLowerItsLatency() {
-    trend.add(new Reading(START.getEpochSecond(), 1, quantity -> 400));
+  void anHourContinuesAfterARestartAndIdleTimeDoesNotLowerItsLatency() {
+    trend.add(new TrendReading(START.getEpochSecond(), 1, quantity -> 400));
     trend.save();
     open();
-    trend.add(new Reading(START.getEpochSecond() + 600, 3, quantity -> 0));
-    Reading hour = trend.read(START, START.plus(HOUR), HOUR).get(0);
+    trend.add(new TrendReading(START.getEpochSecond() + 600, 3, quantity -> 0));
+    TrendReading hour = trend.read(START, START.plus(HOUR), HOUR).get(0);
     assertThat(
             Stream.of(
                     Quantity.USED,
@@ -103,7 +103,7 @@ class TrendFileTest {
     IntStream.range(0, count)
         .forEach(
             hour ->
-                trend.add(new Reading(START.getEpochSecond() + 3600L * hour, 1, quantity -> hour)));
+                trend.add(new TrendReading(START.getEpochSecond() + 3600L * hour, 1, quantity -> hour)));
   }
 
   private List<Double> hoursUntil(int hour) {

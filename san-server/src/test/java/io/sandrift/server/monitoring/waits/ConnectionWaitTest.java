@@ -132,6 +132,6 @@ class ConnectionWaitTest {
             isWriting ? 0 : 1_000_000,
             isWriting ? 1_000_000 : 0,
             0);
-    return ConnectionWait.between(before, now, 1, 0.001, new Distances().of(now));
+    return ConnectionWait.between(before, now, 1, 0.001, new BaselineRtt().of(now));
   }
 }

@@ -14,10 +14,10 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  * Protects the admin API from slow or flooding clients, so that they cannot lock others out. It installs these Jetty handlers in front of the routes:
  *
  * <pre>
- *   socket ─▶ {@link Connections}: counted by address, closed at a deadline
+ *   socket ─▶ {@link ConnectionTracker}: counted by address, closed at a deadline
  *          ─▶ a short body is buffered without blocking a thread
  *          ─▶ {@link RequestThreads}: a thread for the route; /health/live needs none
- *          ─▶ {@link ResponseQueue}: buffers the response, so that no thread waits for a slow reader
+ *          ─▶ {@link ResponseBuffers}: buffers the response, so that no thread waits for a slow reader
  * </pre>
  */
 public final class RequestLimiter {
@@ -26,14 +26,14 @@ public final class RequestLimiter {
   private static final int THREADS = 12;
 
   /** The total buffer for responses to slow readers. */
-  private static final long OUTBOX_BYTES = 32L << 20;
+  private static final long RESPONSE_BUFFER_BYTES = 32L << 20;
 
   private final RequestLimits limits;
-  private final Connections connections;
+  private final ConnectionTracker connections;
 
   public RequestLimiter(RequestLimits limits) {
     this.limits = limits;
-    this.connections = new Connections(limits, System::nanoTime);
+    this.connections = new ConnectionTracker(limits, System::nanoTime);
   }
 
   /** The threads that Jetty is to have. */
@@ -58,7 +58,7 @@ public final class RequestLimiter {
   /** Puts itself before the server's handler, which is to be added behind it. */
   public void install(Server server) {
     server.addBean(new NetworkConnectionLimit(limits.connections(), server));
-    Handler.Wrapper workers = new RequestThreads(limits.waiting(), new ResponseQueue(OUTBOX_BYTES));
+    Handler.Wrapper workers = new RequestThreads(limits.waiting(), new ResponseBuffers(RESPONSE_BUFFER_BYTES));
     EagerContentHandler gathering =
         new EagerContentHandler(
             workers, new RetainedContentLoaderFactory(limits.gatheredBytes(), -1, false));

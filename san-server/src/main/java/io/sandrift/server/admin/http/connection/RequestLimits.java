@@ -24,7 +24,7 @@ public record RequestLimits(
     int gatheredBytes,
     Predicate<InetAddress> isProxy) {
 
-  public static final RequestLimits USUAL =
+  public static final RequestLimits DEFAULTS =
       new RequestLimits(
           512,
           128,

@@ -24,14 +24,14 @@ final class RequestThreads extends Handler.Wrapper {
 
   private final ThreadPoolExecutor threads;
   private final ThreadPoolExecutor probeThreads;
-  private final ResponseQueue outbox;
+  private final ResponseBuffers buffers;
 
   /**
    * @param waiting the most requests that wait for a thread
-   * @param outbox buffers responses until the client has read them
+   * @param buffers buffers responses until the client has read them
    */
-  RequestThreads(int waiting, ResponseQueue outbox) {
-    this.outbox = outbox;
+  RequestThreads(int waiting, ResponseBuffers buffers) {
+    this.buffers = buffers;
     this.threads = Daemons.pool("admin", THREADS, waiting);
     this.probeThreads = Daemons.pool("admin-ready", PROBE_THREADS, waiting);
   }
@@ -53,15 +53,15 @@ final class RequestThreads extends Handler.Wrapper {
   }
 
   private void answer(Request request, Response response, Callback callback) {
-    ResponseQueue.Letter letter = outbox.new Letter(request, response);
-    Callback handled = letter.whenHandled(callback);
+    ResponseBuffers.BufferedResponse buffered = buffers.new BufferedResponse(request, response);
+    Callback handled = buffered.whenHandled(callback);
     try {
-      if (!super.handle(request, letter, handled)) {
-        Response.writeError(request, letter, handled, HttpStatus.NOT_FOUND_404);
+      if (!super.handle(request, buffered, handled)) {
+        Response.writeError(request, buffered, handled, HttpStatus.NOT_FOUND_404);
       }
     } catch (Throwable e) {
       FaultHandler.reportIfBug("An admin request", e);
-      Response.writeError(request, letter, handled, e);
+      Response.writeError(request, buffered, handled, e);
     }
   }
 

@@ -28,7 +28,7 @@ final class AlertSelection {
   static final Duration REMINDER = Duration.ofDays(1);
 
   /** Each volume in these alerts has its own cause, so they are sent again when one joins. */
-  private static final List<AlertType> TOLD_BY_VOLUME =
+  private static final List<AlertType> REPORTED_PER_VOLUME =
       List.of(
           AlertType.SCHEDULE_FAILING,
           AlertType.BACKUP_FAILED,
@@ -59,24 +59,24 @@ final class AlertSelection {
   /**
    * @param isAbsent whether a server is down or in maintenance; its own alerts neither open nor end
    */
-  Changes changes(
+  AlertChanges changes(
       Channel channel, Outbox outbox, List<Silence> silences, Predicate<String> isAbsent) {
     Map<String, Alert> told = new TreeMap<>();
     outbox.told().values().stream()
-        .filter(Outbox.Told::open)
+        .filter(Outbox.ReportedAlert::open)
         .forEach(each -> told.put(each.alert().key(), each.alert()));
-    boolean explainsCopies = !lastSeenDown.isEmpty() || toldOfServerLately(outbox);
-    return new Changes(
+    boolean explainsCopies = !lastSeenDown.isEmpty() || recentlyReportedServerDown(outbox);
+    return new AlertChanges(
         open.values().stream()
             .filter(channel::wants)
-            .filter(alert -> isNews(alert, outbox.told().get(alert.key()), silences))
+            .filter(alert -> needsNotification(alert, outbox.told().get(alert.key()), silences))
             .filter(alert -> alert.is(AlertType.SERVER_DOWN) || !isUnknown(alert, isAbsent))
             .filter(alert -> !(explainsCopies && alert.is(AlertType.COPIES_MISSING)))
             .toList(),
         ended(told.values(), isAbsent));
   }
 
-  private boolean isNews(Alert alert, Outbox.@Nullable Told told, List<Silence> silences) {
+  private boolean needsNotification(Alert alert, Outbox.@Nullable ReportedAlert told, List<Silence> silences) {
     Instant at = Instant.ofEpochMilli(now);
     if (told == null
         || !told.open()
@@ -85,7 +85,7 @@ final class AlertSelection {
       return !Silence.cover(silences, alert, at);
     }
     Alert joined = alert.without(told.alert().volumes());
-    return TOLD_BY_VOLUME.stream().anyMatch(alert::is)
+    return REPORTED_PER_VOLUME.stream().anyMatch(alert::is)
         && !joined.volumes().isEmpty()
         && !Silence.cover(silences, joined, at);
   }
@@ -98,7 +98,7 @@ final class AlertSelection {
             .anyMatch(token -> !token.endsWith("...") && !told.summary().contains(token));
   }
 
-  private boolean toldOfServerLately(Outbox outbox) {
+  private boolean recentlyReportedServerDown(Outbox outbox) {
     return outbox.told().values().stream()
         .filter(each -> each.alert().is(AlertType.SERVER_DOWN))
         .anyMatch(each -> each.open() || now - each.atMillis() <= RESYNC_WAIT.toMillis());

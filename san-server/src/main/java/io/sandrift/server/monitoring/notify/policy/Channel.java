@@ -30,7 +30,7 @@ public record Channel(
     @Nullable Smtp smtp) {
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,39}");
-  private static final int MOST_LABEL_CHARACTERS = 60;
+  private static final int MAX_LABEL_CHARACTERS = 60;
 
   public enum Kind {
     MAIL,
@@ -64,10 +64,10 @@ public record Channel(
           "a channel's name has 1 to 40 lower-case letters, digits and hyphens, such as ops-mail");
     }
     if (label.isBlank()
-        || label.length() > MOST_LABEL_CHARACTERS
+        || label.length() > MAX_LABEL_CHARACTERS
         || !Visible.line(label).equals(label)) {
       throw new IllegalArgumentException(
-          "a label is one line of 1 to " + MOST_LABEL_CHARACTERS + " characters");
+          "a label is one line of 1 to " + MAX_LABEL_CHARACTERS + " characters");
     }
   }
 

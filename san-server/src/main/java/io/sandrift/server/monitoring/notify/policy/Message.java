@@ -62,7 +62,7 @@ public record Message(
     return alerts.stream()
         .map(
             alert ->
-                alert.saying("this channel refused the details; see 'sandrift cluster alerts'"))
+                alert.withSummary("this channel refused the details; see 'sandrift cluster alerts'"))
         .toList();
   }
 }

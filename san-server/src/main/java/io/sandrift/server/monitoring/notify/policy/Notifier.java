@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  */
 public final class Notifier {
   /** A registered server must be silent for this long before the others act without it. */
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** A server whose run takes longer leaves the sending to others. */
   private static final Duration HUNG_AFTER = Duration.ofMinutes(2);
@@ -35,8 +35,8 @@ public final class Notifier {
   private final ServerId self;
   private final NotifierEnvironment environment;
   private final InstantSource clock;
-  private final int gatherRounds;
-  private final Outage outage = new Outage();
+  private final int groupWaitRuns;
+  private final ZooKeeperOutage outage = new ZooKeeperOutage();
   private final AlertSelection selection = new AlertSelection();
   private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
   private final Map<ServerId, Instant> silentSince = new HashMap<>();
@@ -44,19 +44,19 @@ public final class Notifier {
   /** For each channel, the number of runs for which it has had unsent changes. Unlike time, runs don't advance while a server hangs. */
   private final Map<String, Integer> gathered = new HashMap<>();
 
-  private int dueRounds;
-  private volatile Instant roundBegan = Instant.EPOCH;
+  private int dueRuns;
+  private volatile Instant runBegan = Instant.EPOCH;
   private volatile boolean isConnected;
   private volatile boolean isSending;
 
   /**
-   * @param gatherRounds how long a change waits for others to share its message
+   * @param groupWaitRuns how long a change waits for others to share its message
    */
   public Notifier(
-      ServerId self, NotifierEnvironment environment, int gatherRounds, InstantSource clock) {
+      ServerId self, NotifierEnvironment environment, int groupWaitRuns, InstantSource clock) {
     this.self = self;
     this.environment = environment;
-    this.gatherRounds = gatherRounds;
+    this.groupWaitRuns = groupWaitRuns;
     this.clock = clock;
   }
 
@@ -65,10 +65,10 @@ public final class Notifier {
   }
 
   /** Merges another server's outboxes, and replies with this server's status. */
-  public Standing answer(Map<String, Outbox> theirs) {
+  public NotifierStatus answer(Map<String, Outbox> theirs) {
     merge(theirs);
-    return new Standing(
-        clock.instant().isBefore(roundBegan.plus(HUNG_AFTER)),
+    return new NotifierStatus(
+        clock.instant().isBefore(runBegan.plus(HUNG_AFTER)),
         isConnected && environment.zookeeperAwaySince().isEmpty(),
         isSending,
         environment.openAlerts().stream()
@@ -79,8 +79,8 @@ public final class Notifier {
   }
 
   public void runOnce() {
-    roundBegan = clock.instant();
-    outage.observe(environment.zookeeperAwaySince(), roundBegan);
+    runBegan = clock.instant();
+    outage.observe(environment.zookeeperAwaySince(), runBegan);
     isConnected = !outage.isOn();
     List<Channel> channels = environment.channels();
     merge(environment.stored());
@@ -88,14 +88,14 @@ public final class Notifier {
     outboxes.keySet().retainAll(ids);
     gathered.keySet().retainAll(ids);
 
-    Map<ServerId, Standing> answers = outage.isOn() && !channels.isEmpty() ? share() : null;
+    Map<ServerId, NotifierStatus> answers = outage.isOn() && !channels.isEmpty() ? share() : null;
     selection.observe(answers == null ? recordedAlerts() : reportedAlerts(answers), clock.millis());
     for (Channel channel : channels) {
       int rounds = gathered.getOrDefault(channel.id(), 0);
       gathered.put(channel.id(), changes(channel).isEmpty() ? 0 : rounds + 1);
     }
-    dueRounds = channels.stream().anyMatch(each -> isRipe(each) || isDue(each)) ? dueRounds + 1 : 0;
-    if (dueRounds > (environment.servers().indexOf(self) == 0 ? 0 : HEAD_START)) {
+    dueRuns = channels.stream().anyMatch(each -> hasGroupWaitEnded(each) || isDue(each)) ? dueRuns + 1 : 0;
+    if (dueRuns > (environment.servers().indexOf(self) == 0 ? 0 : HEAD_START)) {
       act(channels, senders(answers == null ? share() : answers));
     } else if (answers == null) {
       silentSince.clear();
@@ -113,7 +113,7 @@ public final class Notifier {
       }
       List<Delivery> deliveries =
           channels.stream()
-              .filter(channel -> isDue(channel) && turn(channel, senders).equals(self))
+              .filter(channel -> isDue(channel) && nextSender(channel, senders).equals(self))
               .map(each -> new Delivery(each, outbox(each).next()))
               .toList();
       if (!deliveries.isEmpty()) {
@@ -128,8 +128,8 @@ public final class Notifier {
   private boolean queue(List<Channel> channels) {
     boolean hasQueued = false;
     for (Channel channel : channels) {
-      Changes changes = changes(channel);
-      if (isRipe(channel) && !changes.isEmpty()) {
+      AlertChanges changes = changes(channel);
+      if (hasGroupWaitEnded(channel) && !changes.isEmpty()) {
         merge(
             Map.of(
                 channel.id(), outbox(channel).withMessage(channel.id(), changes, clock.millis())));
@@ -153,7 +153,7 @@ public final class Notifier {
   }
 
   /** After a failure the next server tries, since it may have a network route that this one lacks. */
-  private ServerId turn(Channel channel, List<ServerId> senders) {
+  private ServerId nextSender(Channel channel, List<ServerId> senders) {
     Outbox.Attempt last = outbox(channel).attempt();
     int failed =
         last.failures() == 0
@@ -163,15 +163,15 @@ public final class Notifier {
   }
 
   /** The servers that may send, in order; none while it is unclear whether another does. */
-  private List<ServerId> senders(Map<ServerId, Standing> answers) {
+  private List<ServerId> senders(Map<ServerId, NotifierStatus> answers) {
     if (silentSince.size() > longSilent().size()
         || answers.values().stream().anyMatch(each -> each.able() && each.sending())) {
       return List.of();
     }
-    Map<ServerId, Standing> able = new HashMap<>(answers);
+    Map<ServerId, NotifierStatus> able = new HashMap<>(answers);
     able.put(self, answer(Map.of()));
     able.values().removeIf(each -> !each.able());
-    if (able.values().stream().anyMatch(Standing::connected)) {
+    if (able.values().stream().anyMatch(NotifierStatus::connected)) {
       able.values().removeIf(each -> !each.connected());
     }
     return environment.servers().stream().filter(able::containsKey).toList();
@@ -182,11 +182,11 @@ public final class Notifier {
     share();
   }
 
-  private Map<ServerId, Standing> share() {
+  private Map<ServerId, NotifierStatus> share() {
     List<ServerId> others =
         environment.servers().stream().filter(server -> !server.equals(self)).toList();
     Instant asked = clock.instant();
-    Map<ServerId, Standing> answers = environment.share(others, Map.copyOf(outboxes));
+    Map<ServerId, NotifierStatus> answers = environment.share(others, Map.copyOf(outboxes));
     answers.values().forEach(standing -> merge(standing.outboxes()));
     others.forEach(server -> silentSince.putIfAbsent(server, asked));
     silentSince
@@ -197,7 +197,7 @@ public final class Notifier {
 
   private Map<ServerId, Instant> longSilent() {
     Map<ServerId, Instant> servers = new TreeMap<>(silentSince);
-    servers.values().removeIf(since -> roundBegan.isBefore(since.plus(PATIENCE)));
+    servers.values().removeIf(since -> runBegan.isBefore(since.plus(TIMEOUT)));
     return servers;
   }
 
@@ -208,7 +208,7 @@ public final class Notifier {
   }
 
   /** Without ZooKeeper, the alerts that each server reports directly replace its recorded ones, and a server that doesn't answer counts as down. */
-  private List<Alert> reportedAlerts(Map<ServerId, Standing> answers) {
+  private List<Alert> reportedAlerts(Map<ServerId, NotifierStatus> answers) {
     Set<String> answering =
         answers.keySet().stream().map(ServerId::value).collect(Collectors.toSet());
     List<Alert> alerts = new ArrayList<>(outage.alert(self).stream().toList());
@@ -235,7 +235,7 @@ public final class Notifier {
     return alerts;
   }
 
-  private Changes changes(Channel channel) {
+  private AlertChanges changes(Channel channel) {
     return selection.changes(
         channel,
         outbox(channel),
@@ -243,8 +243,8 @@ public final class Notifier {
         server -> environment.isAbsent(server) || silentSince.containsKey(new ServerId(server)));
   }
 
-  private boolean isRipe(Channel channel) {
-    return gathered.getOrDefault(channel.id(), 0) > gatherRounds;
+  private boolean hasGroupWaitEnded(Channel channel) {
+    return gathered.getOrDefault(channel.id(), 0) > groupWaitRuns;
   }
 
   private boolean isDue(Channel channel) {

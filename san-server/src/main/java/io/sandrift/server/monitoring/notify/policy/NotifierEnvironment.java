@@ -33,7 +33,7 @@ public interface NotifierEnvironment {
   void store(Map<String, Outbox> outboxes);
 
   /** Gives the outboxes to these servers, and waits for those that answer in time. */
-  Map<ServerId, Standing> share(List<ServerId> servers, Map<String, Outbox> outboxes);
+  Map<ServerId, NotifierStatus> share(List<ServerId> servers, Map<String, Outbox> outboxes);
 
   /** Sends, and waits. Returns an error for each delivery, which is empty if it succeeded. */
   List<String> deliver(List<Delivery> deliveries);

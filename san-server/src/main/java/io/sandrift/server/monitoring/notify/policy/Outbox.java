@@ -26,20 +26,20 @@ import org.jspecify.annotations.Nullable;
  * @param told by {@link Alert#key}
  * @param messages the oldest first
  */
-public record Outbox(Map<String, Told> told, List<Message> messages, Attempt attempt) {
+public record Outbox(Map<String, ReportedAlert> told, List<Message> messages, Attempt attempt) {
   public static final Outbox EMPTY = new Outbox(Map.of(), List.of(), new Attempt(0, "", "", 0, 0));
 
-  static final int MOST_MESSAGES = 50;
+  static final int MAX_MESSAGES = 50;
   static final Duration MESSAGES_KEPT = Duration.ofDays(1);
   private static final Duration ENDS_KEPT = Duration.ofDays(7);
   private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
-  private static final Duration LONGEST_RETRY = Duration.ofMinutes(2);
+  private static final Duration MAX_RETRY = Duration.ofMinutes(2);
   private static final int LAST_RESORT_EVERY = 16;
 
   /**
    * @param atMillis rises with each change, also if the servers' clocks differ
    */
-  public record Told(Alert alert, boolean open, long atMillis) {}
+  public record ReportedAlert(Alert alert, boolean open, long atMillis) {}
 
   /**
    * The latest attempt at a delivery.
@@ -59,14 +59,14 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
 
   /** Combines two copies, and drops what is too old. */
   public Outbox merged(Outbox other, long now) {
-    Map<String, Told> alerts = new HashMap<>(told);
+    Map<String, ReportedAlert> alerts = new HashMap<>(told);
     other.told.forEach(
         (key, theirs) ->
             alerts.merge(
                 key,
                 theirs,
                 BinaryOperator.maxBy(
-                    Comparator.comparingLong(Told::atMillis).thenComparing(Told::toString))));
+                    Comparator.comparingLong(ReportedAlert::atMillis).thenComparing(ReportedAlert::toString))));
     alerts.values().removeIf(each -> !each.open && now - each.atMillis > ENDS_KEPT.toMillis());
     List<Message> all =
         Stream.concat(messages.stream(), other.messages.stream())
@@ -83,10 +83,10 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
             .toList();
     List<Message> kept =
         all.stream()
-            .skip(Math.max(0, all.size() - MOST_MESSAGES))
+            .skip(Math.max(0, all.size() - MAX_MESSAGES))
             .filter(message -> now - message.atMillis() <= MESSAGES_KEPT.toMillis())
             .toList();
-    all.subList(0, all.size() - kept.size()).forEach(dropped -> untell(dropped, alerts));
+    all.subList(0, all.size() - kept.size()).forEach(dropped -> markUnreported(dropped, alerts));
     return new Outbox(
         alerts,
         kept,
@@ -96,14 +96,14 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
   }
 
   /** Marks the open alerts of an undelivered message as unreported again. Those of a reminder stay reported. */
-  private static void untell(Message dropped, Map<String, Told> alerts) {
+  private static void markUnreported(Message dropped, Map<String, ReportedAlert> alerts) {
     for (Alert alert : dropped.opened()) {
-      Told last = alerts.get(alert.key());
+      ReportedAlert last = alerts.get(alert.key());
       boolean isReminder =
           alert.severity().equals("critical")
               && dropped.atMillis() - alert.sinceMillis() >= AlertSelection.REMINDER.toMillis();
       if (!isReminder && last != null && last.open && last.atMillis <= dropped.atMillis()) {
-        alerts.put(alert.key(), new Told(last.alert, false, last.atMillis + 1));
+        alerts.put(alert.key(), new ReportedAlert(last.alert, false, last.atMillis + 1));
       }
     }
   }
@@ -142,17 +142,17 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
   }
 
   /** Queues one message. Two servers that queue the same changes give it the same id. */
-  Outbox withMessage(String channelId, Changes changes, long now) {
-    Map<String, Told> next = new HashMap<>(told);
+  Outbox withMessage(String channelId, AlertChanges changes, long now) {
+    Map<String, ReportedAlert> next = new HashMap<>(told);
     SortedSet<String> identity = new TreeSet<>();
     for (Alert alert :
         Stream.concat(changes.opened().stream(), changes.ended().stream()).toList()) {
-      Told before = told.get(alert.key());
+      ReportedAlert before = told.get(alert.key());
       long former = before == null ? 0 : before.atMillis;
       identity.add(alert.key() + "@" + former);
       next.put(
           alert.key(),
-          new Told(alert, changes.opened().contains(alert), Math.max(now, former + 1)));
+          new ReportedAlert(alert, changes.opened().contains(alert), Math.max(now, former + 1)));
     }
     String id =
         UUID.nameUUIDFromBytes((channelId + identity).getBytes(StandardCharsets.UTF_8)).toString();
@@ -175,7 +175,7 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
     } else if (message != null
         && error.startsWith(Delivery.REFUSED)
         && !message.isBrief()
-        && (waiting().size() < MOST_MESSAGES / 4 || isLastResort())) {
+        && (waiting().size() < MAX_MESSAGES / 4 || isLastResort())) {
       changed.add(message.asDelivered());
       changed.addAll(message.smaller());
     }
@@ -208,6 +208,6 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
 
   private long retryMillis() {
     return Math.min(
-        LONGEST_RETRY.toMillis(), FIRST_RETRY.toMillis() << Math.min(10, attempt.failures - 1));
+        MAX_RETRY.toMillis(), FIRST_RETRY.toMillis() << Math.min(10, attempt.failures - 1));
   }
 }

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Mail {
   private static final Logger LOG = LoggerFactory.getLogger(Mail.class);
-  private static final int MOST_RECIPIENTS = 20;
+  private static final int MAX_RECIPIENTS = 20;
   private static final Pattern ADDRESS =
       Pattern.compile("[\\w.!#$%&'*+/=?^{|}~-]{1,64}@[A-Za-z0-9.-]{1,253}");
 
@@ -82,8 +82,8 @@ public final class Mail {
     if (!Visible.line(user).equals(user) || user.length() > 320) {
       throw new IllegalArgumentException("the user is one line of at most 320 characters");
     }
-    if (to.isEmpty() || to.size() > MOST_RECIPIENTS) {
-      throw new IllegalArgumentException("a mail has 1 to " + MOST_RECIPIENTS + " recipients");
+    if (to.isEmpty() || to.size() > MAX_RECIPIENTS) {
+      throw new IllegalArgumentException("a mail has 1 to " + MAX_RECIPIENTS + " recipients");
     }
     return new Channel.Smtp(
         address.group(1).replaceAll("[\\[\\]]", ""),
@@ -112,7 +112,7 @@ public final class Mail {
             + "' is no mail address, such as ops@example.com");
   }
 
-  static void send(Channel channel, String password, Message message, Courier courier)
+  static void send(Channel channel, String password, Message message, ChannelTransport courier)
       throws DeliveryException {
     Duration timeout = courier.timeout();
     Channel.Smtp smtp = Objects.requireNonNull(channel.smtp());

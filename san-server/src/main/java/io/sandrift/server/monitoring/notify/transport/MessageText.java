@@ -20,12 +20,12 @@ import java.util.stream.Collectors;
  * @param subject such as {@code [Sandrift] CRITICAL: ServerDown (server-2)}
  */
 record MessageText(String subject, List<String> lines) {
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_NAMED = 3;
 
   /** Chat services refuse long messages. */
-  private static final int MOST_LINES = 15;
+  private static final int MAX_LINES = 15;
 
-  static MessageText of(Message message, String label, Courier courier) {
+  static MessageText of(Message message, String label, ChannelTransport courier) {
     List<String> lines = new ArrayList<>();
     for (Alert alert : message.opened()) {
       lines.add(
@@ -46,9 +46,9 @@ record MessageText(String subject, List<String> lines) {
                       Duration.ofMillis(Math.max(0, message.atMillis() - alert.sinceMillis()))),
                   alert.summary()));
     }
-    int more = lines.size() - MOST_LINES;
+    int more = lines.size() - MAX_LINES;
     if (more > 0) {
-      lines.subList(MOST_LINES, lines.size()).clear();
+      lines.subList(MAX_LINES, lines.size()).clear();
       lines.add("And " + more + " more; 'sandrift cluster alerts' lists those that are open.");
     } else if (lines.isEmpty()) {
       lines.add("This is a test. Alerts will arrive in the same way.");
@@ -74,10 +74,10 @@ record MessageText(String subject, List<String> lines) {
 
   private static String names(List<Alert> alerts) {
     return alerts.stream()
-            .limit(MOST_NAMED)
+            .limit(MAX_NAMED)
             .map(MessageText::name)
             .collect(Collectors.joining(", "))
-        + (alerts.size() > MOST_NAMED ? " and " + (alerts.size() - MOST_NAMED) + " more" : "");
+        + (alerts.size() > MAX_NAMED ? " and " + (alerts.size() - MAX_NAMED) + " more" : "");
   }
 
   private static String name(Alert alert) {

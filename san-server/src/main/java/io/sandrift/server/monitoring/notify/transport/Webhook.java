@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Sends a notification or a heartbeat to an HTTP URL. Everything in the URL except the scheme, host and port is treated as a secret.
  */
 public final class Webhook {
-  private static final int MOST_CHARACTERS = 2000;
+  private static final int MAX_CHARACTERS = 2000;
 
   /** The answers that a message may get for its length or its words. */
   private static final Set<Integer> REFUSALS = Set.of(400, 403, 406, 413, 422);
@@ -45,7 +45,7 @@ public final class Webhook {
       parsed = null;
     }
     if (parsed == null
-        || text.length() > MOST_CHARACTERS
+        || text.length() > MAX_CHARACTERS
         || parsed.getHost() == null
         || parsed.getPort() == 0
         || parsed.getPort() > 0xffff
@@ -63,7 +63,7 @@ public final class Webhook {
   }
 
   /** Posts the message; a heartbeat is a GET. Follows no redirect. */
-  void call(Channel channel, @Nullable Message message, Courier courier) throws DeliveryException {
+  void call(Channel channel, @Nullable Message message, ChannelTransport courier) throws DeliveryException {
     Duration timeout = courier.timeout();
     HttpURLConnection connection = null;
     try {

@@ -16,13 +16,13 @@ import java.util.List;
  */
 final class WebhookBody {
   /** Mattermost takes 16,383 characters. */
-  private static final int MOST_CHAT_CHARACTERS = 15_000;
+  private static final int MAX_CHAT_CHARACTERS = 15_000;
 
   private WebhookBody() {}
 
-  static ObjectNode of(Channel channel, Message message, Courier courier) {
+  static ObjectNode of(Channel channel, Message message, ChannelTransport courier) {
     MessageText text = MessageText.of(message, channel.label(), courier);
-    String whole = Words.shortened(text.subject() + "\n\n" + text.body(), MOST_CHAT_CHARACTERS);
+    String whole = Words.shortened(text.subject() + "\n\n" + text.body(), MAX_CHAT_CHARACTERS);
     ObjectNode body = Json.MAPPER.createObjectNode();
     return switch (channel.format()) {
       case JSON ->

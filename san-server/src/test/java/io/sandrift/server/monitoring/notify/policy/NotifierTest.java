@@ -123,7 +123,7 @@ class NotifierTest {
   }
 
   @Test
-  void aServerThatWakesLeavesADeliveryUnderWayAlone() throws Exception {
+  void aServerThatWakesLeavesADeliveryInFlightAlone() throws Exception {
     SimulatedCluster.Server first = cluster.server("a");
     first.isUp = false;
     cluster.server("b").duringDelivery =
@@ -164,7 +164,7 @@ class NotifierTest {
   @Test
   void aChannelThatIsDownKeepsOnlyTheNewestMessages() throws Exception {
     cluster.servers.forEach(server -> server.reachesChannel = false);
-    for (int i = 0; i < Outbox.MOST_MESSAGES; i++) {
+    for (int i = 0; i < Outbox.MAX_MESSAGES; i++) {
       cluster.open(STORE_FULL, "b");
       cluster.run(30);
       cluster.end(STORE_FULL);
@@ -174,7 +174,7 @@ class NotifierTest {
     cluster.servers.forEach(server -> server.reachesChannel = true);
     cluster.run(600);
 
-    assertThat(cluster.messages()).hasSize(Outbox.MOST_MESSAGES).endsWith("-StoreFull/b");
+    assertThat(cluster.messages()).hasSize(Outbox.MAX_MESSAGES).endsWith("-StoreFull/b");
   }
 
   @Test
@@ -220,12 +220,12 @@ class NotifierTest {
 
   @Test
   void anAlertStaysToldWhenItsReminderIsDropped() {
-    Changes reminder = new Changes(List.of(cluster.alert(STORE_FULL, "b")), List.of());
+    AlertChanges reminder = new AlertChanges(List.of(cluster.alert(STORE_FULL, "b")), List.of());
     long day = Outbox.MESSAGES_KEPT.toMillis();
     long at = cluster.now.toEpochMilli() + day;
     Outbox later =
         Outbox.EMPTY.withMessage("hook", reminder, at).merged(Outbox.EMPTY, at + 2 * day);
-    assertThat(later.told().values()).singleElement().matches(Outbox.Told::open);
+    assertThat(later.told().values()).singleElement().matches(Outbox.ReportedAlert::open);
   }
 
   @Test
@@ -378,7 +378,7 @@ class NotifierTest {
   }
 
   @Test
-  void oneServerSendsTheHeartbeatsAndAnotherGoesOnWhenItDies() throws Exception {
+  void oneServerSendsTheHeartbeatsAndAnotherContinuesWhenItDies() throws Exception {
     cluster.channels.set(0, SimulatedCluster.channel(Channel.Kind.HEARTBEAT, false));
     cluster.open(STORE_FULL, "c");
     cluster.run(600);
@@ -457,7 +457,7 @@ class NotifierTest {
   void aSecondExpiringTokenIsAnotherMessage() {
     for (String summary : List.of("ann", "pve. bob. ann", "pve. ann", "pve. an...", "ann")) {
       cluster.end(AlertType.TOKEN_EXPIRING);
-      cluster.recorded.add(cluster.alert(AlertType.TOKEN_EXPIRING, "").saying(summary));
+      cluster.recorded.add(cluster.alert(AlertType.TOKEN_EXPIRING, "").withSummary(summary));
       cluster.run(120);
     }
 

@@ -182,7 +182,7 @@ final class SimulatedCluster {
     }
 
     @Override
-    public Map<ServerId, Standing> share(List<ServerId> others, Map<String, Outbox> outboxes) {
+    public Map<ServerId, NotifierStatus> share(List<ServerId> others, Map<String, Outbox> outboxes) {
       shares++;
       return others.stream()
           .map(other -> server(other.value()))

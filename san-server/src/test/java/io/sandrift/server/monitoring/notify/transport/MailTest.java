@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 class MailTest {
   private static final String PASSWORD = "correct horse";
-  private static final Courier COURIER =
-      new Courier(new ServerId("one"), () -> "https://one:8480", Duration.ofMinutes(1));
+  private static final ChannelTransport COURIER =
+      new ChannelTransport(new ServerId("one"), () -> "https://one:8480", Duration.ofMinutes(1));
   private static TlsFront.Identity identity;
 
   private final GreenMail server = new GreenMail(loopback());

@@ -91,7 +91,7 @@ class WebhookTest {
             0,
             null);
     Alert alert = Alert.since(Instant.EPOCH, AlertType.STORE_FULL, "two", MARKUP);
-    new Courier(new ServerId("one"), () -> "https://one:8480", Duration.ofMinutes(1))
+    new ChannelTransport(new ServerId("one"), () -> "https://one:8480", Duration.ofMinutes(1))
         .deliver(
             new Delivery(channel, new Message("m1", 0, List.of(alert), List.of(), false)), url);
     return Json.MAPPER.readTree(requests.get(0).body());

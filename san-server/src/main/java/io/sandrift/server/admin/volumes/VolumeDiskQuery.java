@@ -1,0 +1,129 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.query.PeerQueries;
+import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.disks.DiskShare;
+import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.balance.Standings;
+import io.sandrift.volume.catalog.DiskClass;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Asks the servers which of their disks hold a volume's replicas, for the volume's detailed view. Safe for all threads that may block.
+ */
+public final class VolumeDiskQuery {
+  private static final String TOPIC = "admin.places";
+
+  private final Function<VolumeId, Optional<PartitionMap>> maps;
+  private final Standings standings;
+  private final PeerQueries peers;
+
+  /**
+   * Also registers the handler for other servers' queries.
+   *
+   * @param own this server's disks that have copies of a lineage
+   */
+  public VolumeDiskQuery(
+      Function<VolumeId, List<DiskShare>> own,
+      Function<VolumeId, Optional<PartitionMap>> maps,
+      Standings standings,
+      PeerQueries peers) {
+    this.maps = maps;
+    this.standings = standings;
+    this.peers = peers;
+    peers.serve(
+        TOPIC,
+        (from, question) ->
+            Json.MAPPER.valueToTree(own.apply(VolumeId.parse(question.path("lineage").asText()))));
+  }
+
+  /**
+   * The fields to add to a volume's view.
+   *
+   * @param answering the servers that are worth asking
+   */
+  ObjectNode of(Volume volume, Collection<ServerId> answering) {
+    PartitionMap map = maps.apply(volume.lineage()).orElse(null);
+    if (map == null) {
+      return Json.MAPPER.createObjectNode();
+    }
+    Map<ServerId, List<DiskShare>> shares = new HashMap<>();
+    peers
+        .askAll(
+            map.servers().stream().filter(answering::contains).toList(),
+            TOPIC,
+            Json.MAPPER.createObjectNode().put("lineage", volume.lineage().toString()),
+            UsageQuery.TIMEOUT)
+        .forEach(
+            (server, reply) -> {
+              JsonNode view = reply.view();
+              if (view != null) {
+                shares.put(server, List.of(Json.MAPPER.convertValue(view, DiskShare[].class)));
+              }
+            });
+    return view(map, volume.live().diskClass(), shares, standings);
+  }
+
+  /** Copies whose disk isn't known, as at a silent or older server, are listed by server alone. */
+  static ObjectNode view(
+      PartitionMap map, String pin, Map<ServerId, List<DiskShare>> shares, Standings standings) {
+    ObjectNode view = Json.MAPPER.createObjectNode();
+    ArrayNode places = view.putArray("places");
+    for (ServerId server : new TreeSet<>(map.servers())) {
+      List<Integer> unknown =
+          new ArrayList<>(
+              IntStream.range(0, map.size())
+                  .filter(p -> map.entry(p).replicas().contains(server))
+                  .boxed()
+                  .toList());
+      for (DiskShare share : shares.getOrDefault(server, List.of())) {
+        unknown.removeAll(new TreeSet<>(share.partitions()));
+        ObjectNode place =
+            place(map, server, share.partitions(), standings)
+                .put("disk", share.disk())
+                .put("usedBytes", share.usedBytes());
+        String found = share.diskClass();
+        if (found != null) {
+          place
+              .put("diskClass", found)
+              .put("outsideClass", !pin.equals(DiskClass.ANY) && !pin.equals(found));
+        }
+        places.add(place);
+      }
+      if (!unknown.isEmpty()) {
+        places.add(place(map, server, unknown, standings));
+      }
+    }
+    return view;
+  }
+
+  private static ObjectNode place(
+      PartitionMap map, ServerId server, List<Integer> partitions, Standings standings) {
+    long aside =
+        partitions.stream()
+            .filter(p -> !map.entry(p).inSync().contains(server))
+            .filter(p -> standings.of(map.volume(), p, server) == Standing.ASIDE)
+            .count();
+    return Json.MAPPER
+        .createObjectNode()
+        .put("server", server.value())
+        .put("copies", partitions.size())
+        .put("aside", aside);
+  }
+}

@@ -1,0 +1,58 @@
+package io.sandrift.server.admin.volumes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.disks.DiskShare;
+import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("D3")
+class VolumeDiskQueryTest {
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+
+  /** The copy of the second partition at b is out of sync. */
+  private static final PartitionMap MAP =
+      new PartitionMap(
+          new VolumeId(new UUID(1, 1)),
+          1,
+          List.of(
+              PartitionEntry.first(List.of(A, B)),
+              new PartitionEntry(2, List.of(A, B), List.of(A))));
+
+  private static JsonNode places(String pin, Standing standing) {
+    List<DiskShare> atA =
+        List.of(
+            new DiskShare("d1", "ssd", 9, List.of(0)), new DiskShare("d2", "hdd", 9, List.of(1)));
+    return VolumeDiskQuery.view(MAP, pin, Map.of(A, atA), (lineage, partition, server) -> standing)
+        .path("places");
+  }
+
+  @Test
+  void onlyAPinnedVolumeCanLieOutsideItsClass() {
+    assertThat(places("ssd", Standing.NORMAL).findValuesAsText("outsideClass"))
+        .containsExactly("false", "true");
+    assertThat(places("any", Standing.NORMAL).findValuesAsText("outsideClass"))
+        .containsOnly("false");
+  }
+
+  @Test
+  void aCopyThatIsAsideIsNamedThoughItsServerIsSilent() {
+    assertThat(places("any", Standing.ASIDE).path(2))
+        .hasToString("{\"server\":\"b\",\"copies\":2,\"aside\":1}");
+  }
+
+  @Test
+  void aCopyThatIsOnlyBehindIsNotAside() {
+    assertThat(places("any", Standing.AVOIDED).findValuesAsText("aside")).containsOnly("0");
+  }
+}
