@@ -84,7 +84,7 @@ final class ClusterDemo implements VolumeListener {
     this.out = out;
     this.files = new DemoFiles(Files.createDirectories(directory.path().resolve("scene")));
     this.marker = SlowDiskShow.marker(directory);
-    for (Path leftOver : List.of(marker, files.link(), files.wish())) {
+    for (Path leftOver : List.of(marker, files.link(), files.requestedScene())) {
       Files.deleteIfExists(leftOver);
     }
     this.narrator = new Narrator(files.state(), this::tell);
@@ -236,10 +236,10 @@ final class ClusterDemo implements VolumeListener {
 
   /** Offers the scenes on the dashboard, and waits for a button. */
   private Scene awaitWish() throws IOException, InterruptedException {
-    Files.deleteIfExists(files.wish());
+    Files.deleteIfExists(files.requestedScene());
     narrator.offer(List.of(Scene.values()));
-    Patience.within(Duration.ofNanos(Long.MAX_VALUE), () -> Files.exists(files.wish()));
-    String word = Files.readString(files.wish());
+    Patience.within(Duration.ofNanos(Long.MAX_VALUE), () -> Files.exists(files.requestedScene()));
+    String word = Files.readString(files.requestedScene());
     return Stream.of(Scene.values()).filter(each -> each.word.equals(word)).findAny().orElseThrow();
   }
 

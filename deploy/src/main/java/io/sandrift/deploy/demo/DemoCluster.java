@@ -98,7 +98,7 @@ final class DemoCluster implements AutoCloseable {
     flags.addAll(List.of("--data-dir", DemoDirectory.dataOf(directory.path(), number).toString()));
     flags.addAll(
         List.of("--store-disks", DemoDirectory.disksOf(directory.path(), number).toString()));
-    flags.addAll(ZooKeeperAccess.flagsForInside(directory.withZooKeeper()));
+    flags.addAll(ZooKeeperAccess.flagsForEmbedded(directory.withZooKeeper()));
     flags.addAll(List.of("--zookeeper-connect", zookeeperAddress(), "--access-open"));
     flags.addAll(List.of("--portals", portal.toString()));
     flags.addAll(List.of("--portals-group", group.toString(), "--portals-group-mode", "none"));

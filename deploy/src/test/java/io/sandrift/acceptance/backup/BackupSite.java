@@ -123,7 +123,7 @@ final class BackupSite implements AutoCloseable {
   /** A client that the caller closes. */
   CuratorFramework zookeeper() throws Exception {
     CuratorFramework client =
-        ZooKeeperAccess.inside(running.zookeeper(), data.resolve("zookeeper-password"))
+        ZooKeeperAccess.ofEmbedded(running.zookeeper(), data.resolve("zookeeper-password"))
             .client(Duration.ofSeconds(20));
     client.start();
     return client;

@@ -104,7 +104,7 @@ class JoinIT {
       } else if (command.startsWith("attachment token")) {
         HostToken made =
             HostToken.parse(
-                a.admin(command).lines().filter(HostToken::isMeant).findAny().orElseThrow());
+                a.admin(command).lines().filter(HostToken::looksLikeToken).findAny().orElseThrow());
         AdminClient.trusting(made.cluster().servers().get(0), made.bearer(), made.cluster().tls())
             .put(
                 "/v1/volumes/demo/attachments/host",

@@ -431,7 +431,7 @@ class HostAttachIT {
   private String token(String options) {
     return admin("attachment token " + volume + options)
         .lines()
-        .filter(HostToken::isMeant)
+        .filter(HostToken::looksLikeToken)
         .findAny()
         .orElseThrow();
   }

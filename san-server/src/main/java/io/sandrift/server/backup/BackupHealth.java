@@ -23,10 +23,10 @@ public final class BackupHealth {
    */
   public record Trouble(String subject, String reason) {}
 
-  private final BackupHost host;
+  private final BackupContext host;
   private final BackupTables tables;
 
-  BackupHealth(BackupHost host, BackupTables tables) {
+  BackupHealth(BackupContext host, BackupTables tables) {
     this.host = host;
     this.tables = tables;
   }
@@ -42,17 +42,17 @@ public final class BackupHealth {
   }
 
   /** One for each volume and target with a schedule, a backup or a failure. */
-  public List<Coverage> coverages() {
+  public List<BackupCoverage> coverages() {
     return tables.targets().cached().isEmpty()
         ? List.of()
         : volumes().flatMap(this::coverages).toList();
   }
 
-  private Stream<Coverage> coverages(Volume volume) {
+  private Stream<BackupCoverage> coverages(Volume volume) {
     return tables.targets().cached().keySet().stream()
         .map(
             target ->
-                new Coverage(
+                new BackupCoverage(
                     volume,
                     tables.cachedStatus(target, volume.id().toString()),
                     tables.schedules().cached().values().stream()
@@ -127,7 +127,7 @@ public final class BackupHealth {
   }
 
   /** Whether the volume may have lost data since a backup, and nobody has accepted that. */
-  public boolean hasLoss(Coverage coverage) {
+  public boolean hasLoss(BackupCoverage coverage) {
     return coverage.status().newest() != null
         && (coverage.status().hasLoss(host.countedLosses(coverage.volume()))
             || isDamaged(coverage.volume()));

@@ -3,13 +3,13 @@ package io.sandrift.server.backup;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Contents;
-import io.sandrift.volume.backup.format.DamageException;
-import io.sandrift.volume.backup.format.Relatives;
+import io.sandrift.volume.backup.format.RepositoryListing;
+import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.RelatedBackups;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.retention.TargetLedger;
-import io.sandrift.volume.backup.transfer.Window;
+import io.sandrift.volume.backup.transfer.RequestWindow;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,13 +38,13 @@ public final class BackupIndex {
    * @param root null if it is damaged
    * @param lockedUntil the epoch if it has no lock
    */
-  public record Entry(BackupName name, @Nullable Root root, Instant lockedUntil) {
-    public Entry(BackupName name, @Nullable Root root) {
+  public record Entry(BackupName name, @Nullable BackupRoot root, Instant lockedUntil) {
+    public Entry(BackupName name, @Nullable BackupRoot root) {
       this(name, root, Instant.EPOCH);
     }
   }
 
-  private static final int MOST_NAMESAKES = 100;
+  private static final int MAX_NAMESAKES = 100;
 
   private final ServerRuntime runtime;
   private final Repository repository;
@@ -53,7 +53,7 @@ public final class BackupIndex {
   /** The roots read so far: one poll of a target serves all of its standbys. */
   private final Map<BackupName, Optional<Entry>> known = new ConcurrentHashMap<>();
 
-  private @Nullable Contents listed;
+  private @Nullable RepositoryListing listed;
   private Map<String, List<BackupName>> listedByVolume = Map.of();
 
   BackupIndex(Repository repository, TargetLedger ledger, ServerRuntime runtime) {
@@ -63,10 +63,10 @@ public final class BackupIndex {
   }
 
   /** Lists the target once. */
-  Contents contents() {
+  RepositoryListing contents() {
     if (listed == null) {
-      Contents all = repository.contents();
-      listed = new Contents(undeleted(all.backups()), all.hidden());
+      RepositoryListing all = repository.contents();
+      listed = new RepositoryListing(undeleted(all.backups()), all.hidden());
       listedByVolume = byVolume(listed.backups());
     }
     return listed;
@@ -104,7 +104,7 @@ public final class BackupIndex {
   }
 
   /** Whether the target has the backups of all volumes that were backed up together with this one. */
-  boolean isComplete(Root backup) {
+  boolean isComplete(BackupRoot backup) {
     return backup.group().stream()
         .allMatch(
             other ->
@@ -115,13 +115,13 @@ public final class BackupIndex {
   }
 
   /** Of one volume's backups, those whose groups are complete; all if none is. */
-  List<Root> counted(List<Root> ofVolume) {
-    List<Root> complete = ofVolume.stream().filter(this::isComplete).toList();
+  List<BackupRoot> counted(List<BackupRoot> ofVolume) {
+    List<BackupRoot> complete = ofVolume.stream().filter(this::isComplete).toList();
     return complete.isEmpty() ? ofVolume : complete;
   }
 
   /** Says why a volume's last backup isn't the one that counts as its newest. */
-  Optional<String> passedOver(Root taken) {
+  Optional<String> skippedNewerWarning(BackupRoot taken) {
     return newest(namesOf(taken.name().volume()))
         .filter(last -> !last.name().equals(taken.name()))
         .map(
@@ -133,9 +133,9 @@ public final class BackupIndex {
   /**
    * Builds the record of related backups for a volume's new backup. It searches the target for other volumes of the same name only if the previous backup hasn't done so under that name, since a volume that gets the name later does its own search.
    */
-  Relatives relatives(
-      BackupJob job, BackupName backup, String name, @Nullable Root previous, String origin) {
-    Relatives known =
+  RelatedBackups relatives(
+      BackupJob job, BackupName backup, String name, @Nullable BackupRoot previous, String origin) {
+    RelatedBackups known =
         previous == null || !previous.volumeName().equals(name) ? null : previous.relatives();
     Stream<String> others =
         known == null
@@ -144,14 +144,14 @@ public final class BackupIndex {
     Map<String, Long> namesakes = new HashMap<>();
     others
         .filter(id -> !id.isEmpty())
-        .limit(MOST_NAMESAKES)
+        .limit(MAX_NAMESAKES)
         .forEach(id -> newest(namesOf(id)).ifPresent(its -> namesakes.put(id, its.sequence())));
-    return new Relatives(
+    return new RelatedBackups(
         job.parts().size() == 1
             ? List.of()
             : job.parts().stream().map(BackupJob.Part::volume).toList(),
         namesakes,
-        Relatives.endsOf(namesOf(backup.volume())));
+        RelatedBackups.suffixesOf(namesOf(backup.volume())));
   }
 
   /** Reads the roots of those backups that still exist. */
@@ -160,8 +160,8 @@ public final class BackupIndex {
       return names.stream().flatMap(name -> entry(name).stream()).toList();
     }
     List<Entry> entries = new ArrayList<>();
-    try (Worker threads = runtime.worker("backup-roots", Window.TASKS);
-        Window window = new Window(threads, repository.roundTrip())) {
+    try (Worker threads = runtime.worker("backup-roots", RequestWindow.MAX_TASKS);
+        RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
       names.forEach(
           name -> window.submit(() -> entry(name), entry -> entry.ifPresent(entries::add)));
       window.drain();
@@ -181,29 +181,29 @@ public final class BackupIndex {
       return repository
           .listedRoot(name)
           .map(root -> new Entry(name, root, repository.lockedUntil(name)));
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       return Optional.of(new Entry(name, null));
     }
   }
 
-  List<Root> readable(List<BackupName> names) {
+  List<BackupRoot> readable(List<BackupName> names) {
     return read(names).stream().map(Entry::root).filter(Objects::nonNull).toList();
   }
 
   /** The newest of one volume's backups whose root can be read. */
-  Optional<Root> newest(List<BackupName> ofVolume) {
-    return readable(ofVolume).stream().max(Root.BY_DESCENT);
+  Optional<BackupRoot> newest(List<BackupName> ofVolume) {
+    return readable(ofVolume).stream().max(BackupRoot.BY_DESCENT);
   }
 
   /**
    * The newest backup of each of these volumes, if it had that name then. Reads all their roots.
    */
-  List<Root> newestNamed(String name, Predicate<String> volumes) {
+  List<BackupRoot> newestNamed(String name, Predicate<String> volumes) {
     return readable(names().stream().filter(backup -> volumes.test(backup.volume())).toList())
         .stream()
         .collect(
             Collectors.toMap(
-                root -> root.name().volume(), root -> root, BinaryOperator.maxBy(Root.BY_DESCENT)))
+                root -> root.name().volume(), root -> root, BinaryOperator.maxBy(BackupRoot.BY_DESCENT)))
         .values()
         .stream()
         .filter(root -> root.volumeName().equals(name))
@@ -215,7 +215,7 @@ public final class BackupIndex {
    * The newest backups of the other volumes that have this one's name. Of a volume with another
    * name it reads only one root, since a standby asks each minute.
    */
-  List<Root> namesakes(Root backup) {
+  List<BackupRoot> namesakes(BackupRoot backup) {
     return newestNamed(
         backup.volumeName(), named(backup.volumeName(), backup.name().volume())::contains);
   }
@@ -230,8 +230,8 @@ public final class BackupIndex {
   /**
    * Returns for each of these volumes the readable backup with the highest id. If a clock was wrong, that may not be the newest.
    */
-  List<Root> latestOfEach(Predicate<String> volumes) {
-    List<Root> latest = new ArrayList<>();
+  List<BackupRoot> latestOfEach(Predicate<String> volumes) {
+    List<BackupRoot> latest = new ArrayList<>();
     byVolume(names())
         .forEach(
             (volume, names) -> {
@@ -254,21 +254,21 @@ public final class BackupIndex {
   BackupName last(String volume) {
     List<BackupName> names = namesOf(volume);
     List<Entry> entries = read(names);
-    Optional<Root> newest =
+    Optional<BackupRoot> newest =
         counted(entries.stream().map(Entry::root).filter(Objects::nonNull).toList()).stream()
-            .max(Root.BY_DESCENT);
+            .max(BackupRoot.BY_DESCENT);
     return entries.stream()
         .filter(entry -> entry.root() == null)
         .map(Entry::name)
         .filter(name -> newest.isEmpty() || !isOlder(name, newest.get(), names))
         .max(Comparator.comparing(BackupName::id))
-        .or(() -> newest.map(Root::name))
+        .or(() -> newest.map(BackupRoot::name))
         .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
   }
 
   /** A root from an earlier version doesn't list its predecessors, so the timestamps in the ids are compared then. */
-  private static boolean isOlder(BackupName damaged, Root readable, List<BackupName> all) {
-    Relatives relatives = readable.relatives();
+  private static boolean isOlder(BackupName damaged, BackupRoot readable, List<BackupName> all) {
+    RelatedBackups relatives = readable.relatives();
     return relatives == null
         ? second(damaged).compareTo(second(readable.name())) < 0
         : relatives.cameAfter(damaged, all);

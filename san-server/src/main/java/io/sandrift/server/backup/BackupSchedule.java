@@ -30,7 +30,7 @@ public record BackupSchedule(
     Instant since,
     boolean prunes) {
 
-  private static final int MOST_RULES = 8;
+  private static final int MAX_RULES = 8;
 
   /** What the selector names. */
   public enum Scope {
@@ -42,9 +42,9 @@ public record BackupSchedule(
   public BackupSchedule {
     rules = List.copyOf(rules);
     long intervals = rules.stream().map(RetentionRule::every).distinct().count();
-    if (intervals < Math.max(1, rules.size()) || intervals > MOST_RULES) {
+    if (intervals < Math.max(1, rules.size()) || intervals > MAX_RULES) {
       throw new IllegalArgumentException(
-          "a schedule has 1 to " + MOST_RULES + " intervals, each once");
+          "a schedule has 1 to " + MAX_RULES + " intervals, each once");
     }
   }
 

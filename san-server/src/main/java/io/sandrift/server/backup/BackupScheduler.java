@@ -32,37 +32,37 @@ final class BackupScheduler implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final Duration COLLECT_EVERY = Duration.ofHours(1);
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
+  private static final Duration POLL_EVERY = Duration.ofSeconds(10);
 
   /**
    * The maximum number of queued jobs for each server, kind and target, not counting those that
    * wait.
    */
-  private static final int MOST_QUEUED = 4;
+  private static final int MAX_QUEUED = 4;
 
   private static final int ENDED_JOBS_KEPT = 100;
 
   /** An ended job is kept at least this long, so that a command that polls it sees its result. */
-  private static final Duration ENDED_JOBS_SEEN = Duration.ofMinutes(1);
+  private static final Duration MIN_ENDED_JOB_RETENTION = Duration.ofMinutes(1);
 
   /** Longer than a restore takes to create its volume, and than its ZooKeeper session. */
-  private static final Duration CREATION_LIMIT = Duration.ofSeconds(40);
+  private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(40);
 
   private final ServerRuntime runtime;
   private final Map<VolumeId, Long> orphanedSince = new HashMap<>();
-  private final BackupHost host;
+  private final BackupContext host;
   private final BackupTables tables;
   private final BackupHealth health;
-  private final StandbyWatch standbys;
+  private final StandbyPoller standbys;
   private final Worker thread;
 
-  private long lookedAtNanos;
+  private long polledAtNanos;
 
   BackupScheduler(
-      BackupHost host, BackupTables tables, BackupHealth health, StandbyWatch standbys) {
+      BackupContext host, BackupTables tables, BackupHealth health, StandbyPoller standbys) {
     this.runtime = host.runtime();
     this.thread = runtime.worker("backup-schedules");
-    this.lookedAtNanos = runtime.nanoTime() - LOOK_EVERY.toNanos();
+    this.polledAtNanos = runtime.nanoTime() - POLL_EVERY.toNanos();
     this.host = host;
     this.tables = tables;
     this.health = health;
@@ -81,11 +81,11 @@ final class BackupScheduler implements AutoCloseable {
     if (Membership.isFirst(host.self(), servers.stream().map(Member::id).toList())) {
       try {
         adoptEarlierBackups();
-        queueDueJobs(host.clock().instant(), MOST_QUEUED * servers.size());
-        if (!hasTargets || runtime.nanoTime() - lookedAtNanos >= LOOK_EVERY.toNanos()) {
-          lookedAtNanos = runtime.nanoTime();
-          standbys.look();
-          tidy();
+        queueDueJobs(host.clock().instant(), MAX_QUEUED * servers.size());
+        if (!hasTargets || runtime.nanoTime() - polledAtNanos >= POLL_EVERY.toNanos()) {
+          polledAtNanos = runtime.nanoTime();
+          standbys.poll();
+          removeObsoleteRecords();
         }
       } catch (CatalogException e) {
         log.debug("Backup schedules wait for ZooKeeper: {}", e.getMessage());
@@ -94,14 +94,14 @@ final class BackupScheduler implements AutoCloseable {
     return hasTargets || !orphanedSince.isEmpty();
   }
 
-  private void queueDueJobs(Instant now, int most) {
-    List<Coverage> coverages = new ArrayList<>(health.coverages());
+  private void queueDueJobs(Instant now, int maxQueued) {
+    List<BackupCoverage> coverages = new ArrayList<>(health.coverages());
     coverages.sort(
         Comparator.comparing(
             its -> Objects.requireNonNullElse(its.status().lastScheduled(), Instant.EPOCH)));
-    for (Coverage coverage : coverages) {
-      queueIfDue(BackupJob.Kind.CREATE, coverage, its -> its.isBackupDue(now), most);
-      queueIfDue(BackupJob.Kind.VERIFY, coverage, its -> its.isVerificationDue(now), most);
+    for (BackupCoverage coverage : coverages) {
+      queueIfDue(BackupJob.Kind.CREATE, coverage, its -> its.isBackupDue(now), maxQueued);
+      queueIfDue(BackupJob.Kind.VERIFY, coverage, its -> its.isVerificationDue(now), maxQueued);
     }
     for (BackupTarget target : tables.targets().cached().values()) {
       if (target.writable() && host.clock().doubt().isEmpty() && isCollectionDue(target, now)) {
@@ -112,7 +112,7 @@ final class BackupScheduler implements AutoCloseable {
     }
   }
 
-  private void queueIfDue(BackupJob.Kind kind, Coverage seen, Predicate<Coverage> isDue, int most) {
+  private void queueIfDue(BackupJob.Kind kind, BackupCoverage seen, Predicate<BackupCoverage> isDue, int maxQueued) {
     if (!isDue.test(seen)) {
       return;
     }
@@ -120,10 +120,10 @@ final class BackupScheduler implements AutoCloseable {
     String volume = seen.status().volume();
     List<BackupJob> queued = tables.unfinished(kind, target).toList();
     // The status is read after the jobs, because a job records its result before it ends.
-    if (queued.stream().filter(job -> !job.waits()).count() < most
+    if (queued.stream().filter(job -> !job.waits()).count() < maxQueued
         && queued.stream().noneMatch(job -> job.concerns(volume))
         && isDue.test(
-            new Coverage(seen.volume(), tables.status(target, volume), seen.schedules()))) {
+            new BackupCoverage(seen.volume(), tables.status(target, volume), seen.schedules()))) {
       tables.queue(
           new BackupJob.Order(
               kind, target, "", host.clock().instant(), seen.bytesPerSecond(), false),
@@ -136,8 +136,8 @@ final class BackupScheduler implements AutoCloseable {
     if (ledger == null || (!ledger.hasGarbage() && target.collectionFailure().isEmpty())) {
       return false;
     }
-    boolean isPressing = ledger.deleted().size() >= TargetLedger.MOST_DELETED / 2;
-    Instant recently = now.minus(isPressing ? Coverage.RETRY_AFTER : COLLECT_EVERY);
+    boolean isPressing = ledger.deleted().size() >= TargetLedger.MAX_DELETED / 2;
+    Instant recently = now.minus(isPressing ? BackupCoverage.RETRY_AFTER : COLLECT_EVERY);
     // A date in the future is from a clock that was ahead.
     Predicate<Instant> isLongAgo =
         time -> time.isBefore(recently) || time.isAfter(now.plus(COLLECT_EVERY));
@@ -155,7 +155,7 @@ final class BackupScheduler implements AutoCloseable {
    * are noted.
    */
   void adoptEarlierBackups() {
-    for (Coverage coverage : health.coverages()) {
+    for (BackupCoverage coverage : health.coverages()) {
       BackupStatus seen = coverage.status();
       if (seen.newest() != null && seen.notes().firstRules() == null) {
         tables.changeStatus(
@@ -167,9 +167,9 @@ final class BackupScheduler implements AutoCloseable {
     }
   }
 
-  private void tidy() {
+  private void removeObsoleteRecords() {
     forgetAbandonedRestores();
-    Instant seen = host.clock().instant().minus(ENDED_JOBS_SEEN);
+    Instant seen = host.clock().instant().minus(MIN_ENDED_JOB_RETENTION);
     tables.jobs().cached().values().stream()
         .filter(job -> job.ended() != null && job.ended().isBefore(seen))
         .sorted(Comparator.comparing(BackupJob::id).reversed())
@@ -209,7 +209,7 @@ final class BackupScheduler implements AutoCloseable {
     orphanedSince.keySet().retainAll(orphans);
     long now = runtime.nanoTime();
     for (VolumeId id : orphans) {
-      if (now - orphanedSince.computeIfAbsent(id, first -> now) >= CREATION_LIMIT.toNanos()) {
+      if (now - orphanedSince.computeIfAbsent(id, first -> now) >= CREATION_TIMEOUT.toNanos()) {
         host.access().remove(id);
         host.imports().update(id, mark -> Optional.empty());
       }

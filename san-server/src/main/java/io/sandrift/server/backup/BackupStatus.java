@@ -159,7 +159,7 @@ public record BackupStatus(
     return with(new Notes(notes().losses(), notes().firstRules(), origin, notes().doubted()));
   }
 
-  BackupStatus doubting(String backup) {
+  BackupStatus withUnverified(String backup) {
     return with(new Notes(notes().losses(), notes().firstRules(), notes().origin(), backup));
   }
 }

@@ -31,7 +31,7 @@ record BackupTables(
     implements AutoCloseable {
 
   private static final int FORMAT = 1;
-  private static final Duration LOAD_LIMIT = Duration.ofSeconds(60);
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
 
   static BackupTables of(CuratorFramework zookeeper) {
     return new BackupTables(
@@ -55,7 +55,7 @@ record BackupTables(
 
   void start() {
     all().forEach(ZnodeTable::start);
-    all().forEach(table -> table.awaitLoaded(LOAD_LIMIT));
+    all().forEach(table -> table.awaitLoaded(LOAD_TIMEOUT));
   }
 
   /** Makes later reads include every change that any server has completed. */
@@ -108,13 +108,13 @@ record BackupTables(
   }
 
   /** Makes the running backups check their pieces, since they can't know of the latest damage. */
-  void doubtRunningBackups(String target, TargetLedger ledger) {
+  void markRunningBackupsUnverified(String target, TargetLedger ledger) {
     ledger.users().values().stream()
         .map(TargetLedger.User::writes)
         .filter(Objects::nonNull)
         .forEach(
             backup ->
-                changeStatus(target, backup.volume(), status -> status.doubting(backup.id())));
+                changeStatus(target, backup.volume(), status -> status.withUnverified(backup.id())));
   }
 
   /** Queues a verification of a volume's backups, unless one is queued. */

@@ -2,7 +2,7 @@ package io.sandrift.server.backup;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.DamageMarks;
@@ -25,40 +25,40 @@ import java.util.stream.Stream;
  */
 public final class Backups implements AutoCloseable {
 
-  private static final int MOST_VOLUMES_AT_ONCE = 64;
+  private static final int MAX_VOLUMES_AT_ONCE = 64;
 
-  private final BackupHost host;
+  private final BackupContext host;
   private final BackupTables tables;
-  private final Targets targets;
+  private final BackupTargets targets;
   private final BackupHealth health;
   private final Restores restores;
-  private final JobRunner runner;
+  private final BackupJobRunner runner;
   private final BackupScheduler scheduler;
   private final Worker requests;
 
-  public Backups(BackupHost host) {
+  public Backups(BackupContext host) {
     this.requests = host.runtime().worker("backup-requests", 4);
     this.host = host;
     this.tables = BackupTables.of(host.zookeeper());
-    this.targets = new Targets(host, tables);
+    this.targets = new BackupTargets(host, tables);
     this.health = new BackupHealth(host, tables);
     JobSnapshots snapshots = new JobSnapshots(host, tables);
     this.restores = new Restores(host, tables, targets, snapshots);
-    JobTask restore = new RestoreTask(host, tables, snapshots);
+    BackupJobTask restore = new RestoreTask(host, tables, snapshots);
     this.runner =
-        new JobRunner(
+        new BackupJobRunner(
             host,
             tables,
             targets,
             Map.of(
-                BackupJob.Kind.CREATE, new CreateTask(host, tables, targets, snapshots),
+                BackupJob.Kind.CREATE, new CreateBackupTask(host, tables, targets, snapshots),
                 BackupJob.Kind.RESTORE, restore,
                 BackupJob.Kind.FOLLOW, restore,
                 BackupJob.Kind.VERIFY, new VerifyTask(host, tables),
-                BackupJob.Kind.COLLECT, new CollectTask(host, tables, targets)));
+                BackupJob.Kind.COLLECT, new GarbageCollectionTask(host, tables, targets)));
     this.scheduler =
         new BackupScheduler(
-            host, tables, health, new StandbyWatch(host, tables, targets, restores));
+            host, tables, health, new StandbyPoller(host, tables, targets, restores));
   }
 
   /** Reads the tables. Jobs run once this server is a member. */
@@ -69,7 +69,7 @@ public final class Backups implements AutoCloseable {
     scheduler.start();
   }
 
-  public Targets targets() {
+  public BackupTargets targets() {
     return targets;
   }
 
@@ -128,7 +128,7 @@ public final class Backups implements AutoCloseable {
     long losses = host.losses(volume).count();
     String id = volume.id().toString();
     Lineages lineages = host.snapshots().lineages();
-    CutGuards.requireComplete(volume.name(), host.imports().read(volume.id()));
+    IncompleteVolumeGuard.requireComplete(volume.name(), host.imports().read(volume.id()));
     boolean isDamaged = lineages.isDamaged(volume);
     List<BackupTarget> waiting =
         targets.all().stream()
@@ -189,10 +189,10 @@ public final class Backups implements AutoCloseable {
   public BackupJob create(BackupJob.Order order, List<Volume> volumes) {
     targets.writable(order.target());
     if (volumes.isEmpty()
-        || volumes.size() > MOST_VOLUMES_AT_ONCE
+        || volumes.size() > MAX_VOLUMES_AT_ONCE
         || Set.copyOf(volumes).size() < volumes.size()) {
       throw new IllegalArgumentException(
-          "name 1 to " + MOST_VOLUMES_AT_ONCE + " volumes, each once");
+          "name 1 to " + MAX_VOLUMES_AT_ONCE + " volumes, each once");
     }
     volumes.forEach(volume -> requireIdle(order.target(), volume));
     return tables.queue(
@@ -223,13 +223,13 @@ public final class Backups implements AutoCloseable {
         entries.stream()
             .flatMap(entry -> Stream.ofNullable(entry.root()))
             .filter(root -> !index.isComplete(root))
-            .map(Root::name)
+            .map(BackupRoot::name)
             .collect(Collectors.toSet()),
         index.contents().warning());
   }
 
-  private NamedBackups named(BackupTarget target, BackupIndex index, String volume) {
-    return new NamedBackups(host, tables, target, index, volume);
+  private BackupNameResolver named(BackupTarget target, BackupIndex index, String volume) {
+    return new BackupNameResolver(host, tables, target, index, volume);
   }
 
   private BackupIndex index(BackupTarget target) {
@@ -269,7 +269,7 @@ public final class Backups implements AutoCloseable {
               .formatted(name.id(), lockedUntil));
     }
     TargetLedger.Store ledger = tables.ledger(target);
-    if (ledger.read().deleted().size() >= TargetLedger.MOST_DELETED) {
+    if (ledger.read().deleted().size() >= TargetLedger.MAX_DELETED) {
       throw BackupException.conflict(
           "too many deleted backups wait for 'sandrift backup collect'; run that first");
     }
@@ -282,7 +282,7 @@ public final class Backups implements AutoCloseable {
             .orElse(null);
     TargetLedger after = ledger.update(before -> before.delete(List.of(name)));
     if (tables.status(target.name(), name.volume()).damageOf(name.id()).hasAny()) {
-      tables.doubtRunningBackups(target.name(), after);
+      tables.markRunningBackupsUnverified(target.name(), after);
     }
     tables.changeStatus(
         target.name(),

@@ -2,7 +2,7 @@ package io.sandrift.server.backup;
 
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
@@ -31,12 +31,12 @@ public final class InPlaceRestore {
 
   private static final String UNDONE = RestoreTask.RESTORE_MARK + "undone";
 
-  private final BackupHost host;
+  private final BackupContext host;
   private final BackupJob job;
-  private final Root backup;
+  private final BackupRoot backup;
   private final Volume volume;
 
-  InPlaceRestore(BackupHost host, BackupJob job, Root backup, Volume volume) {
+  InPlaceRestore(BackupContext host, BackupJob job, BackupRoot backup, Volume volume) {
     this.host = host;
     this.job = job;
     this.backup = backup;

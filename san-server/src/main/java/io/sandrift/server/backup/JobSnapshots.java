@@ -18,10 +18,10 @@ final class JobSnapshots implements Holds.Holders {
 
   private static final int ID_CHARACTERS = 24;
 
-  private final BackupHost host;
+  private final BackupContext host;
   private final BackupTables tables;
 
-  JobSnapshots(BackupHost host, BackupTables tables) {
+  JobSnapshots(BackupContext host, BackupTables tables) {
     this.host = host;
     this.tables = tables;
     host.snapshots().holds().add(this);

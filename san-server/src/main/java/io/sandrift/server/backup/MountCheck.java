@@ -33,7 +33,7 @@ record MountCheck(Repository.Retry retry, BooleanSupplier isPresent, String url)
 
   private void require() {
     if (!isPresent.getAsBoolean()) {
-      throw TargetException.away("the backups at " + url + " are gone; is it still mounted?");
+      throw TargetException.transientFailure("the backups at " + url + " are gone; is it still mounted?");
     }
   }
 }

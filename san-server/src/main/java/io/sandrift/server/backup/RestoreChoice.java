@@ -1,8 +1,8 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Contents;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.RepositoryListing;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,40 +22,40 @@ import org.jspecify.annotations.Nullable;
  * @param remark what the user should know of it; may be empty
  */
 record RestoreChoice(
-    BackupIndex.Entry backup, @Nullable Root last, String obstacle, String remark) {
+    BackupIndex.Entry backup, @Nullable BackupRoot last, String obstacle, String remark) {
 
   /** One for each volume at the target. Blocks. */
   static List<RestoreChoice> all(BackupIndex index) {
-    Contents contents = index.contents();
+    RepositoryListing contents = index.contents();
     if (contents.hidden().size() > contents.hiddenVolumes().size()) {
       throw BackupException.conflict(contents.warning().orElseThrow());
     }
     List<BackupIndex.Entry> entries = index.read(index.names());
-    List<Root> roots = entries.stream().flatMap(entry -> Stream.ofNullable(entry.root())).toList();
-    Map<String, List<Root>> byVolume =
+    List<BackupRoot> roots = entries.stream().flatMap(entry -> Stream.ofNullable(entry.root())).toList();
+    Map<String, List<BackupRoot>> byVolume =
         roots.stream().collect(Collectors.groupingBy(root -> root.name().volume()));
-    Map<String, List<Root>> byId =
+    Map<String, List<BackupRoot>> byId =
         roots.stream().collect(Collectors.groupingBy(root -> root.name().id()));
     Map<String, BackupName> taken = new HashMap<>();
     byVolume.forEach(
         (volume, its) ->
             taken.put(
-                volume, index.counted(its).stream().max(Root.BY_DESCENT).orElseThrow().name()));
+                volume, index.counted(its).stream().max(BackupRoot.BY_DESCENT).orElseThrow().name()));
     List<RestoreChoice> choices = new ArrayList<>();
     for (BackupIndex.Entry entry : entries) {
-      Root root = entry.root();
+      BackupRoot root = entry.root();
       String volume = entry.name().volume();
       if (root == null && taken.putIfAbsent(volume, entry.name()) == null) {
         choices.add(new RestoreChoice(entry, null, "none of its backups can be read", ""));
       } else if (root != null && root.name().equals(taken.get(volume))) {
-        List<Root> its = byVolume.getOrDefault(volume, List.of());
+        List<BackupRoot> its = byVolume.getOrDefault(volume, List.of());
         Optional<String> apart = apart(its, byId, taken);
         choices.add(
             new RestoreChoice(
                 entry,
-                Collections.max(its, Root.BY_DESCENT),
+                Collections.max(its, BackupRoot.BY_DESCENT),
                 obstacle(index, root),
-                Stream.of(Restores.lossWarning(root), index.passedOver(root), apart)
+                Stream.of(Restores.lossWarning(root), index.skippedNewerWarning(root), apart)
                     .flatMap(Optional::stream)
                     .collect(Collectors.joining("; "))));
       }
@@ -71,7 +71,7 @@ record RestoreChoice(
     return choices;
   }
 
-  private static String obstacle(BackupIndex index, Root root) {
+  private static String obstacle(BackupIndex index, BackupRoot root) {
     if (!index.last(root.name().volume()).equals(root.name())) {
       return "the root of a newer backup is damaged";
     }
@@ -80,12 +80,12 @@ record RestoreChoice(
 
   /** Returns a warning if the volumes of its last group would be restored to different points in time. */
   private static Optional<String> apart(
-      List<Root> ofVolume, Map<String, List<Root>> byId, Map<String, BackupName> taken) {
+      List<BackupRoot> ofVolume, Map<String, List<BackupRoot>> byId, Map<String, BackupName> taken) {
     return ofVolume.stream()
         .filter(root -> byId.getOrDefault(root.name().id(), List.of()).size() > 1)
         .filter(
             root -> byId.getOrDefault(root.name().id(), List.of()).size() >= root.group().size())
-        .max(Root.BY_DESCENT)
+        .max(BackupRoot.BY_DESCENT)
         .map(root -> byId.getOrDefault(root.name().id(), List.of()))
         .filter(
             group ->
@@ -98,7 +98,7 @@ record RestoreChoice(
             group ->
                 "%s come back from different moments; for their last common one, say --backup %s"
                     .formatted(
-                        Words.listed(group.stream().map(Root::volumeName).sorted().toList()),
+                        Words.listed(group.stream().map(BackupRoot::volumeName).sorted().toList()),
                         group.get(0).name().id()));
   }
 }

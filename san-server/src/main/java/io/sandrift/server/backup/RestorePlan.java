@@ -1,6 +1,6 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.catalog.LabelSelector;
 import java.util.Comparator;
 import java.util.List;
@@ -50,11 +50,11 @@ public final class RestorePlan {
     Set<String> living = here.stream().map(Local::id).collect(Collectors.toSet());
     Map<String, Local> byName =
         here.stream().collect(Collectors.toMap(Local::name, its -> its, (one, other) -> one));
-    Map<String, List<Root>> namesakes =
+    Map<String, List<BackupRoot>> namesakes =
         newest.stream()
             .flatMap(choice -> Stream.ofNullable(choice.backup().root()))
-            .collect(Collectors.groupingBy(Root::volumeName));
-    Map<String, Root> last =
+            .collect(Collectors.groupingBy(BackupRoot::volumeName));
+    Map<String, BackupRoot> last =
         newest.stream()
             .flatMap(choice -> Stream.ofNullable(choice.last()))
             .collect(Collectors.toMap(root -> root.name().volume(), root -> root));
@@ -63,7 +63,7 @@ public final class RestorePlan {
         .map(
             choice -> {
               BackupIndex.Entry entry = choice.backup();
-              Root root = entry.root();
+              BackupRoot root = entry.root();
               String id = entry.name().volume();
               if (living.contains(id)) {
                 return new Step(entry, State.SKIPPED, "it exists");
@@ -71,7 +71,7 @@ public final class RestorePlan {
               if (root == null) {
                 return new Step(entry, State.UNCLEAR, choice.obstacle());
               }
-              List<Root> all = namesakes.getOrDefault(root.volumeName(), List.of());
+              List<BackupRoot> all = namesakes.getOrDefault(root.volumeName(), List.of());
               if (isReplaced(root, all, last)) {
                 return new Step(entry, State.SKIPPED, "a volume restored from it took its place");
               }
@@ -102,8 +102,8 @@ public final class RestorePlan {
   }
 
   /** Whether a volume that was restored from this one has replaced it. Not if the original has the later backup: it may have come back from the trash. */
-  private static boolean isReplaced(Root root, List<Root> namesakes, Map<String, Root> last) {
-    Root own = last.getOrDefault(root.name().volume(), root);
+  private static boolean isReplaced(BackupRoot root, List<BackupRoot> namesakes, Map<String, BackupRoot> last) {
+    BackupRoot own = last.getOrDefault(root.name().volume(), root);
     return namesakes.stream()
         .map(other -> last.getOrDefault(other.name().volume(), other))
         .anyMatch(other -> other.origin().equals(root.name().volume()) && other.follows(own));
@@ -115,7 +115,7 @@ public final class RestorePlan {
   }
 
   private static String order(Step step) {
-    Root root = step.backup().root();
+    BackupRoot root = step.backup().root();
     return root == null ? "~" : root.volumeName() + " " + root.name().id();
   }
 }

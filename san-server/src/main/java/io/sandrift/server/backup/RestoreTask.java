@@ -1,11 +1,11 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
-import io.sandrift.volume.backup.format.Amounts;
+import io.sandrift.volume.backup.format.PieceCounts;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.transfer.Download;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.Volume;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The job that writes a backup into a volume that is closed to hosts, either to restore the volume or to update a standby volume.
  */
-final class RestoreTask implements JobTask {
+final class RestoreTask implements BackupJobTask {
 
   /** The id of a standby volume's import mark. */
   static final String STANDBY_MARK = "standby";
@@ -32,11 +32,11 @@ final class RestoreTask implements JobTask {
   /** The prefix of the id of a restored volume's import mark. */
   static final String RESTORE_MARK = "restore-";
 
-  private final BackupHost host;
+  private final BackupContext host;
   private final BackupTables tables;
   private final JobSnapshots snapshots;
 
-  RestoreTask(BackupHost host, BackupTables tables, JobSnapshots snapshots) {
+  RestoreTask(BackupContext host, BackupTables tables, JobSnapshots snapshots) {
     this.host = host;
     this.tables = tables;
     this.snapshots = snapshots;
@@ -52,7 +52,7 @@ final class RestoreTask implements JobTask {
 
   @Override
   public void run(
-      JobControl control, BackupTarget target, Repository repository, Executor threads) {
+      BackupJobControl control, BackupTarget target, Repository repository, Executor threads) {
     BackupJob job = control.job();
     BackupJob.Part part = job.parts().get(0);
     BackupName name = Objects.requireNonNull(part.backup());
@@ -63,7 +63,7 @@ final class RestoreTask implements JobTask {
               ledger -> ledger.register(job.id(), job.id(), null, name, host.clock().instant()));
     }
     try {
-      Root root = repository.root(name).orElseThrow(() -> deleted(name));
+      BackupRoot root = repository.root(name).orElseThrow(() -> deleted(name));
       if (!part.done()) {
         write(control, repository, root, part, threads);
       }
@@ -78,7 +78,7 @@ final class RestoreTask implements JobTask {
         tables.queueVerification(job, name.volume(), root.volumeName(), host.clock().instant());
       }
       control.conclude(String.join("; ", notes));
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       // Other backups may use the same pieces. A standby that fails again has asked already.
       if (!tables.status(target.name(), name.volume()).damageOf(name.id()).hasAny()) {
         tables.queueVerification(job, name.volume(), part.name(), host.clock().instant());
@@ -101,7 +101,7 @@ final class RestoreTask implements JobTask {
   }
 
   private void write(
-      JobControl control, Repository repository, Root root, BackupJob.Part part, Executor threads) {
+      BackupJobControl control, Repository repository, BackupRoot root, BackupJob.Part part, Executor threads) {
     requireClosed(control.job(), part);
     Volume found = host.volume(part);
     Volume volume =
@@ -110,7 +110,7 @@ final class RestoreTask implements JobTask {
             : found;
     Standby.Applied applied =
         tables.standbys().read(part.volume()).map(Standby::applied).orElse(null);
-    try (DiskPieces pieces = login(volume)) {
+    try (VolumePieces pieces = login(volume)) {
       // The login comes first: a former leader that logs in later is stopped here, before it
       // writes.
       control.save(part);
@@ -150,7 +150,7 @@ final class RestoreTask implements JobTask {
       if (start.next() == 0) {
         control.reached(0);
       }
-      Amounts amounts = root.amounts();
+      PieceCounts amounts = root.amounts();
       long dataPieces = amounts == null ? PieceRanges.piecesIn(root.sizeBytes()) : amounts.held();
       control.countPieces(1.0 / Math.max(1, dataPieces));
       Download.Position from = new Download.Position(start.next(), start.skipped());
@@ -158,21 +158,21 @@ final class RestoreTask implements JobTask {
           start.incremental()
               ? download.update(applied == null ? null : applied.top(), from)
               : download.replace(
-                  DiskPieces.selection(
+                  VolumePieces.selection(
                       offset -> host.snapshots().changesUntilNow(null, volume, offset)),
                   from);
 
       Lineage written = host.snapshots().lineages().read(volume.lineage());
       requireClosed(control.job(), part);
       if (!host.losses(volume).isUnchangedSince(start.losses())) {
-        throw new BeginAgainException(
+        throw new RetryJobException(
             "the whole volume is compared, because it may have lost data");
       }
       damage.set(written, volume.id(), root.followsLoss() || skipped.hasAny());
       control.save(at.apply(new Download.Position(0, skipped)).finished());
     } catch (Download.BaseLostException e) {
       control.save(part.at(new BackupJob.Checkpoint(0, 0, false, null, 0, PieceRanges.NONE)));
-      throw new BeginAgainException(
+      throw new RetryJobException(
           "the whole volume is compared, because its last backup is gone", e);
     }
   }
@@ -194,8 +194,8 @@ final class RestoreTask implements JobTask {
   }
 
   /** All jobs of a volume share one name, so that each fences those before it. */
-  private DiskPieces login(Volume volume) {
-    return new DiskPieces(host.disks().open(volume, null, "restore"), volume, true);
+  private VolumePieces login(Volume volume) {
+    return new VolumePieces(host.disks().open(volume, null, "restore"), volume, true);
   }
 
   /** Whether the volume still equals the backup that it got last, or is empty if it got none. */
@@ -235,7 +235,7 @@ final class RestoreTask implements JobTask {
   }
 
   /** Takes a snapshot of the applied backup, to which a promotion can roll back. */
-  private void keep(JobControl control, Root root) {
+  private void keep(BackupJobControl control, BackupRoot root) {
     BackupJob.Part part = control.job().parts().get(0);
     Volume volume = host.volume(part);
     String name = JobSnapshots.name(control.job().id());
@@ -254,7 +254,7 @@ final class RestoreTask implements JobTask {
         standby ->
             !standby.job().equals(control.job().id())
                 ? standby
-                : standby.having(
+                : standby.withApplied(
                     new Standby.Applied(
                         root.name().id(),
                         root.taken(),

@@ -6,7 +6,7 @@ import io.sandrift.server.iscsi.access.AccessRule;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Restores {
 
-  private static final Duration LOOK_LIMIT = Duration.ofSeconds(3);
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * A job that has begun.
@@ -42,17 +42,17 @@ public final class Restores {
    * @param before the snapshot of the volume that it overwrites; null if there is none
    */
   public record Begun(
-      BackupJob job, Root backup, List<String> warnings, @Nullable SnapshotName before) {}
+      BackupJob job, BackupRoot backup, List<String> warnings, @Nullable SnapshotName before) {}
 
   /** A standby's last state, and the backup that the volume equals. */
   public record Promoted(Standby last, Standby.Applied backup, List<String> warnings) {}
 
-  private final BackupHost host;
+  private final BackupContext host;
   private final BackupTables tables;
-  private final Targets targets;
+  private final BackupTargets targets;
   private final JobSnapshots snapshots;
 
-  Restores(BackupHost host, BackupTables tables, Targets targets, JobSnapshots snapshots) {
+  Restores(BackupContext host, BackupTables tables, BackupTargets targets, JobSnapshots snapshots) {
     this.host = host;
     this.tables = tables;
     this.targets = targets;
@@ -98,7 +98,7 @@ public final class Restores {
    */
   public Begun begin(BackupJob.Order order, String source, String backup, @Nullable VolumeName as) {
     List<String> warnings = new ArrayList<>();
-    Root root = choose(order, source, backup, warnings);
+    BackupRoot root = choose(order, source, backup, warnings);
     BackupName name = root.name();
     // A renamed volume doesn't come back under its old name unasked.
     String ownName =
@@ -150,7 +150,7 @@ public final class Restores {
   public Begun beginInto(
       BackupJob.Order order, String source, String backup, Volume volume, Runnable vacate) {
     List<String> warnings = new ArrayList<>();
-    Root root = choose(order, source, backup, warnings);
+    BackupRoot root = choose(order, source, backup, warnings);
     requireIdle(volume);
     BackupJob job = BackupJob.queued(order, List.of(BackupJob.Part.of(volume, root.name())));
     if (tables.status(order.target(), volume.id().toString()).hasLoss(host.countedLosses(volume))) {
@@ -170,25 +170,25 @@ public final class Restores {
     return new Begun(job, root, warnings, before.orElse(null));
   }
 
-  private Root choose(BackupJob.Order order, String source, String backup, List<String> warnings) {
+  private BackupRoot choose(BackupJob.Order order, String source, String backup, List<String> warnings) {
     BackupTarget target = targets.get(order.target());
     Repository repository = targets.open(target);
     BackupIndex index = new BackupIndex(repository, tables.ledger(target).read(), host.runtime());
     BackupName found = new BackupName(source, backup);
     // Restoring all volumes by their ids must not list the whole target for each.
     if (!source.matches("[0-9a-f-]{36}") || !index.namesOf(source).contains(found)) {
-      NamedBackups named = new NamedBackups(host, tables, target, index, source);
+      BackupNameResolver named = new BackupNameResolver(host, tables, target, index, source);
       found = named.find(backup);
       named.warning().filter(warning -> backup.isEmpty()).ifPresent(warnings::add);
       index.contents().warning().ifPresent(warnings::add);
     }
     if (order.kind() == BackupJob.Kind.FOLLOW) {
       found =
-          newestWhole(index.counted(index.readable(index.namesOf(found.volume()))))
-              .map(Root::name)
+          newestIntact(index.counted(index.readable(index.namesOf(found.volume()))))
+              .map(BackupRoot::name)
               .orElse(found);
     }
-    Root root =
+    BackupRoot root =
         repository
             .root(found)
             .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
@@ -196,7 +196,7 @@ public final class Restores {
     if (!index.isComplete(root)) {
       warnings.add("backup " + root.name().id() + " lacks other volumes of its group");
     } else if (backup.isEmpty() && order.kind() == BackupJob.Kind.RESTORE) {
-      index.passedOver(root).ifPresent(warnings::add);
+      index.skippedNewerWarning(root).ifPresent(warnings::add);
     }
     return root;
   }
@@ -235,24 +235,24 @@ public final class Restores {
     return isRestore(mark) && mark.lineageNumber() == 0;
   }
 
-  static Optional<String> lossWarning(Root root) {
+  static Optional<String> lossWarning(BackupRoot root) {
     return Optional.of(root)
-        .filter(Root::followsLoss)
+        .filter(BackupRoot::followsLoss)
         .map(
             its ->
                 "the volume may have lost data before backup "
                     + its.name().id()
-                    + (its.beforeLoss().equals(CreateTask.NO_WHOLE_BACKUP)
+                    + (its.beforeLoss().equals(CreateBackupTask.NO_INTACT_BACKUP)
                         ? ""
                         : "; for the last one before the loss, say --backup " + its.beforeLoss()));
   }
 
-  private static Optional<Root> newestWhole(List<Root> backups) {
-    return backups.stream().filter(root -> !root.followsLoss()).max(Root.BY_DESCENT);
+  private static Optional<BackupRoot> newestIntact(List<BackupRoot> backups) {
+    return backups.stream().filter(root -> !root.followsLoss()).max(BackupRoot.BY_DESCENT);
   }
 
   private void requireUnfinished(
-      BackupJob.Order order, Volume volume, Root root, VolumeSpec original) {
+      BackupJob.Order order, Volume volume, BackupRoot root, VolumeSpec original) {
     if (order.kind() != BackupJob.Kind.RESTORE
         || host.imports().read(volume.id()).filter(Restores::isNewRestore).isEmpty()
         || volume.sizeBytes() > root.sizeBytes()
@@ -303,7 +303,7 @@ public final class Restores {
     }
   }
 
-  private ImportMark mark(BackupJob job, VolumeName name, Root root) {
+  private ImportMark mark(BackupJob job, VolumeName name, BackupRoot root) {
     boolean isStandby = job.order().kind() == BackupJob.Kind.FOLLOW;
     String target = job.order().target();
     return new ImportMark(
@@ -320,7 +320,7 @@ public final class Restores {
   /**
    * A copy under another name starts closed, as a clone does. So does a volume that needed CHAP.
    */
-  private static AccessList access(Root root, VolumeName name, List<String> warnings) {
+  private static AccessList access(BackupRoot root, VolumeName name, List<String> warnings) {
     if (!root.volumeName().equals(name.value()) || root.access().chap()) {
       warnings.add(
           (root.access().chap()
@@ -330,7 +330,7 @@ public final class Restores {
       return AccessList.CLOSED;
     }
     AccessList list = AccessList.CLOSED.opened(root.access().open());
-    for (Root.Rule rule : root.access().rules()) {
+    for (BackupRoot.Rule rule : root.access().rules()) {
       list = list.with(new AccessRule(rule.allow(), rule.initiator(), rule.network()));
     }
     return list;
@@ -354,23 +354,23 @@ public final class Restores {
     }
     List<BackupName> names =
         index.names().stream().filter(name -> name.volume().equals(standby.source())).toList();
-    List<Root> backups = index.counted(index.readable(names));
-    Root newest = backups.stream().max(Root.BY_DESCENT).orElse(null);
+    List<BackupRoot> backups = index.counted(index.readable(names));
+    BackupRoot newest = backups.stream().max(BackupRoot.BY_DESCENT).orElse(null);
     String behind =
         backups.size() < names.size()
-                && backups.stream().map(Root::name).noneMatch(index.last(standby.source())::equals)
+                && backups.stream().map(BackupRoot::name).noneMatch(index.last(standby.source())::equals)
             ? "the root of a newer backup is damaged"
-            : StandbyWatch.behind(
+            : StandbyPoller.behind(
                 newest,
                 newest == null ? List.of() : index.namesakes(newest),
                 host.clock().instant());
-    tables.changeStandby(volumeId, its -> its.lookedAt(behind));
+    tables.changeStandby(volumeId, its -> its.withLagReason(behind));
     Standby.Applied applied = standby.applied();
     boolean isIntact =
         applied != null
             && !standby.isInDoubt(host.losses(volume))
             && host.snapshot(volume, applied.snapshot()).isPresent();
-    Optional<Root> newer = newestWhole(backups).filter(root -> standby.needs(root, isIntact));
+    Optional<BackupRoot> newer = newestIntact(backups).filter(root -> standby.needs(root, isIntact));
     if (newer.isEmpty()) {
       tables.changeStandby(volumeId, its -> its.failed(null));
     }
@@ -399,7 +399,7 @@ public final class Restores {
             .flatMap(id -> tables.standbys().read(id.toString()).stream()));
   }
 
-  private Optional<BackupJob> queue(Standby standby, Volume volume, Root root) {
+  private Optional<BackupJob> queue(Standby standby, Volume volume, BackupRoot root) {
     BackupJob.Order order =
         new BackupJob.Order(
             BackupJob.Kind.FOLLOW, standby.target(), "", host.clock().instant(), 0, false);
@@ -442,7 +442,7 @@ public final class Restores {
                 return new BackupIndex(
                     targets.open(target), tables.ledger(target).read(), host.runtime());
               })
-          .orTimeout(LOOK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .orTimeout(POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .thenApply(
               index ->
                   group(own)
@@ -510,7 +510,7 @@ public final class Restores {
 
   /** Makes all standbys of a group agree on one backup. Concurrent promotions update them in the same order, so the first one decides. */
   private Standby.Applied agree(StandbyGroup group) {
-    Standby.Applied moment = group.moment().orElseThrow();
+    Standby.Applied moment = group.promotionBackup().orElseThrow();
     for (VolumeId member :
         Stream.concat(Stream.of(group.own()), group.partners().stream())
             .map(Standby::volume)

@@ -2,7 +2,7 @@ package io.sandrift.server.backup;
 
 import io.sandrift.server.backup.BackupStatus.Failure;
 import io.sandrift.volume.backup.format.ObjectId;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Instant;
 import java.util.List;
@@ -85,7 +85,7 @@ public record Standby(
    *
    * @param isIntact whether the volume is known to equal the applied one
    */
-  boolean needs(Root newest, boolean isIntact) {
+  boolean needs(BackupRoot newest, boolean isIntact) {
     if (applied == null || applied.backup().equals(newest.name().id())) {
       return applied == null || !isIntact;
     }
@@ -106,12 +106,12 @@ public record Standby(
     return applied != null && applied.group().contains(other.source);
   }
 
-  Standby lookedAt(@Nullable String reason) {
+  Standby withLagReason(@Nullable String reason) {
     return new Standby(
         volume, target, source, applied, job, promoting, failure, reason, earlier, agreed);
   }
 
-  Standby having(Applied backup) {
+  Standby withApplied(Applied backup) {
     if (promoting) {
       return this;
     }

@@ -17,7 +17,7 @@ record StandbyGroup(Standby own, List<Standby> partners) {
   /**
    * After the primary site is lost, a standby can get three newer backups: one that it has applied, one in progress, and one still at the target. More show that the site is still running, and that one volume was promoted on its own.
    */
-  private static final int MOST_AFTER_AGREED = 3;
+  private static final int MAX_AFTER_AGREED = 3;
 
   static StandbyGroup of(Standby own, Stream<Standby> all) {
     return new StandbyGroup(
@@ -35,7 +35,7 @@ record StandbyGroup(Standby own, List<Standby> partners) {
   }
 
   /** The agreed backup, or else the newest of those that most partners have. */
-  Optional<Standby.Applied> moment() {
+  Optional<Standby.Applied> promotionBackup() {
     return own.held(own.agreed()).or(this::common);
   }
 
@@ -59,7 +59,7 @@ record StandbyGroup(Standby own, List<Standby> partners) {
    */
   Standby pruned(Set<String> arriving) {
     if (own.promoting()
-        || (own.held(own.agreed()).isPresent() && own.earlier().size() <= MOST_AFTER_AGREED)) {
+        || (own.held(own.agreed()).isPresent() && own.earlier().size() <= MAX_AFTER_AGREED)) {
       return own;
     }
     long common =

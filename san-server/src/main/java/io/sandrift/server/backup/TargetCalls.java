@@ -22,13 +22,13 @@ final class TargetCalls {
   private static final long STEP_MILLIS = 100;
   private static final int ATTEMPTS = 4;
   private static final Duration SLOW = Duration.ofSeconds(2);
-  private static final Duration BRIEF_LIMIT = Duration.ofSeconds(15);
+  private static final Duration INTERACTIVE_TIMEOUT = Duration.ofSeconds(15);
 
   /** The maximum number of callers that wait for an unresponsive target. The admin API has few threads. */
-  private static final int MOST_WAITING = 6;
+  private static final int MAX_WAITING = 6;
 
   /** The maximum number of hung threads. */
-  private static final int MOST_ABANDONED = 256;
+  private static final int MAX_ABANDONED = 256;
 
   /** Is told ten times a second how long a request has taken, and throws to abandon it. */
   interface Watcher {
@@ -48,8 +48,8 @@ final class TargetCalls {
   }
 
   <T> T call(Supplier<T> request, Watcher watcher) {
-    if (abandoned.get() >= MOST_ABANDONED) {
-      throw silent();
+    if (abandoned.get() >= MAX_ABANDONED) {
+      throw unresponsive();
     }
     long began = runtime.nanoTime();
     Worker thread = runtime.worker("backup-target");
@@ -77,14 +77,14 @@ final class TargetCalls {
   }
 
   /** For requests that somebody waits for: a failure that comes at once is tried a few times. */
-  Repository.Retry briefly() {
+  Repository.Retry interactive() {
     return new Repository.Retry() {
       @Override
       public <T> T call(Supplier<T> request) {
         long end = runtime.nanoTime() + SLOW.toNanos();
         for (int attempt = 1; ; attempt++) {
           try {
-            return callBriefly(request);
+            return callInteractively(request);
           } catch (TargetException e) {
             if (!e.isTransient() || attempt == ATTEMPTS || runtime.nanoTime() - end > 0) {
               throw e;
@@ -96,8 +96,8 @@ final class TargetCalls {
     };
   }
 
-  private <T> T callBriefly(Supplier<T> request) {
-    boolean isOneTooMany = waiting.incrementAndGet() > MOST_WAITING;
+  private <T> T callInteractively(Supplier<T> request) {
+    boolean isOneTooMany = waiting.incrementAndGet() > MAX_WAITING;
     try {
       return call(
           request,
@@ -106,7 +106,7 @@ final class TargetCalls {
             boolean isSilent =
                 runtime.nanoTime() - answeredAtNanos > SLOW.toNanos()
                     && (time.compareTo(SLOW) > 0 || abandoned.get() > 0);
-            if (time.compareTo(BRIEF_LIMIT) > 0 || (isOneTooMany && isSilent)) {
+            if (time.compareTo(INTERACTIVE_TIMEOUT) > 0 || (isOneTooMany && isSilent)) {
               throw TargetException.refused(silence());
             }
           });
@@ -115,8 +115,8 @@ final class TargetCalls {
     }
   }
 
-  TargetException silent() {
-    return TargetException.away(silence());
+  TargetException unresponsive() {
+    return TargetException.transientFailure(silence());
   }
 
   private String silence() {

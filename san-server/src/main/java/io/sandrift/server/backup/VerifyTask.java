@@ -1,7 +1,7 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Contents;
+import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.Verification;
@@ -18,26 +18,26 @@ import java.util.function.Supplier;
 /**
  * The job that verifies backups by reading them from their target, and records which are damaged.
  */
-final class VerifyTask implements JobTask {
+final class VerifyTask implements BackupJobTask {
 
   /** The prefix of the failure message of a job that has finished, and found damage. */
   private static final String FOUND = "damaged: ";
 
-  private final BackupHost host;
+  private final BackupContext host;
   private final BackupTables tables;
 
-  VerifyTask(BackupHost host, BackupTables tables) {
+  VerifyTask(BackupContext host, BackupTables tables) {
     this.host = host;
     this.tables = tables;
   }
 
   @Override
   public void run(
-      JobControl control, BackupTarget target, Repository repository, Executor threads) {
+      BackupJobControl control, BackupTarget target, Repository repository, Executor threads) {
     List<BackupJob.Part> parts = control.job().parts();
     Supplier<List<BackupName>> all =
         () -> new BackupIndex(repository, tables.ledger(target).read(), host.runtime()).names();
-    Contents contents =
+    RepositoryListing contents =
         new BackupIndex(repository, tables.ledger(target).read(), host.runtime()).contents();
     List<BackupName> chosen =
         contents.backups().stream()
@@ -62,9 +62,9 @@ final class VerifyTask implements JobTask {
     control.conclude(Words.counted(chosen.size(), "backup") + " read, no damage");
     record(target, new HashSet<>(chosen), damaged, remaining, parts);
     // A backup that begins after an iteration knows of the damage. One that is running is told to check its pieces, and one that has ended appears in the next listing.
-    for (boolean isNews = !damaged.isEmpty(); isNews; ) {
+    for (boolean hasNewDamage = !damaged.isEmpty(); hasNewDamage; ) {
       if (target.writable()) {
-        tables.doubtRunningBackups(
+        tables.markRunningBackupsUnverified(
             target.name(),
             tables.ledger(target).update(ledger -> ledger.nextGeneration(host.clock().instant())));
       }
@@ -74,7 +74,7 @@ final class VerifyTask implements JobTask {
           verification.damagedAmong(now.stream().filter(seen::add).toList());
       record(target, Set.of(), more, now, List.of());
       damaged.putAll(more);
-      isNews = !more.isEmpty();
+      hasNewDamage = !more.isEmpty();
     }
     if (!damaged.isEmpty()) {
       throw BackupException.conflict(

@@ -119,17 +119,17 @@ final class AdminResources {
   private final JobsStage jobs;
   private final Reconciler reconciler;
   private final Clock clock;
-  private final OpenParts parts;
+  private final CloseableStack parts;
 
   // Shared by several groups of routes.
   private final NodeStatus status;
-  private final ZooKeeperLink link;
-  private final PeerQueries questions;
+  private final ZooKeeperConnectionState link;
+  private final PeerQueries peerRequests;
   private final UsageQuery usageQuery;
   private final RedundancyQuery redundancies;
   private final VolumeCatalog catalog;
   private final CatalogMirror mirror;
-  private final History history;
+  private final NodeMonitoring history;
   private final Repartitioner repartitioner;
   private final DataBalancer balancer;
   private final Distribution distribution;
@@ -151,7 +151,7 @@ final class AdminResources {
       BalancingStage balancing,
       JobsStage jobs,
       Clock clock,
-      OpenParts parts) {
+      CloseableStack parts) {
     this.settings = settings;
     this.storage = storage;
     this.cluster = cluster;
@@ -162,7 +162,7 @@ final class AdminResources {
     this.parts = parts;
     status = jobs.queries().status();
     link = jobs.queries().link();
-    questions = jobs.queries().questions();
+    peerRequests = jobs.queries().questions();
     usageQuery = jobs.queries().usage();
     redundancies = jobs.queries().redundancies();
     catalog = volumes.catalog();
@@ -173,10 +173,10 @@ final class AdminResources {
     distribution = balancing.distribution();
     ending = new SessionTerminator(distribution, volumes.disconnects());
     detachments = new Detachments(volumes.access().lists(), ending::fence);
-    moves = new MoveOperations(distribution, status, questions, clock);
+    moves = new MoveOperations(distribution, status, peerRequests, clock);
     lineageLookup = new LineageLookup(catalog, mirror::catchUp, mirror::lineage, mirror::volumesOf);
     mounts = new TargetSessions(distribution.lists());
-    use = new VolumeTrafficQuery(volumes.access().qos(), cluster::servers, questions);
+    use = new VolumeTrafficQuery(volumes.access().qos(), cluster::servers, peerRequests);
     clones =
         new Clones(
             volumes.upkeep().snapshots(),
@@ -195,7 +195,7 @@ final class AdminResources {
             clock);
     disks =
         new DisksResource(
-            status, questions, volumes.data().disks().service(), distribution::isRemoved);
+            status, peerRequests, volumes.data().disks().service(), distribution::isRemoved);
   }
 
   List<AdminResource> all() {
@@ -292,7 +292,7 @@ final class AdminResources {
             volumes.data().disks().service()::sharesOf,
             volumes.data().online()::mapOf,
             volumes.data().balance(),
-            questions),
+            peerRequests),
         volume ->
             Stream.concat(
                     volumes.data().disks().classes().outgrowing(LineageSpec.of(volume)).stream(),
@@ -396,7 +396,7 @@ final class AdminResources {
             this::freeBytes,
             () -> Feature.SIDES.lackingAmong(status.members()),
             link),
-        jobs.scrub().resource(status, questions),
+        jobs.scrub().resource(status, peerRequests),
         disks,
         new OperationsResource(
             repartitioner,
@@ -429,20 +429,20 @@ final class AdminResources {
     NodeLoad load = volumes.data().load();
     Qos qos = volumes.access().qos();
     return List.of(
-        new AuditResource(jobs.audit(), status, questions, history.alerts()::goneSince),
-        new TrendsResource(history.trends(), storage.self(), history::keepers, questions, clock),
+        new AuditResource(jobs.audit(), status, peerRequests, history.alerts()::goneSince),
+        new TrendsResource(history.trends(), storage.self(), history::serversByUptime, peerRequests, clock),
         new CapacityResource(
-            history.capacity(), history.disks(), history.writable(), history::keepers, questions),
+            history.capacity(), history.disks(), history.writable(), history::serversByUptime, peerRequests),
         new LossResource(
             repartitioner::clusterFacts,
             reconciler::servers,
             volumes.mirror(),
             volumes.data().disks().service(),
-            questions),
-        new LoadResource(load, this::isAside, load::trend, load::nodeReports),
+            peerRequests),
+        new LoadResource(load, this::isSheddingSessions, load::trend, load::nodeReports),
         parts.add(
             new EventsResource(
-                () -> LoadResource.view(load.get(), this::isAside, false),
+                () -> LoadResource.view(load.get(), this::isSheddingSessions, false),
                 new ChangeCounters(storage.zookeeper(), distribution.lists()::stamp)::now)),
         new DashboardResource(),
         new MetricsResource(
@@ -463,18 +463,18 @@ final class AdminResources {
   }
 
   private List<AdminResource> notifications() {
-    Reporting reporting = jobs.reporting();
+    NodeReporting reporting = jobs.reporting();
     return List.of(
         new AlertsResource(history.alerts()),
         new ChannelsResource(reporting.notifications(), link, storage.self(), clock),
         new SilencesResource(reporting.notifications().tables(), link, clock),
-        new ServerReportResource(reporting.report(), status::members, questions),
-        new SupportResource(reporting.report(), status::members, questions, link, clock));
+        new ServerReportResource(reporting.report(), status::members, peerRequests),
+        new SupportResource(reporting.report(), status::members, peerRequests, link, clock));
   }
 
   private static List<AdminResource> demo() {
     return DemoFiles.ofThisServer().stream()
-        .<AdminResource>map(files -> new DemoResource(files.state(), files.wish()))
+        .<AdminResource>map(files -> new DemoResource(files.state(), files.requestedScene()))
         .toList();
   }
 
@@ -489,7 +489,7 @@ final class AdminResources {
     return space == null ? 0 : space.fullness().freeBytes();
   }
 
-  private boolean isAside(ServerId server) {
+  private boolean isSheddingSessions(ServerId server) {
     return distribution.takesNoSessions(server) && !distribution.isDraining(server);
   }
 }

@@ -35,7 +35,7 @@ record AdminStage(HostPort address, AdminServer server, @Nullable SSLContext gro
       VolumeStage volumes,
       JobsStage jobs,
       List<AdminResource> resources,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     AdminServer server =
         parts.add(
@@ -56,11 +56,11 @@ record AdminStage(HostPort address, AdminServer server, @Nullable SSLContext gro
         address.getAddress().isAnyLocalAddress()
             ? cluster.peers().advertised()
             : settings.get(ServerSettings.ADMIN_ADDRESS);
-    MachineSettings.of(settings).ifPresent(machine -> noteForRoot(settings, machine));
+    MachineSettings.of(settings).ifPresent(machine -> saveAddressForRoot(settings, machine));
     return new AdminStage(listed.withPort(server.port()), server, AdminSetup.groupTls(settings));
   }
 
-  private static void noteForRoot(NodeSettings settings, MachineState machine) {
+  private static void saveAddressForRoot(NodeSettings settings, MachineState machine) {
     try {
       MachineSettings.noteServer(settings, machine);
     } catch (IOException e) {

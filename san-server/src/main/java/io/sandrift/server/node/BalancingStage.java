@@ -33,7 +33,7 @@ record BalancingStage(
       ClusterStage cluster,
       VolumeStage volumes,
       Clock clock,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     NodeLoad load = volumes.data().load();
     Distribution distribution =
@@ -51,8 +51,8 @@ record BalancingStage(
                 limits(settings),
                 clock));
     NodeClusterView view = NodeClusterView.of(cluster, volumes, distribution);
-    NodeStoreRoom store =
-        new NodeStoreRoom(volumes.data().disks().open(), volumes.data().online()::trashBytes);
+    NodeStoreSpace store =
+        new NodeStoreSpace(volumes.data().disks().open(), volumes.data().online()::trashBytes);
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(

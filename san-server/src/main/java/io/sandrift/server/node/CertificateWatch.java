@@ -33,7 +33,7 @@ final class CertificateWatch {
 
   private final ServerId self;
   private final Map<String, Path> files = new LinkedHashMap<>();
-  private final Map<String, X509Certificate> ending = new ConcurrentHashMap<>();
+  private final Map<String, X509Certificate> certificates = new ConcurrentHashMap<>();
   private final Optional<MachineState> machine;
   private final Path renewed;
   private final InstantSource clock;
@@ -60,31 +60,31 @@ final class CertificateWatch {
     read();
   }
 
-  void measureIn(Measurements measurements) {
+  void registerMetrics(Measurements measurements) {
     measurements.register(
         ServerMetrics.CERTIFICATE_LEFT,
         () ->
-            ending.keySet().stream()
-                .mapToDouble(link -> (double) left(link).toSeconds())
+            certificates.keySet().stream()
+                .mapToDouble(link -> (double) timeLeft(link).toSeconds())
                 .min()
                 .orElse(Double.POSITIVE_INFINITY));
   }
 
-  private Duration left(String link) {
-    return Duration.between(clock.instant(), end(link));
+  private Duration timeLeft(String link) {
+    return Duration.between(clock.instant(), expiry(link));
   }
 
-  private Instant end(String link) {
-    X509Certificate its = ending.get(link);
+  private Instant expiry(String link) {
+    X509Certificate its = certificates.get(link);
     return its == null ? Instant.EPOCH : its.getNotAfter().toInstant();
   }
 
   /** Reads the files again. Blocks. */
   Optional<Finding> finding() {
     read();
-    return ending.keySet().stream()
-        .filter(link -> left(link).compareTo(warningFor(link)) < 0)
-        .min(Comparator.comparing(this::left))
+    return certificates.keySet().stream()
+        .filter(link -> timeLeft(link).compareTo(warningFor(link)) < 0)
+        .min(Comparator.comparing(this::timeLeft))
         .map(
             link ->
                 new Finding(
@@ -93,7 +93,7 @@ final class CertificateWatch {
                         .formatted(
                             files.get(link),
                             self,
-                            end(link),
+                            expiry(link),
                             isRenewed(link)
                                 ? "the log of sandrift-zookeeper says why it isn't renewed"
                                 : link.equals(DASHBOARD)
@@ -109,10 +109,10 @@ final class CertificateWatch {
   }
 
   private Duration warningFor(String link) {
-    X509Certificate its = ending.get(link);
+    X509Certificate its = certificates.get(link);
     if (its != null && link.equals(DASHBOARD)) {
       // Public authorities issue some for only six days, which would always warn.
-      return Finding.noticeOfExpiry(Duration.between(its.getNotBefore().toInstant(), end(link)));
+      return Finding.noticeOfExpiry(Duration.between(its.getNotBefore().toInstant(), expiry(link)));
     }
     return isRenewed(link) ? warningFor(machine.orElseThrow().cluster()) : WARNING;
   }
@@ -125,11 +125,11 @@ final class CertificateWatch {
     files.forEach(
         (link, file) -> {
           try {
-            ending.put(link, PemFiles.firstToExpire(PemFiles.chain(Authorities.read(file))));
+            certificates.put(link, PemFiles.firstToExpire(PemFiles.chain(Authorities.read(file))));
           } catch (IOException e) {
             // The certificate that was read last stays in use, unless it was taken back.
             if (link.equals(DASHBOARD)) {
-              ending.remove(link);
+              certificates.remove(link);
             }
           }
         });

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 record ClusterStage(
     Membership membership,
     TargetPortals portals,
-    Peers peers,
+    PeerNetworking peers,
     PathWatch paths,
     Zones zones,
     LogicalUnits units,
@@ -35,9 +35,9 @@ record ClusterStage(
     ExecutorService longWork) {
 
   /** How long startup waits to learn the volumes' reservations from the other servers. */
-  private static final Duration UNITS_LIMIT = Duration.ofSeconds(15);
+  private static final Duration LUN_STATE_TIMEOUT = Duration.ofSeconds(15);
 
-  static ClusterStage open(NodeSettings settings, StorageStage storage, OpenParts parts)
+  static ClusterStage open(NodeSettings settings, StorageStage storage, CloseableStack parts)
       throws SetupException {
     Membership membership = parts.add(new Membership(storage.zookeeper()));
     membership.watch();
@@ -45,9 +45,9 @@ record ClusterStage(
     AutoCloseable endOfLongWork = longWork::shutdown;
     parts.add(endOfLongWork);
     TargetPortals portals = parts.add(new TargetPortals(settings));
-    Peers peers =
+    PeerNetworking peers =
         parts.add(
-            Peers.open(
+            PeerNetworking.open(
                 settings, storage.self(), storage.zookeeper(), membership, portals.server()));
     LogicalUnits units =
         new LogicalUnits(
@@ -87,7 +87,7 @@ record ClusterStage(
   /**
    * Returns the server that runs on the same machine as a session's host. Empty for a loopback address, since all servers may be on that machine.
    */
-  Optional<ServerId> serverBeside(Session session) {
+  Optional<ServerId> colocatedServer(Session session) {
     InetAddress host = session.clientAddress();
     return host.isLoopbackAddress()
         ? Optional.empty()
@@ -118,11 +118,11 @@ record ClusterStage(
   }
 
   /** Starts synchronising logical unit state with the other servers. This server must be a member already. */
-  void agreeOnUnits(VolumeStage volumes, OpenParts parts) {
+  void startLunStateSync(VolumeStage volumes, CloseableStack parts) {
     onMembersChanged(units::membersChanged);
     parts
         .add(units)
         .start(volume -> volumes.hosting().fenceRevoked(volume, volumes.access().lost()));
-    units.awaitKnown(UNITS_LIMIT);
+    units.awaitKnown(LUN_STATE_TIMEOUT);
   }
 }

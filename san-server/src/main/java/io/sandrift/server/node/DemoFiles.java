@@ -25,7 +25,7 @@ public record DemoFiles(Path directory) {
   }
 
   /** A server writes here which scene the user has asked for. */
-  public Path wish() {
+  public Path requestedScene() {
     return directory.resolve("wish");
   }
 

@@ -46,15 +46,15 @@ final class GroupPortals {
    *
    * @param forwardedTo the local address at which its connections arrive, if not the portal itself
    */
-  private record Wanted(HostPort portal, FloatingAddress address, @Nullable HostPort forwardedTo) {}
+  private record ConfiguredAddress(HostPort portal, FloatingAddress address, @Nullable HostPort forwardedTo) {}
 
-  private final List<Wanted> wanted = new ArrayList<>();
+  private final List<ConfiguredAddress> configuredPortals = new ArrayList<>();
 
   /** The shared admin addresses that have an election of their own. */
-  private final List<Wanted> adminAlone = new ArrayList<>();
+  private final List<ConfiguredAddress> standaloneAdminAddresses = new ArrayList<>();
 
   /** The shared admin addresses that have the IP address of a group portal, and move with it. The key is that portal. */
-  private final Map<HostPort, HostPort> adminBeside = new HashMap<>();
+  private final Map<HostPort, HostPort> adminAddressByPortal = new HashMap<>();
 
   private final List<GroupPortal> elected = new CopyOnWriteArrayList<>();
 
@@ -77,8 +77,8 @@ final class GroupPortals {
     for (int i = 0; i < portals.size(); i++) {
       HostPort portal = portals.get(i);
       try {
-        wanted.add(
-            new Wanted(
+        configuredPortals.add(
+            new ConfiguredAddress(
                 portal,
                 address(
                     settings,
@@ -103,16 +103,16 @@ final class GroupPortals {
   }
 
   private void addAdmin(NodeSettings settings, HostPort admin) throws IOException {
-    for (Wanted one : wanted) {
+    for (ConfiguredAddress one : configuredPortals) {
       if (one.portal().resolve().getAddress().equals(admin.resolve().getAddress())) {
         if (one.forwardedTo() != null) {
           throw new IOException("that address is forwarded; forward this port to admin.address");
         }
-        adminBeside.put(one.portal(), admin);
+        adminAddressByPortal.put(one.portal(), admin);
         return;
       }
     }
-    adminAlone.add(new Wanted(admin, address(settings, admin, false, ""), null));
+    standaloneAdminAddresses.add(new ConfiguredAddress(admin, address(settings, admin, false, ""), null));
   }
 
   /** Joins the elections for the portals. This server must be able to redirect logins by now. */
@@ -121,9 +121,9 @@ final class GroupPortals {
       ClusterStage cluster,
       AdminStage admin,
       BooleanSupplier isCutOff,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
-    for (Wanted one : Stream.concat(wanted.stream(), adminAlone.stream()).toList()) {
+    for (ConfiguredAddress one : Stream.concat(configuredPortals.stream(), standaloneAdminAddresses.stream()).toList()) {
       try {
         start(one, storage, cluster, admin, isCutOff, parts);
       } catch (IOException e) {
@@ -141,12 +141,12 @@ final class GroupPortals {
   }
 
   private void start(
-      Wanted one,
+      ConfiguredAddress one,
       StorageStage storage,
       ClusterStage cluster,
       AdminStage admin,
       BooleanSupplier isCutOff,
-      OpenParts parts)
+      CloseableStack parts)
       throws IOException {
     TargetServer server = cluster.portals().server();
     HostPort forwardedTo = one.forwardedTo();
@@ -177,23 +177,23 @@ final class GroupPortals {
             new GroupPortal.Obstacles(
                 isCutOff,
                 () ->
-                    wanted.contains(one)
+                    configuredPortals.contains(one)
                         // Without ZooKeeper the reports are old, and nobody else can be elected.
                         && storage.zookeeper().getZookeeperClient().isConnected()
                         && cluster.paths().view().hasBetterHolderThan(storage.self())));
     parts.add(portal);
-    if (wanted.contains(one)) {
+    if (configuredPortals.contains(one)) {
       elected.add(portal);
     }
     portal.start();
   }
 
-  private Closeable listen(Wanted one, TargetServer server, AdminStage admin) throws IOException {
-    if (adminAlone.contains(one)) {
+  private Closeable listen(ConfiguredAddress one, TargetServer server, AdminStage admin) throws IOException {
+    if (standaloneAdminAddresses.contains(one)) {
       return admin.listenAlso(one.portal());
     }
     Closeable logins = server.listenForGroup(one.portal().resolve(), null);
-    HostPort beside = adminBeside.get(one.portal());
+    HostPort beside = adminAddressByPortal.get(one.portal());
     if (beside == null) {
       return logins;
     }

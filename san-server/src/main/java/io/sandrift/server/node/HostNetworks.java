@@ -49,7 +49,7 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
   /**
    * Returns the addresses to advertise for a portal. A wildcard address is replaced by this machine's addresses in the subnets of the group portals, or else by its peer address, or else by its first IPv4 and IPv6 addresses.
    */
-  List<HostPort> told(HostPort portal) {
+  List<HostPort> advertisedAddresses(HostPort portal) {
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(portal.host());
     if (address == null || !address.isAnyLocalAddress()) {
       return List.of(portal);
@@ -57,11 +57,11 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
     List<LocalAddress> usable =
         own.stream()
             .filter(each -> portal.host().contains(":") || !each.ip().contains(":"))
-            .sorted(Comparator.comparing(LocalAddress::standsAlone))
+            .sorted(Comparator.comparing(LocalAddress::hasFullLengthPrefix))
             .toList();
     List<String> hosts =
         groupHosts.stream()
-            .flatMap(group -> first(usable, each -> !each.standsAlone() && each.adjoins(group)))
+            .flatMap(group -> first(usable, each -> !each.hasFullLengthPrefix() && each.isInSubnetWith(group)))
             .distinct()
             .toList();
     if (hosts.isEmpty()
@@ -85,7 +85,7 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
    */
   boolean areOutOfReach(List<String> portals, String reached) {
     return !isAmongServers(reached)
-        && own.stream().anyMatch(each -> !each.standsAlone() && each.adjoins(reached))
+        && own.stream().anyMatch(each -> !each.hasFullLengthPrefix() && each.isInSubnetWith(reached))
         && hostsOf(portals).stream().allMatch(this::isAmongServers);
   }
 
@@ -105,18 +105,18 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
                 .filter(hosts -> hosts.stream().noneMatch(this::isAmongServers))
                 .toList()
             : List.of(groupHosts);
-    List<ServerId> astray =
+    List<ServerId> misplaced =
         members.stream()
             .filter(
                 each ->
                     entrances.stream().anyMatch(hosts -> areOutOfReachOfAll(each.portals(), hosts)))
             .map(Member::id)
             .toList();
-    return astray.isEmpty() || astray.size() == members.size()
+    return misplaced.isEmpty() || misplaced.size() == members.size()
         ? Optional.empty()
         : Optional.of(
             "the portal of %s is in the servers' network, not the hosts'; run 'sandrift cluster address --host-address' there, or set portals"
-                .formatted(Words.listed(astray)));
+                .formatted(Words.listed(misplaced)));
   }
 
   /** Returns the addresses at which to ping another server. Its portals are left out if its peer address is loopback. */
@@ -126,16 +126,16 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
         peer.equals("localhost")
             || Portals.isLoopback(new TargetAddress(peer, MachineSettings.PEER_PORT));
     return new PathWatch.Addresses(
-        spelled(peer),
+        canonical(peer),
         hostsOf(server.portals()).stream()
             .map(addressOf)
-            .filter(host -> !isHere && own.stream().anyMatch(each -> each.adjoins(host)))
-            .map(HostNetworks::spelled)
+            .filter(host -> !isHere && own.stream().anyMatch(each -> each.isInSubnetWith(host)))
+            .map(HostNetworks::canonical)
             .toList());
   }
 
   boolean isGroupPortal(String host) {
-    return groupHosts.stream().map(HostNetworks::spelled).anyMatch(host::equals);
+    return groupHosts.stream().map(HostNetworks::canonical).anyMatch(host::equals);
   }
 
   /** The server on a host's own machine, if there is just one. */
@@ -145,14 +145,14 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
             .filter(
                 each ->
                     Stream.concat(each.portals().stream(), Stream.of(each.peer()))
-                        .anyMatch(address -> spelled(HostPort.parse(address).host()).equals(host)))
+                        .anyMatch(address -> canonical(HostPort.parse(address).host()).equals(host)))
             .map(Member::id)
             .toList();
     return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
   }
 
   /** An IP address as Java writes it; a name stays as it is. */
-  private static String spelled(String host) {
+  private static String canonical(String host) {
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
     return address == null ? host : address.getHostAddress();
   }
@@ -162,7 +162,7 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
   }
 
   private boolean isAmongServers(String host) {
-    return own.stream().anyMatch(each -> each.adjoins(peerHost) && each.adjoins(host));
+    return own.stream().anyMatch(each -> each.isInSubnetWith(peerHost) && each.isInSubnetWith(host));
   }
 
   private static List<String> hostsOf(List<String> portals) {

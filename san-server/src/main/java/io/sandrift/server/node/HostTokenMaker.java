@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 record HostTokenMaker(NodeSettings settings, ServerStatus status)
     implements HostTokensResource.Maker {
 
-  private static final int MOST_SERVERS = 3;
+  private static final int MAX_SERVERS = 3;
 
   @Override
   public HostTokensResource.Made make(String volume, boolean isExclusive, boolean isReadOnly)
@@ -53,7 +53,7 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
   static List<String> adminUrls(NodeSettings settings, Stream<Member> members) {
     return Stream.concat(
             settings.get(ServerSettings.ADMIN_GROUP).stream().map(shared -> url(settings, shared)),
-            members.map(member -> adminUrl(settings, member)).distinct().limit(MOST_SERVERS))
+            members.map(member -> adminUrl(settings, member)).distinct().limit(MAX_SERVERS))
         .toList();
   }
 

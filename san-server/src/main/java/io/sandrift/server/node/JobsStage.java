@@ -21,10 +21,10 @@ record JobsStage(
     NodeQueries queries,
     NodeScrub scrub,
     AuditLog audit,
-    History history,
+    NodeMonitoring history,
     Backups backups,
-    Reporting reporting,
-    HistoryRounds rounds) {
+    NodeReporting reporting,
+    AlertReporter rounds) {
 
   static JobsStage open(
       NodeSettings settings,
@@ -33,7 +33,7 @@ record JobsStage(
       VolumeStage volumes,
       BalancingStage balancing,
       Clock clock,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     NodeScrub scrub = NodeScrub.start(settings, volumes);
     NodeQueries queries =
@@ -44,8 +44,8 @@ record JobsStage(
         .catalog()
         .replacement()
         .ifPresent(words -> audit.trail().record(replaced(storage.self(), words, clock)));
-    History history =
-        History.open(
+    NodeMonitoring history =
+        NodeMonitoring.open(
             settings,
             storage,
             cluster,
@@ -55,9 +55,9 @@ record JobsStage(
             audit.trail(),
             clock,
             parts);
-    MachineRounds machine =
+    EnsembleMaintenance machine =
         parts.add(
-            new MachineRounds(
+            new EnsembleMaintenance(
                 settings, storage, cluster, distribution, queries.redundancies(), clock));
     machine.start(volumes.data().load().measurements());
 
@@ -70,8 +70,8 @@ record JobsStage(
             queries.snapshotRoom(),
             queries.admission(),
             parts);
-    Reporting reporting =
-        Reporting.open(
+    NodeReporting reporting =
+        NodeReporting.open(
             settings, storage, cluster, history.alerts(), backups.targets(), clock, parts);
 
     NodeFindings findings =
@@ -84,9 +84,9 @@ record JobsStage(
             machine,
             balancing.data().balancer(),
             clock);
-    HistoryRounds rounds =
+    AlertReporter rounds =
         parts.add(
-            new HistoryRounds(history, audit.trail(), storage, volumes, queries, findings, clock));
+            new AlertReporter(history, audit.trail(), storage, volumes, queries, findings, clock));
     parts
         .add(
             new CloneCopier(

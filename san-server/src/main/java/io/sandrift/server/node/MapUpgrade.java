@@ -26,7 +26,7 @@ final class MapUpgrade implements AutoCloseable {
   private final Membership membership;
   private final MapMigration migration;
   private final CatalogMirror mirror;
-  private final AtomicBoolean isRoundAsked = new AtomicBoolean();
+  private final AtomicBoolean isMigrationRequested = new AtomicBoolean();
   private final Worker thread;
   private final OnDemandTask retries;
 
@@ -40,7 +40,7 @@ final class MapUpgrade implements AutoCloseable {
         thread.whileNeeded(
             PAUSE,
             () -> {
-              round();
+              migrate();
               return !mirror.unmigrated().isEmpty();
             });
   }
@@ -49,7 +49,7 @@ final class MapUpgrade implements AutoCloseable {
     mirror.watchMaps(
         map -> {
           if (!map.isMigrated()) {
-            askForRound();
+            requestMigration();
             retries.wake();
           }
         });
@@ -62,14 +62,14 @@ final class MapUpgrade implements AutoCloseable {
   }
 
   /** Runs the migration at once, because a new volume's first snapshot waits for it. */
-  private void askForRound() {
-    if (!isRoundAsked.getAndSet(true)) {
-      thread.execute(this::round);
+  private void requestMigration() {
+    if (!isMigrationRequested.getAndSet(true)) {
+      thread.execute(this::migrate);
     }
   }
 
-  private void round() {
-    isRoundAsked.set(false);
+  private void migrate() {
+    isMigrationRequested.set(false);
     try {
       if (membership.isFirst(self)) {
         migration.advance(mirror.unmigrated());

@@ -156,7 +156,7 @@ final class MeasuredNode implements MeasuredServer {
     SessionCounters counters = session.counters();
     String target = session.identity().targetName();
     Target presented = target == null ? null : portals.targets().find(target);
-    Optional<ServerId> beside = isActive ? cluster.serverBeside(session) : Optional.empty();
+    Optional<ServerId> beside = isActive ? cluster.colocatedServer(session) : Optional.empty();
     return new MeasuredSession(
         session.identity().id(),
         session.identity().initiatorName(),

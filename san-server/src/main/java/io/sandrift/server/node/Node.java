@@ -113,10 +113,10 @@ public final class Node implements AutoCloseable {
    * Whether the start waits for ZooKeeper or the catalog's recovery, or was stopped while it did.
    */
   public boolean isWaiting() {
-    return isAwaitingRecovery || zookeeperWait.isOn();
+    return isAwaitingRecovery || zookeeperWait.isWaiting();
   }
 
-  private Optional<Running> attempt(OpenParts parts, CompletableFuture<String> outdated)
+  private Optional<Running> attempt(CloseableStack parts, CompletableFuture<String> outdated)
       throws SetupException {
     InetSocketAddress address = AdminSetup.address(settings);
     StorageStage storage = StorageStage.open(settings, zookeeperWait, runtime, parts);
@@ -135,7 +135,7 @@ public final class Node implements AutoCloseable {
     return Optional.of(open(address, storage, parts));
   }
 
-  private Running open(InetSocketAddress address, StorageStage storage, OpenParts parts)
+  private Running open(InetSocketAddress address, StorageStage storage, CloseableStack parts)
       throws SetupException {
     ClusterStage cluster = ClusterStage.open(settings, storage, parts);
     VolumeStage volumes = VolumeStage.open(settings, storage, cluster, onOnline, clock, parts);
@@ -170,7 +170,7 @@ public final class Node implements AutoCloseable {
     return new Member(
         storage.self(),
         storage.directory().dataId(),
-        cluster.portals().told().stream().map(HostPort::toString).toList(),
+        cluster.portals().advertisedPortals().stream().map(HostPort::toString).toList(),
         cluster.peers().advertised().toString(),
         admin.address().toString(),
         settings.get(ServerSettings.SERVER_WEIGHT),
@@ -198,7 +198,7 @@ public final class Node implements AutoCloseable {
       VolumeStage volumes,
       BalancingStage balancing,
       NodeQueries queries,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     NodeLoad load = volumes.data().load();
     Distribution distribution = balancing.distribution();
@@ -208,7 +208,7 @@ public final class Node implements AutoCloseable {
     cluster.onMembersChanged(warn);
     warn.run();
     balancing.isolation().start();
-    cluster.agreeOnUnits(volumes, parts);
+    cluster.startLunStateSync(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);
     balancing.startDistribution();
     OnDemandTask pings =
@@ -232,7 +232,7 @@ public final class Node implements AutoCloseable {
         .start(
             queries.redundancies()::copiesOf,
             () -> distribution.maintenance().ends().containsKey(storage.self()));
-    parts.add(new ScheduleRounds(storage, cluster, volumes, queries.snapshotRoom())).start();
+    parts.add(new SnapshotScheduleLoop(storage, cluster, volumes, queries.snapshotRoom())).start();
     // Added last, so that a shutdown runs these first, while everything else still works.
     AutoCloseable sessions = cluster.portals().server()::endSessions;
     parts.add(sessions);

@@ -38,7 +38,7 @@ record NodeAccess(
     Qos qos) {
 
   static NodeAccess open(
-      NodeSettings settings, StorageStage storage, ClusterStage cluster, OpenParts parts)
+      NodeSettings settings, StorageStage storage, ClusterStage cluster, CloseableStack parts)
       throws SetupException {
     CatalogMirror mirror = storage.mirror();
     TargetPortals portals = cluster.portals();

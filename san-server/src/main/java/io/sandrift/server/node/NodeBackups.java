@@ -7,7 +7,7 @@ import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.backup.BackupHealth;
-import io.sandrift.server.backup.BackupHost;
+import io.sandrift.server.backup.BackupContext;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.monitoring.alert.AlertType;
@@ -41,14 +41,14 @@ final class NodeBackups {
       VolumeStage volumes,
       SnapshotSpaceCheck room,
       ReplicaAdmission admission,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     DefaultCacheMode cacheMode =
         new DefaultCacheMode(CacheMode.of(settings.get(ServerSettings.VOLUME_CACHE_MODE)));
     Backups backups =
         parts.add(
             new Backups(
-                new BackupHost(
+                new BackupContext(
                     storage.self(),
                     storage.zookeeper(),
                     ClusterSecret.find(settings, storage.zookeeper()),
@@ -64,7 +64,7 @@ final class NodeBackups {
                     volumes.access().lists(),
                     volumes.access().imports(),
                     room::require,
-                    spec -> withPossibleCopies(cacheMode.restored(spec), admission),
+                    spec -> withFeasibleReplicas(cacheMode.restored(spec), admission),
                     () ->
                         cluster.servers().stream()
                             .mapToDouble(volumes.data().load()::slowdown)
@@ -88,7 +88,7 @@ final class NodeBackups {
     return backups;
   }
 
-  private static VolumeSpec withPossibleCopies(VolumeSpec spec, ReplicaAdmission admission) {
+  private static VolumeSpec withFeasibleReplicas(VolumeSpec spec, ReplicaAdmission admission) {
     try {
       return admission.admit(spec, true);
     } catch (Problem refusal) {
@@ -101,7 +101,7 @@ final class NodeBackups {
               .objectNode()
               .put("replicas", fewer)
               .put("minInSync", Math.min(fewer, spec.live().minInSync()));
-      return withPossibleCopies(VolumeProperties.change(spec, change), admission);
+      return withFeasibleReplicas(VolumeProperties.change(spec, change), admission);
     }
   }
 

@@ -31,7 +31,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
       NodeClusterView view,
       Repartitioner plans,
       Clock clock,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     NodeData data = volumes.data();
     BalanceTable table = data.balance();
@@ -42,7 +42,7 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
     table.onChange(() -> view.distribution().setSlowServers(table.sheddingSessions()));
-    Peers peers = cluster.peers();
+    PeerNetworking peers = cluster.peers();
     BalanceAgent.LocalComponents local =
         new BalanceAgent.LocalComponents(
             storage.self(),

@@ -31,7 +31,7 @@ record NodeData(
     Replication replication,
     NodeLoad load,
     NodeSpace space,
-    Departures departures,
+    ServerDepartures departures,
     BalanceTable balance) {
 
   static NodeData open(
@@ -41,7 +41,7 @@ record NodeData(
       VolumeCatalog catalog,
       NodeAccess access,
       Clock clock,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     CatalogMirror mirror = storage.mirror();
     CatalogGuard guard =
@@ -92,8 +92,8 @@ record NodeData(
     NodeLoad load =
         parts.add(new NodeLoad(settings, storage, disks.open(), cluster, access, online, clock));
     parts.add(replication).start();
-    Departures departures =
-        new Departures(load::isDraining, load::isRemoved, online::areAllAwayFrom);
+    ServerDepartures departures =
+        new ServerDepartures(load::isDraining, load::isRemoved, online::areAllAwayFrom);
     BalanceMode unlessSet =
         settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE) ? BalanceMode.FULL : BalanceMode.ADVISE;
     BalanceTable balance = parts.add(new BalanceTable(storage.zookeeper(), unlessSet));

@@ -54,7 +54,7 @@ final class NodeDisks {
       StorageStage storage,
       ClusterStage cluster,
       Runnable saveCatalog,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     this.storage = storage;
     this.machine = ClusterDirectory.of(settings);
@@ -64,7 +64,7 @@ final class NodeDisks {
             storage.self(),
             storage.directory().dataId(),
             storage.directory().path(),
-            CatalogStart.catalogFile(storage.directory()),
+            StartupCatalogCheck.catalogFile(storage.directory()),
             Path.of(settings.get(ServerSettings.STORE_DISKS)).toAbsolutePath().normalize(),
             StorageStage.storeOptions(settings),
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER),
@@ -77,7 +77,7 @@ final class NodeDisks {
     }
     this.counters =
         new DiskCounters(
-            storage.zookeeper(), storage.self(), CatalogStart.files(storage.directory()));
+            storage.zookeeper(), storage.self(), StartupCatalogCheck.files(storage.directory()));
     this.open = new Disks(storage.self(), storage.disk(), registry);
     this.classes =
         parts.add(
@@ -100,7 +100,7 @@ final class NodeDisks {
    * Opens the added disks, and counts what the data directory has lost. Called before any volume is
    * opened.
    */
-  void start(Hosting hosting, OnlineVolumes online, OpenParts parts) throws SetupException {
+  void start(Hosting hosting, OnlineVolumes online, CloseableStack parts) throws SetupException {
     registry.start();
     classes.start();
     storage.reportLoss(registry::mayBeOnFirstDisk);

@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
  */
 final class NodeDistribution implements DistributionEnvironment {
 
-  private static final int KNOCK_MILLIS = 1000;
+  private static final int PROBE_TIMEOUT_MILLIS = 1000;
 
   private final ServerId self;
   private final TimeoutStretch stretch;
@@ -188,7 +188,7 @@ final class NodeDistribution implements DistributionEnvironment {
           }
           try (Socket socket = new Socket()) {
             socket.connect(
-                new InetSocketAddress(peer.get().host(), peer.get().port()), KNOCK_MILLIS);
+                new InetSocketAddress(peer.get().host(), peer.get().port()), PROBE_TIMEOUT_MILLIS);
             return false;
           } catch (ConnectException e) {
             return true;

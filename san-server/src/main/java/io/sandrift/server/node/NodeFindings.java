@@ -28,11 +28,11 @@ import java.util.Optional;
 final class NodeFindings {
 
   /** How long the alert about a restored disk or catalog stays open. */
-  private static final Duration RESTORE_TOLD = Duration.ofHours(1);
+  private static final Duration RESTORE_ALERT_DURATION = Duration.ofHours(1);
 
   private final Clock clock;
   private final Instant startedAt;
-  private final History history;
+  private final NodeMonitoring history;
   private final StorageStage storage;
   private final VolumeStage volumes;
   private final NodeStatus status;
@@ -42,17 +42,17 @@ final class NodeFindings {
   private final ChecksumFindings checksums = new ChecksumFindings();
   private final FaultFindings faults;
   private final BackupHealth backups;
-  private final MachineRounds machine;
+  private final EnsembleMaintenance machine;
   private final DataBalancer balancer;
   private List<Finding> lastOfServer = List.of();
 
   NodeFindings(
-      History history,
+      NodeMonitoring history,
       StorageStage storage,
       VolumeStage volumes,
       NodeQueries queries,
       BackupHealth backups,
-      MachineRounds machine,
+      EnsembleMaintenance machine,
       DataBalancer balancer,
       Clock clock) {
     this.clock = clock;
@@ -93,7 +93,7 @@ final class NodeFindings {
                   + obstacles.get(0)
                   + (obstacles.size() > 1 ? "; its log names more" : "")));
     }
-    Instant recently = clock.instant().minus(RESTORE_TOLD);
+    Instant recently = clock.instant().minus(RESTORE_ALERT_DURATION);
     volumes
         .data()
         .guard()
@@ -157,7 +157,7 @@ final class NodeFindings {
         .map(words -> words + "; nothing expires by a clock in doubt. Check the time service (NTP)")
         .ifPresent(words -> findings.add(new Finding(AlertType.CLOCK_WRONG, words)));
     findings.addAll(
-        DiskFindings.of(disks.service(), disks.open(), clock.instant().minus(RESTORE_TOLD)));
+        DiskFindings.of(disks.service(), disks.open(), clock.instant().minus(RESTORE_ALERT_DURATION)));
     volumes
         .upkeep()
         .comparer()

@@ -23,7 +23,7 @@ import java.time.Clock;
  */
 record NodeQueries(
     NodeStatus status,
-    ZooKeeperLink link,
+    ZooKeeperConnectionState link,
     PathWatch paths,
     PeerQueries questions,
     UsageQuery usage,
@@ -40,7 +40,7 @@ record NodeQueries(
       BalancingStage balancing,
       NodeScrub scrub,
       Clock clock,
-      OpenParts parts) {
+      CloseableStack parts) {
     NodeStatus status =
         new NodeStatus(
             volumes.data().disks().open(),
@@ -49,9 +49,9 @@ record NodeQueries(
             balancing.isolation()::isolationReason,
             scrub::problem,
             volumes.data().disks().service()::deadDisks);
-    ZooKeeperLink link =
+    ZooKeeperConnectionState link =
         parts.add(
-            new ZooKeeperLink(storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
+            new ZooKeeperConnectionState(storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
     PeerQueries questions = parts.add(new PeerQueries(cluster.peers().calls()));
     CatalogMirror mirror = volumes.mirror();
     UsageQuery usageQuery = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);

@@ -31,7 +31,7 @@ final class NodeTrash {
       NodeData data,
       NodeAccess access,
       CheckedClock clock,
-      OpenParts parts) {
+      CloseableStack parts) {
     Trash trash =
         new Trash(
             new VolumeTransitions(storage.zookeeper(), clock::latest),

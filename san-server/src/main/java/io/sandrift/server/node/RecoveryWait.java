@@ -42,7 +42,7 @@ final class RecoveryWait {
       StorageStage storage,
       CountDownLatch stopping,
       Clock clock,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     CatalogCheck.Result.OldCatalog found = storage.catalog().outdated().orElseThrow();
     String problem =
@@ -57,7 +57,7 @@ final class RecoveryWait {
               storage.zookeeper(),
               own,
               found.reason(),
-              CatalogStart.files(storage.directory()),
+              StartupCatalogCheck.files(storage.directory()),
               clock);
       boolean isNeeded = isNeeded(rebuild);
       AdminServer admin =
@@ -72,7 +72,7 @@ final class RecoveryWait {
                       new CatalogRecoveryResource(rebuild),
                       new DashboardResource(),
                       new SupportResource(
-                          Reporting.report(settings, storage.self(), List::of), clock),
+                          NodeReporting.report(settings, storage.self(), List::of), clock),
                       new OutdatedCatalogResource(
                           storage.self(),
                           storage.ensemble().connectString(),

@@ -32,7 +32,7 @@ final class StartLoop<T> implements AutoCloseable {
      * @param outdated to be completed, with the reason, if what was opened must be opened anew
      * @return empty if the next attempt is to follow at once
      */
-    Optional<T> open(OpenParts parts, CompletableFuture<String> outdated) throws SetupException;
+    Optional<T> open(CloseableStack parts, CompletableFuture<String> outdated) throws SetupException;
   }
 
   private final Attempt<T> attempt;
@@ -42,7 +42,7 @@ final class StartLoop<T> implements AutoCloseable {
   private final Worker restarts;
 
   /** Guarded by this. */
-  private final OpenParts parts = new OpenParts();
+  private final CloseableStack parts = new CloseableStack();
 
   /**
    * @param stopping counted down by {@link #close}, so that an attempt can end its waits

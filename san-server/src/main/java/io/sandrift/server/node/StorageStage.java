@@ -45,11 +45,11 @@ record StorageStage(
     Ensemble ensemble,
     CuratorFramework zookeeper,
     CatalogMirror mirror,
-    CatalogStart catalog,
+    StartupCatalogCheck catalog,
     ServerRuntime runtime) {
 
   static StorageStage open(
-      NodeSettings settings, ZooKeeperWait wait, ServerRuntime runtime, OpenParts parts)
+      NodeSettings settings, ZooKeeperWait wait, ServerRuntime runtime, CloseableStack parts)
       throws SetupException {
     Optional<DiskOwner> owner = DiskOwner.ofNewDataDirectory(settings);
     if (owner.isPresent()) {
@@ -79,7 +79,7 @@ record StorageStage(
       opening.handle((disk, failure) -> disk == null ? null : parts.add(disk)).join();
     }
     Disk disk = result(opening);
-    CatalogStart catalog = CatalogStart.run(settings, directory, disk, zookeeper, mirror, parts);
+    StartupCatalogCheck catalog = StartupCatalogCheck.run(settings, directory, disk, zookeeper, mirror, parts);
     gate.guardBy(catalog.check()::admits);
     return new StorageStage(directory, disk, ensemble, zookeeper, mirror, catalog, runtime);
   }
@@ -140,7 +140,7 @@ record StorageStage(
   }
 
   private static Ensemble ensemble(
-      NodeSettings settings, DataDirectory directory, ServerRuntime runtime, OpenParts parts)
+      NodeSettings settings, DataDirectory directory, ServerRuntime runtime, CloseableStack parts)
       throws SetupException {
     if (!settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
       return ZooKeeperAccess.ofSettings(settings);
@@ -148,7 +148,7 @@ record StorageStage(
     int port = settings.get(ServerSettings.ZOOKEEPER_EMBEDDED_PORT);
     EmbeddedZooKeeper inside =
         parts.add(EmbeddedZooKeeper.start(directory.zookeeper(), port, runtime));
-    return ZooKeeperAccess.inside(inside.connectString(), directory.zookeeperPassword());
+    return ZooKeeperAccess.ofEmbedded(inside.connectString(), directory.zookeeperPassword());
   }
 
   private static CuratorFramework connect(
@@ -157,7 +157,7 @@ record StorageStage(
       Ensemble ensemble,
       ConnectionGate gate,
       DataDirectory directory,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     CuratorFramework client =
         parts.add(ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT), gate));
@@ -176,7 +176,7 @@ record StorageStage(
     if (!DataDirectory.isNew(Path.of(settings.get(ServerSettings.DATA_DIR)))) {
       return;
     }
-    FirstStart.check(settings);
+    FirstStartCheck.check(settings);
     if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
       return;
     }

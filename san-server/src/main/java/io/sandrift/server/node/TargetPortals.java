@@ -80,14 +80,14 @@ final class TargetPortals implements AutoCloseable {
   }
 
   /** The portals as advertised to other servers, with their actual ports. */
-  List<HostPort> told() {
+  List<HostPort> advertisedPortals() {
     return List.copyOf(portals);
   }
 
   /** Where initiators of this network reach it, {@code host:port}; group portals first. */
   List<String> addresses() {
     return Stream.concat(settings.get(ServerSettings.PORTALS_GROUP).stream(), portals.stream())
-        .flatMap(each -> networks.told(each).stream())
+        .flatMap(each -> networks.advertisedAddresses(each).stream())
         .map(HostPort::toString)
         .toList();
   }
@@ -115,28 +115,28 @@ final class TargetPortals implements AutoCloseable {
     }
     for (int i = 0; i < listening.size(); i++) {
       HostPort portal = listen(listening.get(i), advertised.isEmpty() ? null : advertised.get(i));
-      List<HostPort> told = networks.told(portal);
-      if (!told.contains(portal)) {
+      List<HostPort> advertisedPortals = networks.advertisedAddresses(portal);
+      if (!advertisedPortals.contains(portal)) {
         LOG.warn(
             "Hosts are told {} for the portal {}; if they can't reach that, name their addresses in the setting portals",
-            Words.listed(told),
+            Words.listed(advertisedPortals),
             portal);
       }
-      portals.addAll(told);
+      portals.addAll(advertisedPortals);
     }
   }
 
-  private HostPort listen(HostPort portal, @Nullable HostPort told) throws SetupException {
+  private HostPort listen(HostPort portal, @Nullable HostPort advertisedPortals) throws SetupException {
     try {
       int port =
           server
               .listen(
                   portal.resolve(),
-                  told == null
+                  advertisedPortals == null
                       ? null
-                      : new TargetAddress(told.host(), told.port(), PortalGroup.COMMON))
+                      : new TargetAddress(advertisedPortals.host(), advertisedPortals.port(), PortalGroup.COMMON))
               .getPort();
-      return told == null ? portal.withPort(port) : told;
+      return advertisedPortals == null ? portal.withPort(port) : advertisedPortals;
     } catch (UnknownHostException e) {
       throw new SetupException(
           "portal " + portal + ": there is no host '" + portal.host() + "'", e);

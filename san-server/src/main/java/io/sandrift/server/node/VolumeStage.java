@@ -42,7 +42,7 @@ record VolumeStage(
     Hosting hosting,
     VolumePlacer placer,
     IdleVolumes idle,
-    NodeUpkeep upkeep,
+    VolumeMaintenance upkeep,
     Disconnects disconnects) {
 
   static VolumeStage open(
@@ -51,7 +51,7 @@ record VolumeStage(
       ClusterStage cluster,
       Consumer<Volume> onOnline,
       Clock clock,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     CatalogMirror mirror = storage.mirror();
     TransactionalCatalog catalog =
@@ -90,8 +90,8 @@ record VolumeStage(
     bringOnline(mirror, access, data, hosting, idle, parts);
     TargetPortals portals = cluster.portals();
     portals.targets().searchBy(new TargetSearch(access.lists(), hosting)::search);
-    NodeUpkeep upkeep =
-        NodeUpkeep.start(settings, storage, cluster, catalog, access, data, hosting, clock, parts);
+    VolumeMaintenance upkeep =
+        VolumeMaintenance.start(settings, storage, cluster, catalog, access, data, hosting, clock, parts);
 
     access.qos().start();
     mirror.watch(access.qos());
@@ -168,7 +168,7 @@ record VolumeStage(
       NodeData data,
       Hosting hosting,
       IdleVolumes idle,
-      OpenParts parts)
+      CloseableStack parts)
       throws SetupException {
     AccessLists lists = access.lists();
     try {
@@ -221,7 +221,7 @@ record VolumeStage(
   }
 
   /** Forgets deleted volumes and branches from now on, together with the other servers. */
-  void forgetDeleted(StorageStage storage, ClusterStage cluster, Clock clock, OpenParts parts) {
+  void forgetDeleted(StorageStage storage, ClusterStage cluster, Clock clock, CloseableStack parts) {
 
     DeletionMarks marks = new DeletionMarks(storage.zookeeper(), clock);
     parts

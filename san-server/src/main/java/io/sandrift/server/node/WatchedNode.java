@@ -56,7 +56,7 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
   @Override
   public boolean isOnThisMachine(Session session) {
     return session.clientAddress().isLoopbackAddress()
-        || cluster.serverBeside(session).equals(Optional.of(self()));
+        || cluster.colocatedServer(session).equals(Optional.of(self()));
   }
 
   @Override

@@ -21,42 +21,42 @@ import org.slf4j.LoggerFactory;
  */
 final class ZooKeeperWait {
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperWait.class);
-  private static final int ROUND_SECONDS = 15;
+  private static final int ATTEMPT_SECONDS = 15;
 
   private final CountDownLatch stopping;
-  private volatile boolean isOn;
+  private volatile boolean isWaiting;
 
   ZooKeeperWait(CountDownLatch stopping) {
     this.stopping = stopping;
   }
 
   /** Whether the server waits, or was stopped while it did. On any thread. */
-  boolean isOn() {
-    return isOn;
+  boolean isWaiting() {
+    return isWaiting;
   }
 
   /** Starts the client, and returns once it is connected. */
   void connect(NodeSettings settings, Ensemble ensemble, CuratorFramework client)
       throws SetupException {
     client.start();
-    isOn = true;
+    isWaiting = true;
     try {
-      while (!connectsInARound(client)) {
+      while (!tryConnect(client)) {
         Optional<String> obstacle = obstacle(settings, ensemble);
         if (obstacle.isPresent()) {
           throw new SetupException(obstacle.get());
         }
-        LOG.info("Waiting for a majority of ZooKeeper's voters: {}", ZooKeeperLink.FOR_A_MAJORITY);
+        LOG.info("Waiting for a majority of ZooKeeper's voters: {}", ZooKeeperConnectionState.QUORUM_ADVICE);
       }
     } finally {
-      isOn = stopping.getCount() == 0;
+      isWaiting = stopping.getCount() == 0;
     }
   }
 
-  private boolean connectsInARound(CuratorFramework client) throws SetupException {
+  private boolean tryConnect(CuratorFramework client) throws SetupException {
     try {
       for (int second = 0; second == 0 || stopping.getCount() > 0; second++) {
-        if (second == ROUND_SECONDS) {
+        if (second == ATTEMPT_SECONDS) {
           return false;
         }
         if (client.blockUntilConnected(1, TimeUnit.SECONDS)) {
@@ -80,7 +80,7 @@ final class ZooKeeperWait {
     }
     return Optional.of(
         "no ZooKeeper answers at %s within %d s; start it, or fix zookeeper.connect"
-                .formatted(ensemble.connectString(), ROUND_SECONDS)
+                .formatted(ensemble.connectString(), ATTEMPT_SECONDS)
             + (ensemble.tls() == null
                 ? ""
                 : ". If it runs with a majority, check zookeeper.tls: its certificate must be for the host that zookeeper.connect names, come from the authority, and be valid by this machine's clock, which says "

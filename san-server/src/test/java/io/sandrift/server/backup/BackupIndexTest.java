@@ -6,7 +6,7 @@ import io.sandrift.load.json.Json;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetLocation;
@@ -51,9 +51,9 @@ class BackupIndexTest {
     index = new BackupIndex(repository, TargetLedger.EMPTY, new ServerRuntime());
   }
 
-  private static Root withoutDescent(
+  private static BackupRoot withoutDescent(
       BackupName name, String volumeName, long snapshot, long takenMillis) {
-    return new Root(
+    return new BackupRoot(
         name,
         volumeName,
         "",
@@ -63,7 +63,7 @@ class BackupIndexTest {
         true,
         0,
         Json.MAPPER.createObjectNode(),
-        Root.Access.CLOSED,
+        BackupRoot.Access.CLOSED,
         null,
         null);
   }
@@ -77,7 +77,7 @@ class BackupIndexTest {
   void aVolumeHasTheNameOfItsLastBackupWhateverTheDates() {
     assertThat(index.newestNamed("db", volume -> true)).isEmpty();
     assertThat(index.newestNamed("orders", volume -> true))
-        .extracting(Root::name)
+        .extracting(BackupRoot::name)
         .containsExactly(LAST);
   }
 

@@ -9,7 +9,7 @@ import io.sandrift.load.json.Json;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetLocation;
@@ -57,12 +57,12 @@ class RestoreChoiceTest {
         null);
   }
 
-  private Root write(BackupJob job, String volume, String name, String origin) {
+  private BackupRoot write(BackupJob job, String volume, String name, String origin) {
     BackupIndex index = index();
     BackupName backup = new BackupName(volume, job.id());
-    Root previous = index.newest(index.namesOf(volume)).orElse(null);
-    Root root =
-        new Root(
+    BackupRoot previous = index.newest(index.namesOf(volume)).orElse(null);
+    BackupRoot root =
+        new BackupRoot(
             backup,
             name,
             volume,
@@ -72,9 +72,9 @@ class RestoreChoiceTest {
             false,
             512,
             Json.MAPPER.createObjectNode(),
-            Root.Access.CLOSED,
+            BackupRoot.Access.CLOSED,
             null,
-            new Root.Descent(
+            new BackupRoot.Descent(
                 previous == null ? 1 : previous.sequence() + 1,
                 beforeLoss,
                 Json.MAPPER.createArrayNode(),
@@ -102,7 +102,7 @@ class RestoreChoiceTest {
   @Test
   void aGroupThatWasCutShortGivesWayToTheLastWholeOne() {
     String whole = backUpBoth();
-    Root half = write(job(A, B), A, "db", "");
+    BackupRoot half = write(job(A, B), A, "db", "");
 
     assertThat(plan()).extracting(it -> it.backup().name().id()).containsExactly(whole, whole);
     assertThat(step(A).state()).isEqualTo(MISSING);
@@ -120,7 +120,7 @@ class RestoreChoiceTest {
   @Test
   void aLaterBackupOfOneVolumeNamesTheCommonOne() {
     String common = backUpBoth();
-    Root later = write(job(A), A, "db", "");
+    BackupRoot later = write(job(A), A, "db", "");
 
     assertThat(step(A).backup().name()).isEqualTo(later.name());
     assertThat(plan()).hasSize(2).allMatch(it -> it.detail().contains("--backup " + common));
@@ -130,7 +130,7 @@ class RestoreChoiceTest {
   void halfAGroupOfTheEarlierVersionIsRestoredWithARemark() {
     isEarlierVersion = true;
     String common = backUpBoth();
-    Root half = write(job(A, B), A, "db", "");
+    BackupRoot half = write(job(A, B), A, "db", "");
 
     assertThat(step(A).backup().name()).isEqualTo(half.name());
     assertThat(step(A).detail()).contains("different moments", common);
@@ -138,23 +138,23 @@ class RestoreChoiceTest {
 
   @Test
   void aRestoredVolumeReplacesItsOriginalDespiteAnEarlierDate() {
-    Root original = write(job(A), A, "db", "");
-    Root copy = write(job(B), B, "db", A);
+    BackupRoot original = write(job(A), A, "db", "");
+    BackupRoot copy = write(job(B), B, "db", A);
 
     assertThat(List.of(step(A).state(), step(B).state())).containsExactly(SKIPPED, MISSING);
-    assertThat(StandbyWatch.behind(original, List.of(copy), Instant.EPOCH)).contains("newer");
-    assertThat(StandbyWatch.behind(copy, List.of(original), Instant.EPOCH)).isNull();
+    assertThat(StandbyPoller.behind(original, List.of(copy), Instant.EPOCH)).contains("newer");
+    assertThat(StandbyPoller.behind(copy, List.of(original), Instant.EPOCH)).isNull();
   }
 
   @Test
   void aCopyThatWasGivenUpReplacesNothingDespiteALaterDate() {
     write(job(A), A, "db", "");
-    Root copy = write(job(B), B, "db", A);
-    Root inUse = write(job(A), A, "db", "");
+    BackupRoot copy = write(job(B), B, "db", A);
+    BackupRoot inUse = write(job(A), A, "db", "");
 
     assertThat(List.of(step(A).state(), step(B).state())).containsExactly(UNCLEAR, UNCLEAR);
-    assertThat(StandbyWatch.behind(inUse, List.of(copy), Instant.EPOCH)).isNull();
-    assertThat(StandbyWatch.behind(copy, List.of(inUse), Instant.EPOCH)).contains("newer");
+    assertThat(StandbyPoller.behind(inUse, List.of(copy), Instant.EPOCH)).isNull();
+    assertThat(StandbyPoller.behind(copy, List.of(inUse), Instant.EPOCH)).contains("newer");
   }
 
   @Test
@@ -168,7 +168,7 @@ class RestoreChoiceTest {
 
   @Test
   void aDamagedBackupDoesNotPassForAnOlderOneWhoseIdEndsAlike() {
-    Root older = write(job(A), A, "db", "");
+    BackupRoot older = write(job(A), A, "db", "");
     write(job(A), A, "db", "");
     store.put(new BackupName(A, "2000" + older.name().id().substring(4)).root(), new byte[1]);
 
@@ -186,7 +186,7 @@ class RestoreChoiceTest {
 
   @Test
   void aDamagedOlderBackupIsNoObstacle() {
-    Root older = write(job(A), A, "db", "");
+    BackupRoot older = write(job(A), A, "db", "");
     write(job(A), A, "db", "");
     store.put(older.name().root(), new byte[1]);
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.backup.RestorePlan.Local;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.catalog.LabelSelector;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +25,11 @@ class RestorePlanTest {
   private void backUp(String id, String name, String origin, long taken) {
     BackupName backup = new BackupName(id, "backup-" + newest.size());
     var none = Json.MAPPER.createObjectNode();
-    Root.Descent descent = new Root.Descent(1, "", none, origin, null, null);
+    BackupRoot.Descent descent = new BackupRoot.Descent(1, "", none, origin, null, null);
     newest.add(
         new BackupIndex.Entry(
             backup,
-            new Root(
+            new BackupRoot(
                 backup,
                 name,
                 id,
@@ -39,7 +39,7 @@ class RestorePlanTest {
                 false,
                 512,
                 none,
-                Root.Access.CLOSED,
+                BackupRoot.Access.CLOSED,
                 null,
                 descent)));
   }

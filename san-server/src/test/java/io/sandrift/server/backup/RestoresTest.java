@@ -13,7 +13,7 @@ class RestoresTest {
   void aLossPutsAStandbyInDoubtUnlessItsPromotionHasBegun() {
     Standby.Applied applied =
         new Standby.Applied("1", Instant.EPOCH, null, "backup-1", 7, 1, List.of());
-    Standby standby = new Standby(VolumeId.random(), "nas", "db", "1").having(applied);
+    Standby standby = new Standby(VolumeId.random(), "nas", "db", "1").withApplied(applied);
 
     assertThat(standby.isInDoubt(LossCount.of(7))).isFalse();
     assertThat(standby.isInDoubt(LossCount.of(8))).isTrue();

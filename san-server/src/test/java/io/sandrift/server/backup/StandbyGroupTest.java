@@ -16,7 +16,7 @@ class StandbyGroupTest {
 
   @Test
   void theMomentIsTheNewestBackupThatAllHave() {
-    assertThat(group(standby("db", 1, 2, 3), standby("log", 1, 2), standby("web", 1)).moment())
+    assertThat(group(standby("db", 1, 2, 3), standby("log", 1, 2), standby("web", 1)).promotionBackup())
         .contains(backup(2, 0));
   }
 
@@ -31,21 +31,21 @@ class StandbyGroupTest {
   void anAgreementOutlastsThreeNewerBackupsButNotFour() {
     Standby log = standby("log", 1).agreeingOn("1");
     for (int next = 2; next <= 4; next++) {
-      log = group(log.having(backup(next, 0))).pruned(Set.of());
+      log = group(log.withApplied(backup(next, 0))).pruned(Set.of());
     }
-    assertThat(group(log.agreeingOn("4")).moment()).contains(backup(1, 0));
+    assertThat(group(log.agreeingOn("4")).promotionBackup()).contains(backup(1, 0));
 
-    StandbyGroup later = group(group(log.having(backup(5, 0))).pruned(Set.of()));
+    StandbyGroup later = group(group(log.withApplied(backup(5, 0))).pruned(Set.of()));
 
-    assertThat(later.moment()).contains(backup(5, 0));
+    assertThat(later.promotionBackup()).contains(backup(5, 0));
     assertThat(later.mismatch(backup(5, 0)).orElseThrow()).contains("promoted with backup 1");
   }
 
   @Test
   void aSnapshotFromBeforeALossIsNoMoment() {
-    StandbyGroup group = group(standby("db", 1).having(backup(2, 1)), standby("log", 1));
+    StandbyGroup group = group(standby("db", 1).withApplied(backup(2, 1)), standby("log", 1));
 
-    assertThat(group.moment()).contains(backup(2, 1));
+    assertThat(group.promotionBackup()).contains(backup(2, 1));
     assertThat(group.mismatch(backup(2, 1)).orElseThrow()).contains("lack backup 2");
   }
 
@@ -58,7 +58,7 @@ class StandbyGroupTest {
     StandbyGroup group =
         group(Json.readStored(stored.getBytes(UTF_8), 1, Standby.class), standby("log", 2));
 
-    assertThat(group.mismatch(group.moment().orElseThrow())).isPresent();
+    assertThat(group.mismatch(group.promotionBackup().orElseThrow())).isPresent();
   }
 
   @Test
@@ -66,13 +66,13 @@ class StandbyGroupTest {
     Standby.Applied alone =
         new Standby.Applied("2", Instant.EPOCH, null, "backup-2", 0, 2, List.of());
 
-    assertThat(group(standby("db", 1).having(alone), standby("log", 1)).mismatch(alone))
+    assertThat(group(standby("db", 1).withApplied(alone), standby("log", 1)).mismatch(alone))
         .contains("other standbys of its group lack backup 2");
   }
 
   @Test
   void thoseThatLackTheAgreedBackupStillMatchEachOther() {
-    assertThat(group(standby("db", 1, 2).agreeingOn("3"), standby("log", 1)).moment())
+    assertThat(group(standby("db", 1, 2).agreeingOn("3"), standby("log", 1)).promotionBackup())
         .contains(backup(1, 0));
   }
 
@@ -96,7 +96,7 @@ class StandbyGroupTest {
   private static Standby standby(String source, int... backups) {
     Standby standby = new Standby(VolumeId.random(), "nas", source, "");
     for (int number : backups) {
-      standby = standby.having(backup(number, 0));
+      standby = standby.withApplied(backup(number, 0));
     }
     return standby;
   }

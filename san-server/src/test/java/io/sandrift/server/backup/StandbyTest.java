@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.VolumeId;
@@ -19,11 +19,11 @@ class StandbyTest {
   private static final Standby.Applied APPLIED =
       new Standby.Applied("5", Instant.EPOCH.plusSeconds(1000), null, "backup-5", 7, 5, List.of());
   private static final Standby STANDBY =
-      new Standby(VolumeId.random(), "nas", "v", "").having(APPLIED);
+      new Standby(VolumeId.random(), "nas", "v", "").withApplied(APPLIED);
 
   /** Of a volume named db with 7 losses, which is backed up every hour. */
-  static Root backup(String volume, long sequence, long second, String beforeLoss) {
-    return new Root(
+  static BackupRoot backup(String volume, long sequence, long second, String beforeLoss) {
+    return new BackupRoot(
         new BackupName(volume, "" + sequence),
         "db",
         "",
@@ -33,9 +33,9 @@ class StandbyTest {
         true,
         0,
         Json.MAPPER.createObjectNode(),
-        Root.Access.CLOSED,
+        BackupRoot.Access.CLOSED,
         null,
-        new Root.Descent(
+        new BackupRoot.Descent(
             sequence,
             beforeLoss,
             Json.MAPPER.valueToTree(
@@ -75,17 +75,17 @@ class StandbyTest {
 
   @Test
   void onlyANewerNamesakeLeavesAStandbyBehind() {
-    Root own = backup("v", 5, 10, "");
-    assertThat(StandbyWatch.behind(own, List.of(backup("w", 1, 9, "")), Instant.EPOCH)).isNull();
-    assertThat(StandbyWatch.behind(own, List.of(backup("w", 1, 11, "")), Instant.EPOCH))
+    BackupRoot own = backup("v", 5, 10, "");
+    assertThat(StandbyPoller.behind(own, List.of(backup("w", 1, 9, "")), Instant.EPOCH)).isNull();
+    assertThat(StandbyPoller.behind(own, List.of(backup("w", 1, 11, "")), Instant.EPOCH))
         .contains("a newer backup");
   }
 
   @Test
   void aStandbyIsBehindOnceItsSourcesScheduleIsOverdue() {
-    Root own = backup("v", 5, 0, "");
-    assertThat(StandbyWatch.behind(own, List.of(), Instant.ofEpochSecond(7200))).isNull();
-    assertThat(StandbyWatch.behind(own, List.of(), Instant.ofEpochSecond(7201)))
+    BackupRoot own = backup("v", 5, 0, "");
+    assertThat(StandbyPoller.behind(own, List.of(), Instant.ofEpochSecond(7200))).isNull();
+    assertThat(StandbyPoller.behind(own, List.of(), Instant.ofEpochSecond(7201)))
         .contains("every 1h");
   }
 }

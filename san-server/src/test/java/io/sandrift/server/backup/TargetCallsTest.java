@@ -39,7 +39,7 @@ class TargetCallsTest {
   void onlySixCallersWaitForASilentTarget() {
     try (Worker threads = new Worker("callers", 7)) {
       List<CompletableFuture<String>> callers =
-          Stream.generate(() -> threads.submit(() -> calls.briefly().call(share::join)))
+          Stream.generate(() -> threads.submit(() -> calls.interactive().call(share::join)))
               .limit(7)
               .toList();
 

@@ -74,7 +74,7 @@ class CertificateWatchTest {
             1,
             Map.of(1, new MemberStatus(true, START.toEpochMilli(), "")));
 
-    assertThat(MachineRounds.findings(state, STATE.cluster(), Set.of(), START))
+    assertThat(EnsembleMaintenance.findings(state, STATE.cluster(), Set.of(), START))
         .extracting(Finding::type)
         .containsExactly(AlertType.CERTIFICATE_EXPIRING);
   }

@@ -57,7 +57,7 @@ class HostNetworksTest {
       String portal, String peer, String group, String told) {
     assertThat(
             new HostNetworks(OWN, peer, Stream.ofNullable(group).toList())
-                .told(new HostPort(portal, 3260)))
+                .advertisedAddresses(new HostPort(portal, 3260)))
         .extracting(HostPort::host)
         .containsExactly(told.split(" ", -1));
   }

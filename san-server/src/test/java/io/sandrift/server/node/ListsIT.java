@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class ListsIT {
   private static final int VOLUMES = 24;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final ObjectMapper json = new ObjectMapper();
@@ -71,8 +71,8 @@ class ListsIT {
                       new VolumeName("vol-%02d".formatted(i)), (1 + i % 3) << 20, 1 << 20, 2))
               .volume();
     }
-    assertThat(List.of(asked, other)).allMatch(each -> each.volumes().awaitOnline(used, PATIENCE));
-    await().atMost(PATIENCE).until(() -> get("/v1/cluster").path("volumeTotal").asInt() == VOLUMES);
+    assertThat(List.of(asked, other)).allMatch(each -> each.volumes().awaitOnline(used, TIMEOUT));
+    await().atMost(TIMEOUT).until(() -> get("/v1/cluster").path("volumeTotal").asInt() == VOLUMES);
   }
 
   @AfterAll
@@ -96,7 +96,7 @@ class ListsIT {
     // The servers' other requests only add to the count, so the lowest one is the list's.
     await()
         .pollDelay(Duration.ZERO)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               long before = requests();
@@ -153,7 +153,7 @@ class ListsIT {
   void theClustersStateCountsTheVolumesThatItDoesNotName() {
     await()
         .pollDelay(Duration.ZERO)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               JsonNode cluster = get("/v1/cluster?names=3");
@@ -169,7 +169,7 @@ class ListsIT {
       disk.write(0, ByteBuffer.allocate(4096).put(0, (byte) 1));
 
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> {
                 assertThat(names("sort=-used&limit=1")).containsExactly("vol-24");

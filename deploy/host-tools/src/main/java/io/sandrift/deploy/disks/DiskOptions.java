@@ -82,7 +82,7 @@ public final class DiskOptions {
           sight ->
               name != null
                   || briefing.machines().stream()
-                      .map(JoinMessages.Known::machine)
+                      .map(JoinMessages.KnownMachine::machine)
                       .anyMatch(
                           each ->
                               each.name().equals(sight.label().orElseThrow().server().value())

@@ -38,7 +38,7 @@ abstract class HostVolumeCommand implements Runnable {
   /** The token that was given in place of a name. */
   Optional<HostToken> token() {
     String typed = String.join(" ", words);
-    return HostToken.isMeant(typed) ? Optional.of(HostToken.parse(typed)) : Optional.empty();
+    return HostToken.looksLikeToken(typed) ? Optional.of(HostToken.parse(typed)) : Optional.empty();
   }
 
   private String name() {

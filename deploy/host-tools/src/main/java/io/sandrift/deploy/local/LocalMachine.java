@@ -153,7 +153,7 @@ public final class LocalMachine {
       throw new CommandFailure(
           ExitCode.CONFLICT, "another command is setting this machine up; wait for it");
     }
-    directory.handOver(file);
+    directory.chownToOwner(file);
     return lock;
   }
 

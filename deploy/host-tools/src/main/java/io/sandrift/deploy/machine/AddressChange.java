@@ -8,7 +8,7 @@ import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.node.member.AddressMoves;
 import io.sandrift.server.node.member.LocalNames;
-import io.sandrift.server.node.member.Site;
+import io.sandrift.server.node.member.ClusterEndpoints;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
@@ -87,9 +87,9 @@ record AddressChange(
     requireOwn(wanted.machine().address(), "--address or --moved");
     wanted.hostAddresses().forEach(each -> requireOwn(each, "--host-address"));
     requireOwn(wanted.adminAddress(), "--admin-address");
-    requireOwn(wanted.copyAddress(), "--copy-address");
+    requireOwn(wanted.replicationAddress(), "--copy-address");
     GroupOptions.requireUnused(wanted, known.stream().map(moves::after).toList());
-    requireEffect(ServerSettings.PEER_ADDRESS, MachineState::copyAddress);
+    requireEffect(ServerSettings.PEER_ADDRESS, MachineState::replicationAddress);
     requireEffect(ServerSettings.PORTALS, state -> state.networks().hosts());
     requireEffect(ServerSettings.ADMIN_ADDRESS, state -> state.networks().admin());
     requireEffect(ServerSettings.PORTALS_GROUP, state -> state.cluster().groupPortal());
@@ -140,7 +140,7 @@ record AddressChange(
       }
       RosterZnodes znodes = new RosterZnodes(client);
       EnsembleState ensemble = LocalMachine.require(znodes);
-      Optional<Site> site = Site.table(client).read(Site.KEY);
+      Optional<ClusterEndpoints> site = ClusterEndpoints.table(client).read(ClusterEndpoints.KEY);
       if (site.isPresent() && !wanted.cluster().equals(before.cluster())) {
         GroupOptions.requireUnused(
             wanted,
@@ -158,7 +158,7 @@ record AddressChange(
                   .withAddress(self.number(), self.address())
                   .equals(ensemble.roster());
       if (isMove) {
-        requireMovable(ensemble, site.map(Site::names).orElse(Map.of()).keySet(), moves, self);
+        requireMovable(ensemble, site.map(ClusterEndpoints::names).orElse(Map.of()).keySet(), moves, self);
       }
       if (isMove && !isToldEverywhere) {
         if (isNeeded(ensemble)) {

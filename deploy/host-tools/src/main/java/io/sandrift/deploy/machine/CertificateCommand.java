@@ -3,7 +3,7 @@ package io.sandrift.deploy.machine;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.server.node.member.LocalNames;
-import io.sandrift.server.node.member.Site;
+import io.sandrift.server.node.member.ClusterEndpoints;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.node.setup.SetupException;
@@ -169,10 +169,10 @@ final class CertificateCommand implements Runnable {
 
   private static void store(LocalMachine local, String pem) throws IOException, SetupException {
     MachineState state = local.requireMember();
-    Site own = Site.of(local.directory, state);
+    ClusterEndpoints own = ClusterEndpoints.of(local.directory, state);
     try (CuratorFramework client = local.connect(state)) {
-      Site.table(client)
-          .update(Site.KEY, found -> Optional.of(found.orElse(own).withDashboard(pem)));
+      ClusterEndpoints.table(client)
+          .update(ClusterEndpoints.KEY, found -> Optional.of(found.orElse(own).withDashboard(pem)));
     }
   }
 }

@@ -64,7 +64,7 @@ record EmbeddedData(Path dataDir) {
       DurableFiles.rename(original(), moved());
     }
     if (Files.notExists(dataDir)) {
-      directory.handOver(Files.createDirectories(dataDir));
+      directory.chownToOwner(Files.createDirectories(dataDir));
     }
     directory.write(original(), "This server uses the ZooKeeper in " + directory.path() + ".\n");
   }
@@ -80,7 +80,7 @@ record EmbeddedData(Path dataDir) {
     try (Stream<Path> files = Files.list(source)) {
       for (Path file : files.toList()) {
         Path copy = Files.copy(file, target.resolve(file.getFileName()), LinkOption.NOFOLLOW_LINKS);
-        directory.handOver(copy);
+        directory.chownToOwner(copy);
         try (FileChannel channel = FileChannel.open(copy, LinkOption.NOFOLLOW_LINKS)) {
           channel.force(true);
         }
@@ -88,7 +88,7 @@ record EmbeddedData(Path dataDir) {
     }
     for (Path each :
         List.of(target, directory.zookeeper().resolve("data"), directory.zookeeper())) {
-      directory.handOver(each);
+      directory.chownToOwner(each);
       DurableFiles.syncDirectory(each);
     }
   }

@@ -59,7 +59,7 @@ final class Founding {
       local.keys.renewIfDue(state);
       directory.setMemberDataAside();
       AddressMoves.forget(directory);
-      directory.saveSeats(List.of(new QuorumMember(self.number(), self.address(), true)));
+      directory.saveMembers(List.of(new QuorumMember(self.number(), self.address(), true)));
       if (!self.witness()) {
         embedded.retire(directory);
         embedded.copyTo(directory);

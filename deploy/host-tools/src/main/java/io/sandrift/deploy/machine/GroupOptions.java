@@ -60,7 +60,7 @@ final class GroupOptions {
   static void requireUnused(MachineState state, Collection<String> others) {
     Set<String> used = new HashSet<>(others);
     used.addAll(state.hostAddresses());
-    used.add(state.copyAddress());
+    used.add(state.replicationAddress());
     used.addAll(List.of(state.machine().address(), state.adminAddress()));
     boolean isPortalUsed =
         Stream.of(state.cluster().groupPortal().split(",", -1))

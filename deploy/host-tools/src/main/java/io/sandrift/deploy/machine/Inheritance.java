@@ -1,7 +1,7 @@
 package io.sandrift.deploy.machine;
 
 import io.sandrift.server.iscsi.access.Network;
-import io.sandrift.server.node.member.JoinMessages.Known;
+import io.sandrift.server.node.member.JoinMessages.KnownMachine;
 import io.sandrift.server.node.member.MachineProfile;
 import io.sandrift.server.node.setup.LocalAddress;
 import io.sandrift.volume.cli.CommandFailure;
@@ -21,10 +21,10 @@ import java.util.stream.Stream;
  * @param name the joiner's
  * @param own the addresses that it has
  */
-record Inheritance(String name, List<Known> machines, List<LocalAddress> own) {
+record Inheritance(String name, List<KnownMachine> machines, List<LocalAddress> own) {
 
   /** The machine before its reinstall. */
-  Optional<Known> former() {
+  Optional<KnownMachine> former() {
     return machines.stream().filter(each -> each.machine().name().equals(name)).findFirst();
   }
 
@@ -57,7 +57,7 @@ record Inheritance(String name, List<Known> machines, List<LocalAddress> own) {
    */
   List<String> addresses(
       Function<MachineProfile, List<LocalAddress>> kind, String address, String option) {
-    List<LocalAddress> before = former().map(Known::profile).map(kind).orElse(List.of());
+    List<LocalAddress> before = former().map(KnownMachine::profile).map(kind).orElse(List.of());
     List<String> ips = own.stream().map(LocalAddress::ip).toList();
     if (!before.isEmpty()
         && before.stream().allMatch(each -> each.isLoopback() || ips.contains(each.ip()))) {
@@ -100,12 +100,12 @@ record Inheritance(String name, List<Known> machines, List<LocalAddress> own) {
   }
 
   private static boolean hasOwnNetwork(
-      Known server, Function<MachineProfile, List<LocalAddress>> kind) {
+      KnownMachine server, Function<MachineProfile, List<LocalAddress>> kind) {
     return kind.apply(server.profile()).stream()
         .anyMatch(each -> !each.ip().equals(server.machine().address()));
   }
 
-  private Stream<Known> servers() {
+  private Stream<KnownMachine> servers() {
     return machines.stream().filter(each -> !each.machine().witness());
   }
 

@@ -337,7 +337,7 @@ final class JoinCommand implements Runnable {
       AddressMoves.forget(local.directory);
       local.keys.install(welcome.keys());
       local.keys.renewIfDue(state);
-      local.directory.saveSeats(welcome.seats());
+      local.directory.saveMembers(welcome.seats());
       if (!state.machine().witness()) {
         embedded.retire(local.directory);
         local.handOverDisks();

@@ -165,7 +165,7 @@ final class ResetCommand implements Runnable {
       throw new CommandFailure(
           ExitCode.CONFLICT,
           "%s can't be read, so the cluster may count on this machine; start sandrift-zookeeper, which writes it again, or add --force"
-              .formatted(local.directory.seatsFile()));
+              .formatted(local.directory.membersFile()));
     }
     if (!local.directory.otherMembers(self).isEmpty()) {
       throw new CommandFailure(

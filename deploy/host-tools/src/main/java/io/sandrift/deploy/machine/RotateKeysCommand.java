@@ -10,7 +10,7 @@ import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.iscsi.access.PassSalt;
 import io.sandrift.server.node.member.KeyRotation;
-import io.sandrift.server.node.member.Site;
+import io.sandrift.server.node.member.ClusterEndpoints;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -72,10 +72,10 @@ final class RotateKeysCommand implements Runnable {
       if (table.read(KeyRotation.KEY).isEmpty()) {
         requireAllRunning(LocalMachine.require(znodes));
         String old = Files.readString(local.directory.trusted());
-        Site site =
-            Site.table(client)
-                .read(Site.KEY)
-                .orElse(Site.of(local.directory, local.requireMember()));
+        ClusterEndpoints site =
+            ClusterEndpoints.table(client)
+                .read(ClusterEndpoints.KEY)
+                .orElse(ClusterEndpoints.of(local.directory, local.requireMember()));
         Set<String> names = site.allNames(LocalMachine.require(znodes).roster());
         KeyRotation first =
             new KeyRotation(KeyRotation.Step.TRUST, old, local.keys.newAuthority(names));
@@ -132,7 +132,7 @@ final class RotateKeysCommand implements Runnable {
               .filter(
                   each -> {
                     MemberStatus presence = ensemble.running().get(each.number());
-                    return presence == null || !presence.keyStep().equals(step.mark());
+                    return presence == null || !presence.keyStep().equals(step.progressMarker());
                   })
               .map(Machine::name)
               .toList();

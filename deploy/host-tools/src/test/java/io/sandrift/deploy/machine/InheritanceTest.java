@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.server.node.member.JoinMessages.Known;
+import io.sandrift.server.node.member.JoinMessages.KnownMachine;
 import io.sandrift.server.node.member.MachineProfile;
 import io.sandrift.server.node.setup.LocalAddress;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class InheritanceTest {
-  private static final Known A = server("a", "10.2.0.11", 105, "10.1.0.11", "10.3.0.11");
+  private static final KnownMachine A = server("a", "10.2.0.11", 105, "10.1.0.11", "10.3.0.11");
 
   @Test
   void aNewMachineGetsAPortalInEachNetworkOfTheHosts() {
@@ -65,13 +65,13 @@ class InheritanceTest {
         .contains(105);
   }
 
-  private static List<String> portals(List<Known> machines, String... own) {
+  private static List<String> portals(List<KnownMachine> machines, String... own) {
     return new Inheritance("b", machines, addresses(own))
         .addresses(MachineProfile::hosts, "10.2.0.12", "--host-address");
   }
 
-  private static Known server(String name, String address, int uid, String... hosts) {
-    return new Known(
+  private static KnownMachine server(String name, String address, int uid, String... hosts) {
+    return new KnownMachine(
         new Machine(1, name, address, "", false, "", false),
         new MachineProfile(addresses(hosts), List.of(), List.of(), uid, List.of()));
   }

@@ -9,14 +9,14 @@ import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.BackupStatus;
 import io.sandrift.server.backup.BackupTarget;
 import io.sandrift.server.backup.Backups;
-import io.sandrift.server.backup.Coverage;
+import io.sandrift.server.backup.BackupCoverage;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.backup.Standby;
-import io.sandrift.volume.backup.format.Amounts;
+import io.sandrift.volume.backup.format.PieceCounts;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.Labels;
 import java.time.Instant;
@@ -99,7 +99,7 @@ final class BackupViews {
     return view.put("bytesPerSecond", schedule.bytesPerSecond());
   }
 
-  private ObjectNode coverage(Coverage coverage, Instant now) {
+  private ObjectNode coverage(BackupCoverage coverage, Instant now) {
     BackupStatus status = coverage.status();
     ObjectNode view =
         object()
@@ -145,7 +145,7 @@ final class BackupViews {
 
   ObjectNode backup(String target, BackupIndex.Entry entry) {
     BackupName name = entry.name();
-    Root root = entry.root();
+    BackupRoot root = entry.root();
     ObjectNode view = object().put("id", name.id()).put("volumeId", name.volume());
     if (root == null) {
       return view.put("volume", name.volume()).put("damage", "its root");
@@ -155,7 +155,7 @@ final class BackupViews {
         .put("sizeBytes", root.sizeBytes())
         .put("scheduled", root.scheduled());
     view.set(Labels.FIELD, root.labels().json());
-    Amounts amounts = root.amounts();
+    PieceCounts amounts = root.amounts();
     if (amounts != null) {
       view.put("heldBytes", Math.min(root.sizeBytes(), amounts.held() * Repository.PIECE_BYTES))
           .put("addedBytes", Math.min(root.sizeBytes(), amounts.added() * Repository.PIECE_BYTES));

@@ -19,12 +19,12 @@ import io.sandrift.server.backup.BackupIndex;
 import io.sandrift.server.backup.BackupJob;
 import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.Backups;
-import io.sandrift.server.backup.LockRequest;
+import io.sandrift.server.backup.ImmutabilityOptions;
 import io.sandrift.server.backup.RestorePlan;
 import io.sandrift.server.backup.Restores;
-import io.sandrift.server.backup.Targets;
-import io.sandrift.volume.backup.format.DamageException;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.server.backup.BackupTargets;
+import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.WrongKeyException;
 import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.backup.target.TargetException;
@@ -114,7 +114,7 @@ public final class BackupsResource implements AdminResource {
         throw new Problem(409, "backup-key-wrong", messageOf(e));
       } catch (TargetException e) {
         throw new Problem(502, "backup-target-failed", messageOf(e));
-      } catch (DamageException e) {
+      } catch (BackupDamageException e) {
         throw new Problem(502, "backup-damaged", messageOf(e) + "; choose another backup with --backup");
       } catch (IllegalArgumentException e) {
         throw new Problem(422, messageOf(e));
@@ -145,14 +145,14 @@ public final class BackupsResource implements AdminResource {
     if (key.isEmpty() == body.bool("encrypted", true)) {
       throw new Problem(422, "give either a key in 'encryptionSecret', or 'encrypted': false");
     }
-    LockRequest locks = LockRequest.parse(body.text("immutableFor", ""), body.text("asOf", ""));
+    ImmutabilityOptions locks = ImmutabilityOptions.parse(body.text("immutableFor", ""), body.text("asOf", ""));
     boolean isReadOnly = body.bool("readOnly", false) || locks.asOf() != null;
     boolean takesOver = body.bool("takeOver", false);
     if (isReadOnly && takesOver) {
       throw new Problem(422, "a target that is taken over isn't read-only; choose one");
     }
-    Targets.Use writing = takesOver ? Targets.Use.TAKE_OVER : Targets.Use.WRITE_IF_FREE;
-    Targets.Added added =
+    BackupTargets.Use writing = takesOver ? BackupTargets.Use.TAKE_OVER : BackupTargets.Use.WRITE_IF_FREE;
+    BackupTargets.Added added =
         backups
             .targets()
             .add(
@@ -162,11 +162,11 @@ public final class BackupsResource implements AdminResource {
                     body.text("endpoint", ""),
                     body.text("region", ""),
                     body.text("authority", "")),
-                new Targets.Secrets(
+                new BackupTargets.Secrets(
                     Words.stripped(body.text("accessKeyId", "")),
                     Words.stripped(body.text("secretAccessKey", "")),
                     key),
-                isReadOnly ? Targets.Use.READ_ONLY : writing,
+                isReadOnly ? BackupTargets.Use.READ_ONLY : writing,
                 locks);
     ObjectNode view = BackupViews.target(added.target());
     added.warnings().forEach(view.withArray("warnings")::add);
@@ -185,17 +185,17 @@ public final class BackupsResource implements AdminResource {
     LabelSelector labels = LabelRequests.selector(exchange);
     entries.removeIf(entry -> entry.root() != null && !labels.matches(entry.root().labels()));
     // A volume's backups stay together, under the name that it had last.
-    Map<String, Root> last = new HashMap<>();
+    Map<String, BackupRoot> last = new HashMap<>();
     entries.sort(
-        Comparator.comparing(BackupIndex.Entry::root, Comparator.nullsLast(Root.BY_DESCENT)));
+        Comparator.comparing(BackupIndex.Entry::root, Comparator.nullsLast(BackupRoot.BY_DESCENT)));
     entries.stream()
         .map(BackupIndex.Entry::root)
         .filter(Objects::nonNull)
         .forEach(root -> last.put(root.name().volume(), root));
     Map<String, String> names = new HashMap<>();
-    for (List<Root> namesakes :
-        last.values().stream().collect(Collectors.groupingBy(Root::volumeName)).values()) {
-      for (Root root : namesakes) {
+    for (List<BackupRoot> namesakes :
+        last.values().stream().collect(Collectors.groupingBy(BackupRoot::volumeName)).values()) {
+      for (BackupRoot root : namesakes) {
         long place = namesakes.stream().filter(it -> !it.equals(root) && root.follows(it)).count();
         names.put(root.name().volume(), "%s %9d".formatted(root.volumeName(), place));
       }

@@ -16,7 +16,7 @@ import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
-import io.sandrift.server.backup.CutGuards;
+import io.sandrift.server.backup.IncompleteVolumeGuard;
 import io.sandrift.server.backup.InPlaceRestore;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
@@ -155,7 +155,7 @@ public final class SnapshotsResource implements AdminResource {
                 .filter(name -> name.volume().equals(volume.name()))
                 .forEach(
                     name ->
-                        CutGuards.requireSnapshotAllowed(
+                        IncompleteVolumeGuard.requireSnapshotAllowed(
                             name, consumers.imports().read(volume.id()))));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     names.stream().map(this::brief).forEach(answer.putArray("snapshots")::add);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Views;
-import io.sandrift.server.backup.CutGuards;
+import io.sandrift.server.backup.IncompleteVolumeGuard;
 import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
@@ -65,7 +65,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     Point snapshot = from.snapshot();
     VolumeName parent = from.volume().name();
     Consumer<Volume> guard =
-        volume -> CutGuards.requireComplete(volume.name(), imports.read(volume.id()));
+        volume -> IncompleteVolumeGuard.requireComplete(volume.name(), imports.read(volume.id()));
     if (snapshot == null) {
       guard.accept(from.volume());
     }

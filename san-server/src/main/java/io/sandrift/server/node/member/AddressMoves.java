@@ -102,7 +102,7 @@ public record AddressMoves(Map<String, String> addresses) {
               .map(line -> moved(QuorumMember.parse(line)).stream().map(QuorumMember::line).findAny().orElse(line))
               .collect(Collectors.joining("\n", "", "\n")));
     }
-    directory.saveSeats(moved(directory.seats()));
+    directory.saveMembers(moved(directory.seats()));
   }
 
   /** Gives the waiting moves to the roster, before a leader makes the configuration match that. */

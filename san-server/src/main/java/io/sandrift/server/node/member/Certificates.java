@@ -41,7 +41,7 @@ final class Certificates {
   private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(30 * 365);
 
   /** Certificates begin this early, which allows for wrong clocks. */
-  private static final Duration EARLY = Duration.ofDays(2);
+  private static final Duration BACKDATING = Duration.ofDays(2);
 
   private static final SecureRandom SERIALS = new SecureRandom();
 
@@ -52,7 +52,7 @@ final class Certificates {
     KeyPair keys = newKeys();
     X500Principal name = new X500Principal("CN=Sandrift authority " + Secrets.random(4));
     X509v3CertificateBuilder draft =
-        authorityDraft(name, keys.getPublic(), now.minus(EARLY), now.plus(AUTHORITY_LIFETIME));
+        authorityDraft(name, keys.getPublic(), now.minus(BACKDATING), now.plus(AUTHORITY_LIFETIME));
     return new KeyStore.PrivateKeyEntry(
         keys.getPrivate(), new Certificate[] {sign(draft, keys.getPrivate())});
   }
@@ -62,7 +62,7 @@ final class Certificates {
    *
    * @param names at least one host name and one address, since a kind that is absent isn't limited
    */
-  static X509Certificate limited(KeyStore.PrivateKeyEntry authority, Collection<String> names)
+  static X509Certificate withNameConstraints(KeyStore.PrivateKeyEntry authority, Collection<String> names)
       throws IOException, GeneralSecurityException {
     X509Certificate own = (X509Certificate) authority.getCertificate();
     GeneralSubtree[] permitted =
@@ -109,7 +109,7 @@ final class Certificates {
                 issuer.getSubjectX500Principal(),
                 new X500Principal("CN=" + holder),
                 keys.getPublic(),
-                now.minus(EARLY),
+                now.minus(BACKDATING),
                 now.plus(lifetime))
             .addExtension(
                 Extension.authorityKeyIdentifier,

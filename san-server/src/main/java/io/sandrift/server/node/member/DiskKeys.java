@@ -43,7 +43,7 @@ public record DiskKeys(List<String> keys, Set<Integer> holders) {
     }
     try (InputStream in = Files.newInputStream(file(directory), LinkOption.NOFOLLOW_LINKS)) {
       return valid(
-          new String(in.readNBytes(JoinMessages.MOST_BYTES), StandardCharsets.US_ASCII)
+          new String(in.readNBytes(JoinMessages.MAX_BYTES), StandardCharsets.US_ASCII)
               .lines()
               .toList());
     }
@@ -69,7 +69,7 @@ public record DiskKeys(List<String> keys, Set<Integer> holders) {
   }
 
   /** Makes a machine's file and ZooKeeper equal. Only its member calls this. Blocks. */
-  static void follow(CuratorFramework zookeeper, ClusterDirectory directory, int machine)
+  static void synchronize(CuratorFramework zookeeper, ClusterDirectory directory, int machine)
       throws IOException {
     List<String> own = stored(directory);
     DiskKeys all = share(zookeeper, own, false);

@@ -35,12 +35,12 @@ public record HostToken(
   }
 
   /** Whether the text has a host token's prefix. It can't be a volume's name, since those have no underscore. */
-  public static boolean isMeant(String typed) {
+  public static boolean looksLikeToken(String typed) {
     return PastedToken.unwrapped(typed).startsWith(PREFIX);
   }
 
   /**
-   * @param typed one that {@link #isMeant}
+   * @param typed one that {@link #looksLikeToken}
    * @throws IllegalArgumentException if it is damaged; the message doesn't quote it
    */
   public static HostToken parse(String typed) {

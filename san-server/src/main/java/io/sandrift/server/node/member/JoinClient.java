@@ -146,11 +146,11 @@ public final class JoinClient {
   }
 
   private static JoinMessages.Answer ask(
-      SSLContext tls, String address, JoinMessages.Request request, int limitMillis)
+      SSLContext tls, String address, JoinMessages.Request request, int timeoutMillis)
       throws IOException {
     try (Socket socket = tls.getSocketFactory().createSocket()) {
       socket.connect(new InetSocketAddress(address, Machine.JOIN_PORT), CONNECT_MILLIS);
-      socket.setSoTimeout(limitMillis);
+      socket.setSoTimeout(timeoutMillis);
       JoinMessages.send(socket, request);
       return JoinMessages.receive(socket, JoinMessages.Answer.class);
     }

@@ -24,16 +24,16 @@ import org.slf4j.LoggerFactory;
  */
 final class JoinListener implements AutoCloseable {
 
-  static final int MOST_CONNECTIONS = 8;
+  static final int MAX_CONNECTIONS = 8;
 
   private static final Logger LOG = LoggerFactory.getLogger(JoinListener.class);
-  private static final Duration CONNECTION_LIMIT = Duration.ofSeconds(45);
+  private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(45);
 
   private final ServerSocket listener;
   private final SSLContext tls;
   private final Function<JoinMessages.Request, JoinMessages.Answer> admission;
-  private final Consumer<Configuration> fromLeader;
-  private final Semaphore places = new Semaphore(MOST_CONNECTIONS);
+  private final Consumer<QuorumConfiguration> fromLeader;
+  private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
 
   /** A thread for each connection, one that accepts, and one that closes overdue connections. */
   private final Worker threads;
@@ -42,10 +42,10 @@ final class JoinListener implements AutoCloseable {
       String address,
       SSLContext tls,
       Function<JoinMessages.Request, JoinMessages.Answer> admission,
-      Consumer<Configuration> fromLeader,
+      Consumer<QuorumConfiguration> fromLeader,
       ServerRuntime runtime)
       throws IOException {
-    this.threads = runtime.worker("join", MOST_CONNECTIONS + 2);
+    this.threads = runtime.worker("join", MAX_CONNECTIONS + 2);
     this.tls = tls;
     this.admission = admission;
     this.fromLeader = fromLeader;
@@ -59,13 +59,13 @@ final class JoinListener implements AutoCloseable {
   }
 
   boolean hasConnections() {
-    return places.availablePermits() < MOST_CONNECTIONS;
+    return permits.availablePermits() < MAX_CONNECTIONS;
   }
 
   private void accept() {
     try {
       Socket socket = listener.accept();
-      if (places.tryAcquire()) {
+      if (permits.tryAcquire()) {
         threads.execute(() -> serve(socket));
       } else {
         socket.close();
@@ -76,12 +76,12 @@ final class JoinListener implements AutoCloseable {
   }
 
   private void serve(Socket plain) {
-    Future<?> deadline = threads.after(CONNECTION_LIMIT, () -> closeQuietly(plain));
+    Future<?> deadline = threads.after(CONNECTION_TIMEOUT, () -> closeQuietly(plain));
     try (SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, true)) {
       socket.setWantClientAuth(true);
       socket.startHandshake();
       if (isFromMember(socket)) {
-        fromLeader.accept(JoinMessages.receive(socket, Configuration.class));
+        fromLeader.accept(JoinMessages.receive(socket, QuorumConfiguration.class));
       } else {
         JoinMessages.send(
             socket, admission.apply(JoinMessages.receive(socket, JoinMessages.Request.class)));
@@ -91,7 +91,7 @@ final class JoinListener implements AutoCloseable {
     } finally {
       deadline.cancel(false);
       closeQuietly(plain);
-      places.release();
+      permits.release();
     }
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JoinMessages {
 
-  static final int MOST_BYTES = 64 << 10;
+  static final int MAX_BYTES = 64 << 10;
 
   private static final int FORMAT = 1;
 
@@ -90,12 +90,12 @@ public final class JoinMessages {
   public record Briefing(
       String from,
       MachineState.Cluster cluster,
-      List<Known> machines,
+      List<KnownMachine> machines,
       List<Integer> closedPorts,
       AwaitedDisks disks) {}
 
   /** A machine of the cluster. */
-  public record Known(Machine machine, MachineProfile profile) {}
+  public record KnownMachine(Machine machine, MachineProfile profile) {}
 
   enum Outcome {
     ADMITTED,
@@ -134,7 +134,7 @@ public final class JoinMessages {
   static <T> T receive(Socket socket, Class<T> type) throws IOException {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     int length = in.readInt();
-    if (length < 0 || length > MOST_BYTES) {
+    if (length < 0 || length > MAX_BYTES) {
       throw new IOException("a message of " + length + " bytes is too long");
     }
     byte[] json = in.readNBytes(length);

@@ -43,7 +43,7 @@ public record KeyRotation(Step step, String oldCertificate, MachineKeys.Authorit
   }
 
   /** What a member reports when it has done this step. */
-  public String mark() {
+  public String progressMarker() {
     return step + " " + Secrets.sha256(next.certificate().getBytes(StandardCharsets.US_ASCII));
   }
 

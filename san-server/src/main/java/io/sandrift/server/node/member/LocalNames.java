@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 public final class LocalNames {
   private static final Pattern HOST_NAME =
       Pattern.compile("([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
-  private static final int MOST_ADDRESSES = 16;
+  private static final int MAX_ADDRESSES = 16;
 
   private LocalNames() {}
 
@@ -37,7 +37,7 @@ public final class LocalNames {
     List<String> hostNames = new ArrayList<>(networks.names());
     Set<String> names = new TreeSet<>(List.of(state.machine().name()));
     if (!InetAddress.getByName(state.adminAddress()).isLoopbackAddress()) {
-      LocalAddress.all().stream().limit(MOST_ADDRESSES).forEach(each -> names.add(each.ip()));
+      LocalAddress.all().stream().limit(MAX_ADDRESSES).forEach(each -> names.add(each.ip()));
       hostNames.add(Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
       hostNames.add(InetAddress.getByName(state.adminAddress()).getCanonicalHostName());
       try {

@@ -66,13 +66,13 @@ public final class MachineKeys {
       throws IOException, GeneralSecurityException {
     KeyStore.PrivateKeyEntry made = Certificates.newAuthority(clock.instant());
     return new Authority(
-        PemFiles.text(Certificates.limited(made, withLoopback(names))), PemFiles.text(made));
+        PemFiles.text(Certificates.withNameConstraints(made, withLoopback(names))), PemFiles.text(made));
   }
 
   /** Limits {@code authority.pem} to these names. No rotation may be running. */
-  void vouchOnlyFor(Collection<String> names) throws IOException, GeneralSecurityException {
+  void constrainAuthorityTo(Collection<String> names) throws IOException, GeneralSecurityException {
     X509Certificate wanted =
-        Certificates.limited(
+        Certificates.withNameConstraints(
             PemFiles.pair(directory.authority(), directory.authority()), withLoopback(names));
     X509Certificate present = Authorities.read(directory.trusted()).get(0);
     if (!Arrays.equals(

@@ -26,13 +26,13 @@ import java.util.stream.Stream;
  */
 final class MemberConfiguration {
 
-  private static final String SEATS_KEY = "dynamicConfigFile";
+  private static final String DYNAMIC_CONFIG_KEY = "dynamicConfigFile";
 
   /** Without a version in its name, so that any configuration of another member replaces it. */
-  private static final String FIRST_SEATS = "zoo.cfg.dynamic";
+  private static final String INITIAL_DYNAMIC_CONFIG = "zoo.cfg.dynamic";
 
-  private static final Pattern VERSIONED_SEATS =
-      Pattern.compile(Pattern.quote(FIRST_SEATS) + "\\.([0-9a-f]{1,15})");
+  private static final Pattern VERSIONED_DYNAMIC_CONFIG =
+      Pattern.compile(Pattern.quote(INITIAL_DYNAMIC_CONFIG) + "\\.([0-9a-f]{1,15})");
 
   private static final String FIXED =
       """
@@ -85,7 +85,7 @@ final class MemberConfiguration {
     }
     Properties own = new Properties();
     own.setProperty("dataDir", data.toString());
-    own.setProperty(SEATS_KEY, seats(directory, file, self).toString());
+    own.setProperty(DYNAMIC_CONFIG_KEY, seats(directory, file, self).toString());
     own.setProperty("secureClientPortAddress", self.address());
     own.setProperty("secureClientPort", Integer.toString(Machine.CLIENT_PORT));
     for (String link : List.of("ssl.", "ssl.quorum.")) {
@@ -106,10 +106,10 @@ final class MemberConfiguration {
   }
 
   /** The list that ZooKeeper has saved; without members if there is none. */
-  static Configuration saved(ClusterDirectory directory) throws IOException {
-    Path kept = keptSeats(file(directory));
-    Matcher name = VERSIONED_SEATS.matcher(String.valueOf(kept.getFileName()));
-    return new Configuration(
+  static QuorumConfiguration saved(ClusterDirectory directory) throws IOException {
+    Path kept = savedDynamicConfig(file(directory));
+    Matcher name = VERSIONED_DYNAMIC_CONFIG.matcher(String.valueOf(kept.getFileName()));
+    return new QuorumConfiguration(
         name.matches() ? Long.parseLong(name.group(1), 16) : 0,
         Files.exists(kept) ? QuorumMember.parse(Files.readString(kept)) : List.of());
   }
@@ -117,7 +117,7 @@ final class MemberConfiguration {
   /** The files in which ZooKeeper has its present list of members, and any proposed one. */
   static List<Path> lists(ClusterDirectory directory) throws IOException {
     return Stream.of(
-            keptSeats(file(directory)), directory.zookeeper().resolve(FIRST_SEATS + ".next"))
+            savedDynamicConfig(file(directory)), directory.zookeeper().resolve(INITIAL_DYNAMIC_CONFIG + ".next"))
         .filter(Files::exists)
         .toList();
   }
@@ -126,12 +126,12 @@ final class MemberConfiguration {
     return directory.zookeeper().resolve("zoo.cfg");
   }
 
-  private static Path keptSeats(Path file) throws IOException {
+  private static Path savedDynamicConfig(Path file) throws IOException {
     Properties before = new Properties();
     if (Files.exists(file)) {
       before.load(new ByteArrayInputStream(Files.readAllBytes(file)));
     }
-    return file.resolveSibling(Path.of(before.getProperty(SEATS_KEY, FIRST_SEATS)).getFileName());
+    return file.resolveSibling(Path.of(before.getProperty(DYNAMIC_CONFIG_KEY, INITIAL_DYNAMIC_CONFIG)).getFileName());
   }
 
   /**
@@ -140,7 +140,7 @@ final class MemberConfiguration {
    */
   private static Path seats(ClusterDirectory directory, Path file, Machine self)
       throws IOException {
-    Path kept = keptSeats(file);
+    Path kept = savedDynamicConfig(file);
     List<QuorumMember> known = Files.exists(kept) ? QuorumMember.parse(Files.readString(kept)) : directory.seats();
     if (Files.exists(kept) && known.stream().anyMatch(seat -> seat.number() == self.number())) {
       return kept;
@@ -148,14 +148,14 @@ final class MemberConfiguration {
     if (known.isEmpty()) {
       throw new IOException(
           "%s is missing or damaged; remove %s, and join again"
-              .formatted(directory.seatsFile(), directory.path()));
+              .formatted(directory.membersFile(), directory.path()));
     }
     List<QuorumMember> seats = new ArrayList<>(known);
     // A reinstalled machine's former member may still be listed.
     seats.removeIf(seat -> seat.number() == self.number() || seat.address().equals(self.address()));
     seats.add(new QuorumMember(self.number(), self.address(), seats.stream().noneMatch(QuorumMember::voter)));
-    Path first = file.resolveSibling(FIRST_SEATS);
-    Files.deleteIfExists(file.resolveSibling(FIRST_SEATS + ".next"));
+    Path first = file.resolveSibling(INITIAL_DYNAMIC_CONFIG);
+    Files.deleteIfExists(file.resolveSibling(INITIAL_DYNAMIC_CONFIG + ".next"));
     directory.write(
         first, seats.stream().map(seat -> seat.line() + "\n").collect(Collectors.joining()));
     return first;

@@ -58,7 +58,7 @@ public final class MemberProcess {
   private volatile boolean isRemoved;
 
   /** Confined to the thread {@code member}. */
-  private String lastNews = "";
+  private String lastStatus = "";
 
   /**
    * @param replaceAfter how long a voter may be away before an observer replaces it
@@ -132,29 +132,29 @@ public final class MemberProcess {
             new JoinListener(
                 state.machine().address(),
                 tls,
-                new Admission(client, state, keys, InstantSource.system())::answer,
-                this::hear,
+                new JoinRequestHandler(client, state, keys, InstantSource.system())::answer,
+                this::onLeaderConfiguration,
                 runtime);
-        AbsentMembers absent = new AbsentMembers(tls, runtime);
+        AbsentMemberNotifier absent = new AbsentMemberNotifier(tls, runtime);
         Worker renewals = runtime.worker("certificate");
         Worker thread = runtime.worker("member")) {
-      SiteFollower site = new SiteFollower(directory, state, profile, keys, client);
-      MemberRounds rounds =
-          new MemberRounds(directory, site, keys, client, absent, replaceAfter, runtime);
+      ClusterEndpointsSync site = new ClusterEndpointsSync(directory, state, profile, keys, client);
+      MemberMaintenance rounds =
+          new MemberMaintenance(directory, site, keys, client, absent, replaceAfter, runtime);
       joins.start();
       guard.listen(joins::hasConnections);
       guard.dropOutdatedData();
       Path configuration = MemberConfiguration.write(directory, state);
       client.start();
       renewals.every(renewalPause, () -> renew(site.state()));
-      thread.every(PAUSE, () -> round(client, rounds));
+      thread.every(PAUSE, () -> runMaintenance(client, rounds));
       runZooKeeper(configuration);
     }
   }
 
-  private void hear(Configuration leaders) {
+  private void onLeaderConfiguration(QuorumConfiguration leaders) {
     QuorumPeer now = peer;
-    guard.hear(leaders, now != null && now.getPeerState() == QuorumPeer.ServerState.LEADING);
+    guard.onLeaderConfiguration(leaders, now != null && now.getPeerState() == QuorumPeer.ServerState.LEADING);
   }
 
   private void runZooKeeper(Path configuration) throws IOException, SetupException {
@@ -201,7 +201,7 @@ public final class MemberProcess {
     }
   }
 
-  private void round(CuratorFramework client, MemberRounds rounds) {
+  private void runMaintenance(CuratorFramework client, MemberMaintenance rounds) {
     QuorumPeer now = peer;
     if (now != null && now.isAlive() && guard.isOutdated()) {
       now.shutdown();
@@ -209,26 +209,26 @@ public final class MemberProcess {
     }
     if (now == null || !client.getZookeeperClient().isConnected()) {
       rounds.pause();
-      tell("waits for a majority of the voters");
+      logStatus("waits for a majority of the voters");
       return;
     }
     try {
       QuorumPeer.ServerState role = now.getPeerState();
       if (rounds.run(role == QuorumPeer.ServerState.LEADING)) {
-        tell("is " + role.toString().toLowerCase(Locale.ROOT));
+        logStatus("is " + role.toString().toLowerCase(Locale.ROOT));
       } else {
         isRemoved = true;
         now.shutdown();
       }
     } catch (IOException | GeneralSecurityException | RosterException | CatalogException e) {
-      tell("will try again: " + e.getMessage());
+      logStatus("will try again: " + e.getMessage());
     }
   }
 
-  private void tell(String news) {
-    if (!news.equals(lastNews)) {
-      lastNews = news;
-      LOG.info("Member {} ({}) {}", state.machine().number(), state.machine().name(), news);
+  private void logStatus(String status) {
+    if (!status.equals(lastStatus)) {
+      lastStatus = status;
+      LOG.info("Member {} ({}) {}", state.machine().number(), state.machine().name(), status);
     }
   }
 

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Prevents a split brain in ZooKeeper after a member's directory was restored from an old backup. Safe for all threads.
  *
- * <p>The first machine was once the only voter, and a backup of its directory from that time lists no other machine. The restored member therefore can't ask anybody, and the real leader contacts it instead ({@link AbsentMembers}). A member that has a quorum under an older member list than the leader's sets its data aside, and copies the leader's. That loses nothing, because the leader has a quorum without it.
+ * <p>The first machine was once the only voter, and a backup of its directory from that time lists no other machine. The restored member therefore can't ask anybody, and the real leader contacts it instead ({@link AbsentMemberNotifier}). A member that has a quorum under an older member list than the leader's sets its data aside, and copies the leader's. That loses nothing, because the leader has a quorum without it.
  */
 final class RestoreGuard {
 
@@ -30,7 +30,7 @@ final class RestoreGuard {
   private final ClusterDirectory directory;
   private final Machine self;
 
-  private volatile @Nullable Configuration newer;
+  private volatile @Nullable QuorumConfiguration newer;
 
   RestoreGuard(ClusterDirectory directory, Machine self, ServerRuntime runtime) {
     this.runtime = runtime;
@@ -44,7 +44,7 @@ final class RestoreGuard {
    * @param isCalled whether a connection is open, which may be the leader's
    */
   void listen(BooleanSupplier isCalled) throws IOException {
-    Configuration own = MemberConfiguration.saved(directory);
+    QuorumConfiguration own = MemberConfiguration.saved(directory);
     if (own.version() == 0 || !own.hasOnlyVoter(self)) {
       return;
     }
@@ -60,9 +60,9 @@ final class RestoreGuard {
    * Handles the member list from a leader to which this member isn't connected. A member that has only missed a change
    * keeps its data: ZooKeeper brings it up to date.
    */
-  void hear(Configuration leaders, boolean isLeading) {
+  void onLeaderConfiguration(QuorumConfiguration leaders, boolean isLeading) {
     try {
-      Configuration own = MemberConfiguration.saved(directory);
+      QuorumConfiguration own = MemberConfiguration.saved(directory);
       // A lone voter may be the restored one, and can raise its version without any other.
       boolean isOutvoted = isLeading && leaders.hasSeveralVoters();
       if (leaders.version() > own.version() && (isOutvoted || own.hasOnlyVoter(self))) {
@@ -83,7 +83,7 @@ final class RestoreGuard {
    * @return whether it did
    */
   boolean dropOutdatedData() throws IOException {
-    Configuration leaders = newer;
+    QuorumConfiguration leaders = newer;
     if (leaders == null) {
       return false;
     }
@@ -91,7 +91,7 @@ final class RestoreGuard {
         "{} was restored: the other machines have a newer list of voters. ZooKeeper's data are set aside, and copied from them",
         directory.path());
     // In this order, a crash between the two leaves the old list, and the leader calls again.
-    directory.saveSeats(leaders.seats());
+    directory.saveMembers(leaders.seats());
     directory.setMemberDataAside();
     newer = null;
     return true;

@@ -92,7 +92,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /** The last known configuration. The member also touches it while it serves. */
-  public Path seatsFile() {
+  public Path membersFile() {
     return path.resolve("members.json");
   }
 
@@ -127,14 +127,14 @@ public record ClusterDirectory(Path path) {
   /** Returns none if the file can't be read; the running member writes it again. */
   public List<QuorumMember> seats() {
     try {
-      return Json.readStored(Files.readAllBytes(seatsFile()), FORMAT, Seats.class).seats();
+      return Json.readStored(Files.readAllBytes(membersFile()), FORMAT, Seats.class).seats();
     } catch (IOException e) {
       return List.of();
     }
   }
 
-  public void saveSeats(List<QuorumMember> seats) throws IOException {
-    write(seatsFile(), Json.stored(FORMAT, new Seats(seats)));
+  public void saveMembers(List<QuorumMember> seats) throws IOException {
+    write(membersFile(), Json.stored(FORMAT, new Seats(seats)));
   }
 
   /** Where the other machines' members take clients. */
@@ -155,7 +155,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /** Gives a file to this directory's owner. Doesn't follow a link. */
-  public void handOver(Path file) throws IOException {
+  public void chownToOwner(Path file) throws IOException {
     Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
         .setOwner(Files.getOwner(path));
   }

@@ -33,7 +33,7 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * The free space that startup needs for its writes to the extent index and the embedded ZooKeeper, with a margin.
    */
-  private static final long LEAST_FREE_BYTES = 8L << 20;
+  private static final long MIN_FREE_BYTES = 8L << 20;
 
   private static final String STORE = "store";
 
@@ -190,14 +190,14 @@ public final class DataDirectory implements AutoCloseable {
    * own.
    */
   static void requireFree(Path path, long usableBytes) throws SetupException {
-    if (usableBytes < LEAST_FREE_BYTES) {
+    if (usableBytes < MIN_FREE_BYTES) {
       throw new SetupException(
           "the disk of data directory "
               + path
               + " is full: "
               + (usableBytes >> 10)
               + " KiB are free, and a start needs "
-              + (LEAST_FREE_BYTES >> 10)
+              + (MIN_FREE_BYTES >> 10)
               + " KiB; enlarge it, or move away what isn't Sandrift's");
     }
   }

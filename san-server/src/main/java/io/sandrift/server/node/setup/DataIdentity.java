@@ -40,8 +40,8 @@ public final class DataIdentity {
     byte[] ours = dataId.toString().getBytes(StandardCharsets.US_ASCII);
     try {
       // First, since the others would wait for a server whose znode exists.
-      Duration patience = settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT).multipliedBy(2);
-      List<String> tooOld = ClusterVersions.obstacles(zookeeper, server, patience);
+      Duration timeout = settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT).multipliedBy(2);
+      List<String> tooOld = ClusterVersions.obstacles(zookeeper, server, timeout);
       if (!tooOld.isEmpty()) {
         throw new SetupException(String.join(". ", tooOld));
       }

@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class EmbeddedZooKeeper implements AutoCloseable {
 
-  private static final Duration START_LIMIT = Duration.ofSeconds(20);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration LOOK = Duration.ofSeconds(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   private static final Logger log = LoggerFactory.getLogger(EmbeddedZooKeeper.class);
 
@@ -68,7 +68,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     }
     ZooKeeperServerEmbedded server = run(directory, port);
     EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server, runtime);
-    started.thread.every(LOOK, started::look);
+    started.thread.every(CHECK_INTERVAL, started::restartIfStopped);
     return started;
   }
 
@@ -101,7 +101,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
               .exitHandler(ExitHandler.LOG_ONLY)
               .build();
       try {
-        server.start(START_LIMIT.toMillis());
+        server.start(START_TIMEOUT.toMillis());
       } catch (Exception e) {
         server.close();
         throw e;
@@ -155,7 +155,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
   }
 
   /** Starts it again if it has ended. */
-  private synchronized void look() {
+  private synchronized void restartIfStopped() {
     if (isClosed || isListening()) {
       return;
     }

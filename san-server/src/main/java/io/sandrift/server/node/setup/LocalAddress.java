@@ -45,9 +45,9 @@ public record LocalAddress(String ip, int prefixBits) {
   public static List<String> within(Network network, List<LocalAddress> known) {
     List<LocalAddress> found =
         known.stream().filter(each -> network.contains(each.address())).toList();
-    boolean areAllAlone = found.stream().allMatch(LocalAddress::standsAlone);
+    boolean areAllAlone = found.stream().allMatch(LocalAddress::hasFullLengthPrefix);
     return found.stream()
-        .filter(each -> areAllAlone || !each.standsAlone())
+        .filter(each -> areAllAlone || !each.hasFullLengthPrefix())
         .map(LocalAddress::ip)
         .toList();
   }
@@ -57,7 +57,7 @@ public record LocalAddress(String ip, int prefixBits) {
   }
 
   /** Whether the host is an IP address in the same subnet. */
-  public boolean adjoins(String host) {
+  public boolean isInSubnetWith(String host) {
     InetAddress other = NetUtil.createInetAddressFromIpAddressString(host);
     return other != null && subnet().contains(other);
   }
@@ -66,7 +66,7 @@ public record LocalAddress(String ip, int prefixBits) {
     return address().isLoopbackAddress();
   }
 
-  public boolean standsAlone() {
+  public boolean hasFullLengthPrefix() {
     return prefixBits == bitsOf(ip);
   }
 

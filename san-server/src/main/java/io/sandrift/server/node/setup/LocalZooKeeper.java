@@ -5,7 +5,7 @@ import io.sandrift.load.task.ServerRuntime;
 import java.nio.file.Path;
 
 /**
- * Runs the embedded ZooKeeper of a data directory without its storage server, so that several servers on this machine can share it. They connect with {@link ZooKeeperAccess#flagsForInside}.
+ * Runs the embedded ZooKeeper of a data directory without its storage server, so that several servers on this machine can share it. They connect with {@link ZooKeeperAccess#flagsForEmbedded}.
  */
 public final class LocalZooKeeper implements AutoCloseable {
 
@@ -29,7 +29,7 @@ public final class LocalZooKeeper implements AutoCloseable {
     try {
       return new LocalZooKeeper(
           server,
-          ZooKeeperAccess.inside(
+          ZooKeeperAccess.ofEmbedded(
               server.connectString(), dataDir.resolve(ZooKeeperAccess.PASSWORD_FILE)));
     } catch (SetupException e) {
       server.close();

@@ -62,7 +62,7 @@ public final class MachineSettings {
             .map(address -> Machine.at(address, PORTAL_PORT))
             .collect(Collectors.joining(",")));
     values.put(ServerSettings.PORTALS_GROUP, state.cluster().groupPortal());
-    values.put(ServerSettings.PEER_ADDRESS, Machine.at(state.copyAddress(), PEER_PORT));
+    values.put(ServerSettings.PEER_ADDRESS, Machine.at(state.replicationAddress(), PEER_PORT));
     values.put(ServerSettings.PEER_TLS_CERTIFICATE, directory.certificate());
     values.put(ServerSettings.PEER_TLS_KEY, directory.certificate());
     values.put(ServerSettings.PEER_TLS_AUTHORITY, directory.trusted());
@@ -77,7 +77,7 @@ public final class MachineSettings {
     values.put(ServerSettings.ADMIN_TLS_KEY, directory.certificate());
     values.put(ServerSettings.ZOOKEEPER_CONNECT, connectString(machine));
     values.put(ServerSettings.ZOOKEEPER_SCHEME, "digest");
-    values.put(ServerSettings.ZOOKEEPER_USER, ZooKeeperAccess.INSIDE_USER);
+    values.put(ServerSettings.ZOOKEEPER_USER, ZooKeeperAccess.INTERNAL_USER);
     values.put(ServerSettings.ZOOKEEPER_PASSWORD_FILE, directory.zookeeperPassword());
     values.put(ServerSettings.ZOOKEEPER_TLS_AUTHORITY, directory.trusted());
     values.put(ServerSettings.ZOOKEEPER_TLS_IDENTITY, directory.certificate());

@@ -106,7 +106,7 @@ public record MachineState(
     return networks.hosts().isEmpty() ? List.of(machine.address()) : networks.hosts();
   }
 
-  public String copyAddress() {
+  public String replicationAddress() {
     return networks.copies().isEmpty() ? machine.address() : networks.copies();
   }
 

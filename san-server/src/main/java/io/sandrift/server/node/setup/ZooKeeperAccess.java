@@ -28,7 +28,7 @@ public final class ZooKeeperAccess {
 
   static final String PASSWORD_FILE = "zookeeper-password";
 
-  static final String INSIDE_USER = "sandrift";
+  static final String INTERNAL_USER = "sandrift";
   private static final int PASSWORD_BYTES = 24;
 
   private ZooKeeperAccess() {}
@@ -63,7 +63,7 @@ public final class ZooKeeperAccess {
     return new Ensemble(
         MachineSettings.connectString(machine),
         new Tls(directory.trusted(), directory.certificate()),
-        identity(Scheme.DIGEST, INSIDE_USER, "cluster.dir", directory.zookeeperPassword()),
+        identity(Scheme.DIGEST, INTERNAL_USER, "cluster.dir", directory.zookeeperPassword()),
         false,
         fallback);
   }
@@ -75,7 +75,7 @@ public final class ZooKeeperAccess {
    * @param passwordFile created if missing
    * @throws SetupException if the file can't be used, or others can read it
    */
-  public static Ensemble inside(String connectString, Path passwordFile) throws SetupException {
+  public static Ensemble ofEmbedded(String connectString, Path passwordFile) throws SetupException {
     if (!Files.exists(passwordFile)) {
       byte[] password = new byte[PASSWORD_BYTES];
       new SecureRandom().nextBytes(password);
@@ -88,7 +88,7 @@ public final class ZooKeeperAccess {
     return new Ensemble(
         connectString,
         null,
-        identity(Scheme.DIGEST, INSIDE_USER, "the ZooKeeper inside", passwordFile),
+        identity(Scheme.DIGEST, INTERNAL_USER, "the ZooKeeper inside", passwordFile),
         false);
   }
 
@@ -98,12 +98,12 @@ public final class ZooKeeperAccess {
    *
    * @param dataDir the data directory of the server that embeds it
    */
-  public static List<String> flagsForInside(Path dataDir) {
+  public static List<String> flagsForEmbedded(Path dataDir) {
     return List.of(
         ServerSettings.ZOOKEEPER_SCHEME.flag(),
         Scheme.DIGEST.name().toLowerCase(Locale.ROOT),
         ServerSettings.ZOOKEEPER_USER.flag(),
-        INSIDE_USER,
+        INTERNAL_USER,
         ServerSettings.ZOOKEEPER_PASSWORD_FILE.flag(),
         dataDir.resolve(PASSWORD_FILE).toString());
   }

@@ -34,7 +34,7 @@ class AddressMovesTest {
   @Test
   void aMistypedMoveCanBeCorrectedBeforeTheRosterHasIt(@TempDir Path path) throws IOException {
     ClusterDirectory directory = new ClusterDirectory(path);
-    directory.saveSeats(List.of(new QuorumMember(2, "192.0.2.12", true)));
+    directory.saveMembers(List.of(new QuorumMember(2, "192.0.2.12", true)));
 
     new AddressMoves(Map.of("192.0.2.12", "10.0.0.21")).save(directory);
     new AddressMoves(Map.of("10.0.0.21", "10.0.0.12")).save(directory);
@@ -48,7 +48,7 @@ class AddressMovesTest {
   void aRepeatCorrectsUndoesOrKeepsAWaitingMove(String right, @TempDir Path path)
       throws IOException {
     ClusterDirectory directory = new ClusterDirectory(path);
-    directory.saveSeats(List.of(new QuorumMember(2, "192.0.2.12", true)));
+    directory.saveMembers(List.of(new QuorumMember(2, "192.0.2.12", true)));
     new AddressMoves(Map.of("192.0.2.12", "10.0.0.21")).save(directory);
 
     AddressMoves repeat = new AddressMoves(Map.of("192.0.2.12", right)).remaining(directory);

@@ -32,7 +32,7 @@ class DiskKeysTest {
     first = new ClusterDirectory(one);
     second = new ClusterDirectory(other);
     key = DiskKeys.share(zookeeper, List.of(), true).keys().get(0);
-    DiskKeys.follow(zookeeper, first, 1);
+    DiskKeys.synchronize(zookeeper, first, 1);
   }
 
   @Test
@@ -46,8 +46,8 @@ class DiskKeysTest {
     zookeeper.delete().deletingChildrenIfNeeded().forPath(RosterZnodes.PARENT);
     DiskKeys.share(zookeeper, List.of(OTHER), true);
 
-    DiskKeys.follow(zookeeper, first, 1);
-    DiskKeys.follow(zookeeper, second, 2);
+    DiskKeys.synchronize(zookeeper, first, 1);
+    DiskKeys.synchronize(zookeeper, second, 2);
 
     assertThat(DiskKeys.stored(second)).containsExactly(OTHER, key);
   }
@@ -68,7 +68,7 @@ class DiskKeysTest {
 
   @Test
   void aSingleMachineIsWarnedUntilItsKeyIsSaved() throws IOException {
-    first.saveSeats(List.of(new QuorumMember(1, "192.0.2.1", true)));
+    first.saveMembers(List.of(new QuorumMember(1, "192.0.2.1", true)));
     DiskKeys.noteSaved(first, List.of("another"));
     assertThat(DiskKeys.risk(first)).isPresent();
 

@@ -28,7 +28,7 @@ class HostTokenTest {
     HostToken token = new HostToken("db", true, false, CLUSTER, SECRET);
     String quoted = "'" + token.text() + "'";
 
-    assertThat(HostToken.isMeant(quoted)).isTrue();
+    assertThat(HostToken.looksLikeToken(quoted)).isTrue();
     assertThat(HostToken.parse(quoted)).isEqualTo(token);
   }
 

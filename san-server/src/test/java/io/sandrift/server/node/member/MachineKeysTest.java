@@ -62,11 +62,11 @@ class MachineKeysTest {
           "/data",
           new MachineState.Cluster("id", "", LIFETIME.toMillis()));
 
-  private static final Configuration LIST =
-      new Configuration(7, List.of(new QuorumMember(2, "192.0.2.12", true)));
+  private static final QuorumConfiguration LIST =
+      new QuorumConfiguration(7, List.of(new QuorumMember(2, "192.0.2.12", true)));
 
   private final List<JoinMessages.Request> heard = new CopyOnWriteArrayList<>();
-  private final List<Configuration> told = new CopyOnWriteArrayList<>();
+  private final List<QuorumConfiguration> told = new CopyOnWriteArrayList<>();
   private Instant now = Instant.now();
   private ClusterDirectory directory;
   private MachineKeys keys;
@@ -103,7 +103,7 @@ class MachineKeysTest {
   @Tag("long")
   void opensslTrustsTheAuthorityOnlyForTheClustersNames(String name, boolean isTrusted)
       throws Exception {
-    keys.vouchOnlyFor(List.of("app", "app.example.com", "192.0.2.11", "2001:db8::1"));
+    keys.constrainAuthorityTo(List.of("app", "app.example.com", "192.0.2.11", "2001:db8::1"));
     directory.write(
         directory.certificate(),
         PemFiles.text(
@@ -145,7 +145,7 @@ class MachineKeysTest {
 
   @Test
   void machinesTrustANameThatTheirFileDoesNotListYet() throws Exception {
-    keys.vouchOnlyFor(List.of("another"));
+    keys.constrainAuthorityTo(List.of("another"));
 
     Authorities.trusting(Authorities.read(directory.trusted()))
         .checkClientTrusted(
@@ -207,8 +207,8 @@ class MachineKeysTest {
   @Test
   void theLeaderTellsAnAbsentMemberItsList() throws Exception {
     try (JoinListener listener = listen();
-        AbsentMembers absent = new AbsentMembers(tlsOf(directory), new ServerRuntime())) {
-      absent.tell(
+        AbsentMemberNotifier absent = new AbsentMemberNotifier(tlsOf(directory), new ServerRuntime())) {
+      absent.notifyAbsent(
           new EnsembleState(Roster.of(STATE.machine()), LIST.seats(), LIST.version(), Map.of()));
 
       await().atMost(Duration.ofMinutes(1)).until(() -> told.contains(LIST));
@@ -235,10 +235,10 @@ class MachineKeysTest {
   void aConnectionBeyondTheLimitIsClosed() throws Exception {
     List<Socket> silent = new ArrayList<>();
     try (JoinListener listener = listen()) {
-      while (silent.size() <= JoinListener.MOST_CONNECTIONS) {
+      while (silent.size() <= JoinListener.MAX_CONNECTIONS) {
         silent.add(new Socket(ADDRESS, Machine.JOIN_PORT));
       }
-      Socket last = silent.get(JoinListener.MOST_CONNECTIONS);
+      Socket last = silent.get(JoinListener.MAX_CONNECTIONS);
       last.setSoTimeout(30_000);
 
       assertThat(last.getInputStream().read()).isEqualTo(-1);

@@ -36,7 +36,7 @@ class MemberConfigurationTest {
 
   @Test
   void aVoterThatHasLostItsDataStartsAsAnObserver() throws Exception {
-    directory.saveSeats(List.of(FIRST, VOTER));
+    directory.saveMembers(List.of(FIRST, VOTER));
 
     assertThat(seatsAtStart()).containsExactly(FIRST, OBSERVER);
   }
@@ -44,7 +44,7 @@ class MemberConfigurationTest {
   @Test
   void onlyTheFounderMayVoteWithoutData() throws Exception {
     Path permission = directory.zookeeper().resolve("data/initialize");
-    directory.saveSeats(List.of(VOTER));
+    directory.saveMembers(List.of(VOTER));
 
     MemberConfiguration.write(directory, STATE);
     assertThat(permission).doesNotExist();
@@ -55,7 +55,7 @@ class MemberConfigurationTest {
 
   @Test
   void aFounderThatOthersHaveJoinedMayNotVoteWithoutData() throws Exception {
-    directory.saveSeats(List.of(FIRST, VOTER));
+    directory.saveMembers(List.of(FIRST, VOTER));
 
     MemberConfiguration.write(directory, STATE.at(MachineState.Stage.FOUNDING));
 

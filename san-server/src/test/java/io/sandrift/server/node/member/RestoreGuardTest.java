@@ -21,7 +21,7 @@ class RestoreGuardTest {
   private static final List<QuorumMember> THREE =
       List.of(OWN, new QuorumMember(2, "192.0.2.12", true), new QuorumMember(3, "192.0.2.13", true));
   private static final long SAVED = 0x10000000aL;
-  private static final Configuration NEWER = new Configuration(SAVED + 1, THREE);
+  private static final QuorumConfiguration NEWER = new QuorumConfiguration(SAVED + 1, THREE);
 
   private ClusterDirectory directory;
   private RestoreGuard guard;
@@ -40,7 +40,7 @@ class RestoreGuardTest {
   void aFormerOnlyVoterGivesUpItsDataForTheLeadersList() throws IOException {
     zooKeeperSaves(List.of(OWN, new QuorumMember(2, "192.0.2.12", false)));
 
-    guard.hear(NEWER, false);
+    guard.onLeaderConfiguration(NEWER, false);
 
     assertThat(guard.dropOutdatedData()).isTrue();
     assertThat(directory.zookeeper()).doesNotExist();
@@ -51,7 +51,7 @@ class RestoreGuardTest {
   void anOnlyVoterIgnoresALeaderWithAnOlderList() throws IOException {
     zooKeeperSaves(List.of(OWN));
 
-    guard.hear(new Configuration(SAVED - 1, THREE), true);
+    guard.onLeaderConfiguration(new QuorumConfiguration(SAVED - 1, THREE), true);
 
     assertThat(guard.dropOutdatedData()).isFalse();
   }
@@ -60,7 +60,7 @@ class RestoreGuardTest {
   void aVoterThatHasOnlyMissedAChangeKeepsItsData() throws IOException {
     zooKeeperSaves(THREE);
 
-    guard.hear(NEWER, false);
+    guard.onLeaderConfiguration(NEWER, false);
 
     assertThat(guard.dropOutdatedData()).isFalse();
   }
@@ -69,7 +69,7 @@ class RestoreGuardTest {
   void theLeaderOfASecondEnsembleGivesUp() throws IOException {
     zooKeeperSaves(THREE);
 
-    guard.hear(NEWER, true);
+    guard.onLeaderConfiguration(NEWER, true);
 
     assertThat(guard.isOutdated()).isTrue();
   }
@@ -78,7 +78,7 @@ class RestoreGuardTest {
   void aLeaderOfSeveralVotersDoesNotYieldToALoneOne() throws IOException {
     zooKeeperSaves(THREE);
 
-    guard.hear(new Configuration(SAVED + 1, List.of(new QuorumMember(2, "192.0.2.12", true))), true);
+    guard.onLeaderConfiguration(new QuorumConfiguration(SAVED + 1, List.of(new QuorumMember(2, "192.0.2.12", true))), true);
 
     assertThat(guard.isOutdated()).isFalse();
   }
@@ -91,7 +91,7 @@ class RestoreGuardTest {
     guard.listen(
         () -> {
           if (looks.incrementAndGet() == 3) {
-            guard.hear(NEWER, false);
+            guard.onLeaderConfiguration(NEWER, false);
           }
           return true;
         });

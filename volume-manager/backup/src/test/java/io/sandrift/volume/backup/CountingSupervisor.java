@@ -1,15 +1,15 @@
 package io.sandrift.volume.backup;
 
-import io.sandrift.volume.backup.transfer.Supervisor;
+import io.sandrift.volume.backup.transfer.TransferControl;
 
 /** Counts a transfer's bytes, never holds it back, and wants a checkpoint after every piece. */
-public final class CountingSupervisor implements Supervisor {
+public final class CountingSupervisor implements TransferControl {
 
   public long read;
   public long written;
 
   @Override
-  public void awaitTurn() {}
+  public void throttle() {}
 
   @Override
   public boolean isCheckpointDue() {

@@ -2,13 +2,13 @@ package io.sandrift.volume.backup;
 
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.transfer.PieceRanges;
-import io.sandrift.volume.backup.transfer.Pieces;
+import io.sandrift.volume.backup.transfer.PieceDevice;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A sparse volume in memory. */
-public final class MemoryPieces implements Pieces {
+public final class MemoryPieces implements PieceDevice {
 
   public final SortedMap<Long, byte[]> pieces = new ConcurrentSkipListMap<>();
 

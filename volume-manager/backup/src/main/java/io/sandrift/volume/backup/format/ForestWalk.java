@@ -38,7 +38,7 @@ public final class ForestWalk {
   }
 
   /**
-   * @throws DamageException if a page can't be read
+   * @throws BackupDamageException if a page can't be read
    */
   public void visit(List<ObjectId> tops) {
     visit(IndexPage.TOP_LEVEL, new LinkedHashSet<>(tops));

@@ -1,6 +1,6 @@
 package io.sandrift.volume.backup.format;
 
-import io.sandrift.volume.backup.target.ListedObjects;
+import io.sandrift.volume.backup.target.ListedObjectCache;
 import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.target.VersionedStore;
@@ -43,7 +43,7 @@ public final class ImmutableStore implements ObjectStore {
 
   private final VersionedStore store;
   private final Terms terms;
-  private final ListedObjects records = new ListedObjects();
+  private final ListedObjectCache records = new ListedObjectCache();
 
   public ImmutableStore(VersionedStore store, Terms terms) {
     this.store = store;
@@ -187,7 +187,7 @@ public final class ImmutableStore implements ObjectStore {
       if (isNeeded || e.isTransient()) {
         throw e;
       }
-      throw new DamageException(version.name(), "can't be read: " + e.getMessage());
+      throw new BackupDamageException(version.name(), "can't be read: " + e.getMessage());
     }
   }
 

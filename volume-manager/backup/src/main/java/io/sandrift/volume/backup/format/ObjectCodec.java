@@ -66,12 +66,12 @@ final class ObjectCodec {
   }
 
   /**
-   * @throws DamageException if the bytes aren't an object of that name and at most that length
+   * @throws BackupDamageException if the bytes aren't an object of that name and at most that length
    */
   byte[] decode(String name, byte[] stored, int mostBytes) {
     byte[] body = cipherKey == null ? stored : decrypt(name, stored);
     if (body.length == 0 || (body[0] != PLAIN && body[0] != ZSTD)) {
-      throw new DamageException(name, "is damaged");
+      throw new BackupDamageException(name, "is damaged");
     }
     if (body[0] == PLAIN) {
       return Arrays.copyOfRange(body, 1, body.length);
@@ -82,7 +82,7 @@ final class ObjectCodec {
           new ZstdDecompressor().decompress(body, 1, body.length - 1, content, 0, mostBytes);
       return length == mostBytes ? content : Arrays.copyOf(content, length);
     } catch (RuntimeException e) {
-      throw new DamageException(name, "is damaged");
+      throw new BackupDamageException(name, "is damaged");
     }
   }
 
@@ -100,13 +100,13 @@ final class ObjectCodec {
 
   private byte[] decrypt(String name, byte[] stored) {
     if (stored.length < NONCE_BYTES + TAG_BYTES) {
-      throw new DamageException(name, "is cut short");
+      throw new BackupDamageException(name, "is cut short");
     }
     try {
       return cipher(Cipher.DECRYPT_MODE, name, stored)
           .doFinal(stored, NONCE_BYTES, stored.length - NONCE_BYTES);
     } catch (GeneralSecurityException e) {
-      throw new DamageException(name, "is damaged");
+      throw new BackupDamageException(name, "is damaged");
     }
   }
 

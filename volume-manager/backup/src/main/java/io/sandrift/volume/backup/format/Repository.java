@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 
 /**
  * Reads and writes the objects of the backups at one target, with compression and encryption. Every piece, index page and root that it returns has been verified against its hash. Safe for all
- * threads. Methods block, and throw {@link TargetException} or {@link DamageException}.
+ * threads. Methods block, and throw {@link TargetException} or {@link BackupDamageException}.
  */
 public final class Repository {
 
@@ -36,7 +36,7 @@ public final class Repository {
   static final String MARKER = "sandrift.json";
   private static final String WRITER = "writer";
   private static final int HASH_BYTES = 32;
-  private static final int MOST_ROOT_BYTES = 256 << 10;
+  private static final int MAX_ROOT_BYTES = 256 << 10;
 
   /** Runs one request to the target, and may repeat it after a transient failure. */
   public interface Retry {
@@ -108,7 +108,7 @@ public final class Repository {
     ObjectCodec codec = new ObjectCodec(id, BackupKey.parse(key));
     Repository made = new Repository(store, id, codec, retry);
     // Listing first also finds a missing bucket, which some stores would create with the marker.
-    Contents contents = made.contents();
+    RepositoryListing contents = made.contents();
     if (contents.warning().isPresent()) {
       throw TargetException.refused(contents.warning().orElseThrow());
     }
@@ -207,7 +207,7 @@ public final class Repository {
               its -> retry.call(its).map(stored -> decode(backup, stored, Lock.class)))
           .map(lock -> Instant.ofEpochMilli(lock.lockedUntilMillis()))
           .orElse(Instant.EPOCH);
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       return Instant.EPOCH;
     }
   }
@@ -252,7 +252,7 @@ public final class Repository {
         version -> {
           try {
             return locking.read(version).filter(isRight).isPresent();
-          } catch (DamageException e) {
+          } catch (BackupDamageException e) {
             return false;
           }
         };
@@ -280,14 +280,14 @@ public final class Repository {
       Function<Supplier<Optional<byte[]>>, T> read) {
     try {
       return read.apply(() -> usual.apply(name));
-    } catch (DamageException | TargetException | WrongKeyException failure) {
+    } catch (BackupDamageException | TargetException | WrongKeyException failure) {
       if (!(store instanceof ImmutableStore immutable) || isTransient(failure)) {
         throw failure;
       }
       for (Supplier<Optional<byte[]>> version : retry.call(() -> immutable.candidates(name))) {
         try {
           return read.apply(version);
-        } catch (DamageException | TargetException | WrongKeyException e) {
+        } catch (BackupDamageException | TargetException | WrongKeyException e) {
           if (isTransient(e)) {
             throw e;
           }
@@ -309,11 +309,11 @@ public final class Repository {
             .orElseThrow(
                 () -> {
                   requirePresent();
-                  return new DamageException(name, "is missing");
+                  return new BackupDamageException(name, "is missing");
                 });
     byte[] content = codec.decode(name, stored, length);
     if (content.length != length || !hash(content).equals(object.hash())) {
-      throw new DamageException(name, "is damaged");
+      throw new BackupDamageException(name, "is damaged");
     }
     return content;
   }
@@ -324,13 +324,13 @@ public final class Repository {
    * @param lockedUntil the time until which its tree is locked; the epoch if it isn't
    * @param attempt runs the write that it is given; called again for each repetition
    */
-  public void write(Root root, Instant lockedUntil, Consumer<Runnable> attempt) {
+  public void write(BackupRoot root, Instant lockedUntil, Consumer<Runnable> attempt) {
     String name = root.name().root();
     ObjectNode fields = Json.MAPPER.valueToTree(root);
     Optional<ImmutableStore> locking = immutable().filter(any -> lockedUntil.toEpochMilli() > 0);
     locking.ifPresent(any -> fields.put("lockedUntilMillis", lockedUntil.toEpochMilli()));
     byte[] json = Json.stored(FORMAT, fields);
-    if (HASH_BYTES + json.length > MOST_ROOT_BYTES) {
+    if (HASH_BYTES + json.length > MAX_ROOT_BYTES) {
       throw new IllegalArgumentException("the volume's description is too long for a backup");
     }
     byte[] content =
@@ -341,16 +341,16 @@ public final class Repository {
   }
 
   /** Reads a backup's root; empty if there is no such backup. */
-  public Optional<Root> root(BackupName backup) {
+  public Optional<BackupRoot> root(BackupName backup) {
     return root(backup, store::get);
   }
 
   /** As {@link #root}, for a backup that a list has just shown. It seldom costs a request. */
-  public Optional<Root> listedRoot(BackupName backup) {
+  public Optional<BackupRoot> listedRoot(BackupName backup) {
     return root(backup, store::getListed);
   }
 
-  private Optional<Root> root(BackupName backup, Function<String, Optional<byte[]>> usual) {
+  private Optional<BackupRoot> root(BackupName backup, Function<String, Optional<byte[]>> usual) {
     return intact(
         store,
         retry,
@@ -359,29 +359,29 @@ public final class Repository {
         its -> retry.call(its).map(stored -> decode(backup, stored)));
   }
 
-  private Root decode(BackupName backup, byte[] stored) {
-    Root root = decode(backup, stored, Root.class);
+  private BackupRoot decode(BackupName backup, byte[] stored) {
+    BackupRoot root = decode(backup, stored, BackupRoot.class);
     if (!root.name().equals(backup)) {
-      throw new DamageException(backup.root(), "belongs to another backup");
+      throw new BackupDamageException(backup.root(), "belongs to another backup");
     }
     return root;
   }
 
   private <T> T decode(BackupName backup, byte[] stored, Class<T> type) {
-    byte[] content = codec.decode(backup.root(), stored, MOST_ROOT_BYTES);
+    byte[] content = codec.decode(backup.root(), stored, MAX_ROOT_BYTES);
     byte[] json = Arrays.copyOfRange(content, Math.min(HASH_BYTES, content.length), content.length);
     if (!Arrays.equals(Arrays.copyOf(content, HASH_BYTES), codec.hash(json))) {
-      throw new DamageException(backup.root(), "is damaged");
+      throw new BackupDamageException(backup.root(), "is damaged");
     }
     try {
       return Json.readStored(json, FORMAT, type);
     } catch (IOException e) {
-      throw new DamageException(backup.root(), "can't be read: " + e.getMessage());
+      throw new BackupDamageException(backup.root(), "can't be read: " + e.getMessage());
     }
   }
 
-  public Contents contents() {
-    Contents found = contents(BackupName.DIRECTORY);
+  public RepositoryListing contents() {
+    RepositoryListing found = contents(BackupName.DIRECTORY);
     if (!found.backups().isEmpty()
         || !(store instanceof VersionedStore || immutable().isPresent())) {
       return found;
@@ -389,7 +389,7 @@ public final class Repository {
     // Without the slash, the list shows an object that hides the whole folder.
     String folder = BackupName.DIRECTORY.replace("/", "");
     return immutable().filter(its -> retry.call(() -> its.hasUnlisted(folder))).isPresent()
-        ? new Contents(List.of(), List.of(folder))
+        ? new RepositoryListing(List.of(), List.of(folder))
         : contents(folder);
   }
 
@@ -398,7 +398,7 @@ public final class Repository {
     return contents(BackupName.DIRECTORY + volume + "/").backups();
   }
 
-  private Contents contents(String prefix) {
+  private RepositoryListing contents(String prefix) {
     List<BackupName> names = new ArrayList<>();
     List<String> folders = new ArrayList<>();
     list(
@@ -411,7 +411,7 @@ public final class Repository {
         });
     names.sort(Comparator.comparing(BackupName::root));
     folders.removeIf(folder -> names.stream().anyMatch(name -> name.root().startsWith(folder)));
-    return new Contents(names, folders);
+    return new RepositoryListing(names, folders);
   }
 
   /** Passes on each object's name that begins with a prefix. */

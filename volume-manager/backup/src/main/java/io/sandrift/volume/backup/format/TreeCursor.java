@@ -91,7 +91,7 @@ public final class TreeCursor {
   private IndexPage read(@Nullable ObjectId id) {
     try {
       return IndexPage.read(repository, id);
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       if (!ignoresDamage) {
         throw e;
       }

@@ -24,12 +24,12 @@ public final class TreeWalk {
     default void page(ObjectId page) {}
 
     /** The page that covers these pieces can't be read. The walk continues unless this throws. */
-    default void damaged(long first, long end, DamageException damage) {
+    default void damaged(long first, long end, BackupDamageException damage) {
       throw damage;
     }
 
     /** A page of the other tree can't be read. It counts as empty unless this throws. */
-    default void otherDamaged(DamageException damage) {}
+    default void otherDamaged(BackupDamageException damage) {}
   }
 
   private final Repository repository;
@@ -76,7 +76,7 @@ public final class TreeWalk {
     IndexPage page;
     try {
       page = IndexPage.read(repository, id);
-    } catch (DamageException damage) {
+    } catch (BackupDamageException damage) {
       visitor.damaged(Math.max(first, from), end, damage);
       return;
     }
@@ -89,7 +89,7 @@ public final class TreeWalk {
   private IndexPage readOther(@Nullable ObjectId id) {
     try {
       return IndexPage.read(repository, id);
-    } catch (DamageException damage) {
+    } catch (BackupDamageException damage) {
       visitor.otherDamaged(damage);
       return IndexPage.read(repository, null);
     }

@@ -1,14 +1,14 @@
 package io.sandrift.volume.backup.retention;
 
 import io.sandrift.load.task.Worker;
-import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeWalk;
 import io.sandrift.volume.backup.target.TargetException;
-import io.sandrift.volume.backup.transfer.Window;
+import io.sandrift.volume.backup.transfer.RequestWindow;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
@@ -29,20 +29,20 @@ final class BackupLock {
    * Returns until when the tree is locked.
    *
    * @param base the backup whose objects weren't sent again; null for none
-   * @param mendsBase whether some were, so that its locks don't cover them
+   * @param repairsBase whether some were, so that its locks don't cover them
    */
   static Instant lockTree(
       Repository repository,
       ImmutableStore store,
       @Nullable ObjectId top,
-      @Nullable Root base,
-      boolean mendsBase,
+      @Nullable BackupRoot base,
+      boolean repairsBase,
       Instant now) {
     Instant least = now.plus(store.period());
     Instant most = least.plus(store.period()).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
     Instant ofBase = base == null ? Instant.EPOCH : repository.lockedUntil(base.name());
     // A later time may be forged, and no lock can be shortened.
-    boolean isCovered = !mendsBase && !ofBase.isBefore(least) && !ofBase.isAfter(most);
+    boolean isCovered = !repairsBase && !ofBase.isBefore(least) && !ofBase.isAfter(most);
     Instant until = isCovered ? ofBase : most;
     forEach(
         repository, top, base == null ? null : base.top(), it -> repository.lockSent(it, until));
@@ -61,8 +61,8 @@ final class BackupLock {
       @Nullable ObjectId top,
       @Nullable ObjectId other,
       Consumer<ObjectId> lock) {
-    try (Worker threads = new Worker("backup-locks", Window.TASKS);
-        Window window = new Window(threads, repository.roundTrip())) {
+    try (Worker threads = new Worker("backup-locks", RequestWindow.MAX_TASKS);
+        RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
       TreeWalk.differences(
           repository,
           top,
@@ -82,7 +82,7 @@ final class BackupLock {
             }
           });
       window.drain();
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       throw TargetException.refused(
           "the backup can't be locked, as " + e.getMessage() + "; run 'sandrift backup verify'");
     }

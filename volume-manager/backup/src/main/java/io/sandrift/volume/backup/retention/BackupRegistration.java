@@ -1,12 +1,12 @@
 package io.sandrift.volume.backup.retention;
 
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.transfer.PieceRanges;
-import io.sandrift.volume.backup.transfer.Pieces;
-import io.sandrift.volume.backup.transfer.Supervisor;
+import io.sandrift.volume.backup.transfer.PieceDevice;
+import io.sandrift.volume.backup.transfer.TransferControl;
 import io.sandrift.volume.backup.transfer.Upload;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,9 +25,9 @@ public final class BackupRegistration {
   private final TargetLedger.Store ledger;
   private final String key;
   private final TargetLedger.User user;
-  private final @Nullable Root base;
+  private final @Nullable BackupRoot base;
   private final InstantSource clock;
-  private boolean mendsBase;
+  private boolean repairsBase;
 
   private BackupRegistration(
       Repository repository,
@@ -63,24 +63,24 @@ public final class BackupRegistration {
         repository, ledger, key, Objects.requireNonNull(after.users().get(key)), clock);
   }
 
-  private static @Nullable Root readable(Repository repository, @Nullable BackupName backup) {
+  private static @Nullable BackupRoot readable(Repository repository, @Nullable BackupName backup) {
     try {
       return backup == null ? null : repository.root(backup).orElse(null);
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       return null;
     }
   }
 
   /** The backup whose objects this one may name; null for none. */
-  public @Nullable Root base() {
+  public @Nullable BackupRoot base() {
     return base;
   }
 
   /**
    * @param damaged the base's pieces that must be sent again
    */
-  public Upload upload(PieceRanges damaged, Pieces snapshot, Supervisor supervisor) {
-    mendsBase |= damaged.hasAny();
+  public Upload upload(PieceRanges damaged, PieceDevice snapshot, TransferControl supervisor) {
+    repairsBase |= damaged.hasAny();
     return new Upload(
         repository,
         user.generation(),
@@ -90,7 +90,7 @@ public final class BackupRegistration {
   }
 
   /** Writes the root, with which the backup exists. An immutable backup is locked first. */
-  public void commit(Root root) {
+  public void commit(BackupRoot root) {
     Instant lockedUntil =
         repository
             .immutable()
@@ -98,7 +98,7 @@ public final class BackupRegistration {
             .map(
                 store ->
                     BackupLock.lockTree(
-                        repository, store, root.top(), base, mendsBase, clock.instant()))
+                        repository, store, root.top(), base, repairsBase, clock.instant()))
             .orElse(Instant.EPOCH);
     List<String> tokens = new ArrayList<>();
     repository.write(

@@ -1,14 +1,14 @@
 package io.sandrift.volume.backup.retention;
 
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Contents;
-import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.RepositoryListing;
+import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.ForestWalk;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.target.TargetException;
-import io.sandrift.volume.backup.transfer.Window;
+import io.sandrift.volume.backup.transfer.RequestWindow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class GarbageCollection {
 
   /** The maximum number of live objects that are marked in one pass, which take 32 MiB. A larger repository is swept in parts, by hashes. */
-  public static final int MOST_MARKS = 1 << 22;
+  public static final int MAX_MARKS = 1 << 22;
 
   /** The maximum number of backups whose trees are walked together, in at most 20 MiB. */
-  private static final int MOST_TREES = 256;
+  private static final int MAX_TREES = 256;
 
   /** Another generation has begun, so the list of backups may be incomplete. Nothing is harmed. */
   public static final class OvertakenException extends RuntimeException {
@@ -84,7 +84,7 @@ public final class GarbageCollection {
       ledger.update(before -> before.swept(before.sweep()));
       return 0;
     }
-    Contents contents = repository.contents();
+    RepositoryListing contents = repository.contents();
     if (contents.warning().isPresent()) {
       throw TargetException.refused("no space is freed while " + contents.warning().orElseThrow());
     }
@@ -115,11 +115,11 @@ public final class GarbageCollection {
         for (BackupName backup : repository.backupsOf(volume)) {
           repository
               .listedRoot(backup)
-              .map(Root::top)
+              .map(BackupRoot::top)
               .ifPresent((removed.contains(backup) ? lost : kept)::add);
         }
       }
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       return false;
     }
     return kept.containsAll(lost);
@@ -135,7 +135,7 @@ public final class GarbageCollection {
   }
 
   private void sweep(LiveObjects marks, TargetLedger atStart) {
-    try (Window window = new Window(threads, repository.roundTrip())) {
+    try (RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
       Consumer<String> each =
           name -> {
             ObjectId object = ObjectId.ofName(name).orElse(null);
@@ -171,15 +171,15 @@ public final class GarbageCollection {
         kept.stream()
             .collect(Collectors.groupingBy(BackupName::volume, TreeMap::new, Collectors.toList()))
             .values()) {
-      for (int i = 0; i < ofVolume.size(); i += MOST_TREES) {
-        markTrees(marks, ofVolume.subList(i, Math.min(ofVolume.size(), i + MOST_TREES)), atStart);
+      for (int i = 0; i < ofVolume.size(); i += MAX_TREES) {
+        markTrees(marks, ofVolume.subList(i, Math.min(ofVolume.size(), i + MAX_TREES)), atStart);
       }
     }
     return marks;
   }
 
   private void markTrees(LiveObjects marks, List<BackupName> backups, TargetLedger atStart) {
-    try (Window window = new Window(threads, repository.roundTrip())) {
+    try (RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
       List<ObjectId> tops = new ArrayList<>();
       for (BackupName backup : backups) {
         window.submit(
@@ -188,13 +188,13 @@ public final class GarbageCollection {
                     .listedRoot(backup)
                     .orElseThrow(
                         () ->
-                            TargetException.away(
+                            TargetException.transientFailure(
                                 "the target lists " + backup.root() + ", but lacks it")),
             root -> Optional.ofNullable(root.top()).ifPresent(tops::add));
       }
       window.drain();
       new ForestWalk(repository, window, marks::add).visit(tops);
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       requireUndisturbed(atStart);
       if (backups.size() == 1) {
         throw TargetException.refused(

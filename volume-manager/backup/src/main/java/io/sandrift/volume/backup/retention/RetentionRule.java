@@ -1,7 +1,7 @@
 package io.sandrift.volume.backup.retention;
 
 import io.sandrift.load.json.Json;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.TimeOfDay;
 import java.time.Duration;
@@ -28,13 +28,13 @@ import java.util.function.Predicate;
  */
 public record RetentionRule(Interval every, int keep, TimeOfDay start) {
 
-  public static final int MOST_KEPT = 1000;
+  public static final int MAX_KEPT = 1000;
 
   public RetentionRule {
     start = Objects.requireNonNullElse(start, TimeOfDay.MIDNIGHT_UTC);
-    if (keep < 1 || keep > MOST_KEPT) {
+    if (keep < 1 || keep > MAX_KEPT) {
       throw new IllegalArgumentException(
-          "a schedule keeps 1 to " + MOST_KEPT + " backups, not " + keep);
+          "a schedule keeps 1 to " + MAX_KEPT + " backups, not " + keep);
     }
   }
 
@@ -44,7 +44,7 @@ public record RetentionRule(Interval every, int keep, TimeOfDay start) {
   }
 
   /** The rules under which a backup was made; empty if it doesn't say. */
-  public static Optional<List<RetentionRule>> of(Root backup) {
+  public static Optional<List<RetentionRule>> of(BackupRoot backup) {
     return Optional.ofNullable(backup.descent())
         .map(its -> List.of(Json.MAPPER.convertValue(its.rules(), RetentionRule[].class)));
   }
@@ -57,28 +57,28 @@ public record RetentionRule(Interval every, int keep, TimeOfDay start) {
    * @param madeUnder a backup's own rules, which keep it after they were replaced
    * @param now later backups were made by a clock that was ahead; they stay, and displace none
    */
-  public static List<Root> expired(
+  public static List<BackupRoot> expired(
       Collection<RetentionRule> rules,
-      List<Root> all,
-      Function<Root, List<RetentionRule>> madeUnder,
-      Predicate<Root> isDamaged,
+      List<BackupRoot> all,
+      Function<BackupRoot, List<RetentionRule>> madeUnder,
+      Predicate<BackupRoot> isDamaged,
       Instant now) {
-    String loss = all.stream().max(Root.BY_DESCENT).map(Root::beforeLoss).orElse("");
-    List<Root> backups =
+    String loss = all.stream().max(BackupRoot.BY_DESCENT).map(BackupRoot::beforeLoss).orElse("");
+    List<BackupRoot> backups =
         all.stream()
             .filter(backup -> !backup.taken().isAfter(now))
             .filter(backup -> loss.isEmpty() || backup.beforeLoss().equals(loss))
             .toList();
-    List<Root> good = backups.stream().filter(isDamaged.negate()).toList();
+    List<BackupRoot> good = backups.stream().filter(isDamaged.negate()).toList();
     if (rules.isEmpty() || good.isEmpty()) {
       return List.of();
     }
-    Set<Root> kept = new HashSet<>(Set.of(Collections.max(good, Root.BY_DESCENT)));
+    Set<BackupRoot> kept = new HashSet<>(Set.of(Collections.max(good, BackupRoot.BY_DESCENT)));
     // A damaged backup never displaces a good one, but stays as long as a good one would.
-    for (List<Root> candidates : List.of(good, backups)) {
+    for (List<BackupRoot> candidates : List.of(good, backups)) {
       rules.forEach(rule -> kept.addAll(rule.kept(candidates)));
-      Map<RetentionRule, List<Root>> replaced = new HashMap<>();
-      for (Root backup : candidates) {
+      Map<RetentionRule, List<BackupRoot>> replaced = new HashMap<>();
+      for (BackupRoot backup : candidates) {
         madeUnder.apply(backup).stream()
             .filter(rule -> !rules.contains(rule))
             .forEach(rule -> replaced.computeIfAbsent(rule, none -> new ArrayList<>()).add(backup));
@@ -89,8 +89,8 @@ public record RetentionRule(Interval every, int keep, TimeOfDay start) {
   }
 
   /** What a replaced rule would keep, had it continued to make a backup in each period. */
-  private List<Root> stillKept(List<Root> backups, Instant now) {
-    List<Root> newestFirst = kept(backups);
+  private List<BackupRoot> stillKept(List<BackupRoot> backups, Instant now) {
+    List<BackupRoot> newestFirst = kept(backups);
     long missed =
         newestFirst.isEmpty()
             ? 0
@@ -98,11 +98,11 @@ public record RetentionRule(Interval every, int keep, TimeOfDay start) {
     return newestFirst.stream().limit(Math.max(0, keep - missed)).toList();
   }
 
-  private List<Root> kept(List<Root> backups) {
-    TreeMap<Instant, Root> firstOfPeriod = new TreeMap<>();
+  private List<BackupRoot> kept(List<BackupRoot> backups) {
+    TreeMap<Instant, BackupRoot> firstOfPeriod = new TreeMap<>();
     backups.stream()
-        .filter(Root::scheduled)
-        .sorted(Root.BY_DESCENT)
+        .filter(BackupRoot::scheduled)
+        .sorted(BackupRoot.BY_DESCENT)
         .forEach(
             backup ->
                 firstOfPeriod.putIfAbsent(start.periodOf(every, backup.taken()).begin(), backup));

@@ -52,10 +52,10 @@ public record TargetLedger(
       new TargetLedger(0, Map.of(), Set.of(), Map.of(), true, null);
 
   /** Keeps the ledger well below the size of a znode. */
-  public static final int MOST_DELETED = 4000;
+  public static final int MAX_DELETED = 4000;
 
   /** An announcement expires after this time, since no request stays in flight for so long. */
-  private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofDays(30);
+  private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofDays(30);
 
   /** Where the ledger is kept. */
   public interface Store {
@@ -163,7 +163,7 @@ public record TargetLedger(
     Map<String, Announcement> recent = new HashMap<>(announced);
     recent
         .values()
-        .removeIf(each -> each.atMillis() < now.minus(ANNOUNCEMENT_LIMIT).toEpochMilli());
+        .removeIf(each -> each.atMillis() < now.minus(ANNOUNCEMENT_TIMEOUT).toEpochMilli());
     return new TargetLedger(
         Math.max(generation + 1, now.toEpochMilli()), users, deleted, recent, hasGarbage, sweep);
   }

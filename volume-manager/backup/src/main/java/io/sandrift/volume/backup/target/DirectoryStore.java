@@ -29,7 +29,7 @@ final class DirectoryStore implements ObjectStore {
   @Override
   public Optional<byte[]> get(String name) {
     try (InputStream in = Files.newInputStream(root.resolve(name))) {
-      return Optional.of(in.readNBytes(MOST_BYTES));
+      return Optional.of(in.readNBytes(MAX_BYTES));
     } catch (NoSuchFileException e) {
       requireRoot();
       return Optional.empty();
@@ -168,6 +168,6 @@ final class DirectoryStore implements ObjectStore {
               + root
               + otherOwner());
     }
-    return TargetException.away(FileFailure.told(e));
+    return TargetException.transientFailure(FileFailure.told(e));
   }
 }

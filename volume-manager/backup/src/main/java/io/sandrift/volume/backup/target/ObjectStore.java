@@ -11,7 +11,7 @@ import java.util.Optional;
 public interface ObjectStore {
 
   /** No object of a backup is longer; a longer one is read only this far. */
-  int MOST_BYTES = 2 << 20;
+  int MAX_BYTES = 2 << 20;
 
   Optional<byte[]> get(String name);
 

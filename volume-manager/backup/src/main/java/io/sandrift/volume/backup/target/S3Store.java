@@ -41,7 +41,7 @@ final class S3Store implements VersionedStore {
   private final String bucketPath;
   private final String prefix;
   private final S3Transport transport;
-  private final ListedObjects listed = new ListedObjects();
+  private final ListedObjectCache listed = new ListedObjectCache();
   private final AtomicLong leastNanos = new AtomicLong();
   private volatile boolean keepsVersions;
 
@@ -88,7 +88,7 @@ final class S3Store implements VersionedStore {
         .get(name)
         .or(
             () -> {
-              S3Answer answer = send(object(name));
+              S3Response answer = send(object(name));
               Optional<byte[]> content = content(answer);
               content.ifPresent(bytes -> listed.keep(name, tag(answer.header("etag")), bytes));
               return content;
@@ -104,7 +104,7 @@ final class S3Store implements VersionedStore {
     return content(send(object(version.name(), version.id())));
   }
 
-  private Optional<byte[]> content(S3Answer answer) {
+  private Optional<byte[]> content(S3Response answer) {
     if (answer.isMissing()) {
       return Optional.empty();
     }
@@ -113,7 +113,7 @@ final class S3Store implements VersionedStore {
   }
 
   /** Not for the answer to a PUT: Garage and Cloudflare R2 name a version there, and keep none. */
-  private void noteVersions(S3Answer answer) {
+  private void noteVersions(S3Response answer) {
     if (!List.of("", "null").contains(answer.header(VERSION_ID))) {
       keepsVersions = true;
     }
@@ -122,7 +122,7 @@ final class S3Store implements VersionedStore {
   /** An answer to HEAD has no error code, so a refusal is left to the PUT that follows. */
   @Override
   public boolean exists(String name) {
-    S3Answer answer = send(object(name).method(HttpMethod.HEAD));
+    S3Response answer = send(object(name).method(HttpMethod.HEAD));
     return answer.status() != 404 && answer.status() != 403 && successful(answer).isSuccess();
   }
 
@@ -138,7 +138,7 @@ final class S3Store implements VersionedStore {
   }
 
   /** Where Object Lock applies, Amazon refuses a PUT without a checksum. All stores know MD5. */
-  private S3Answer put(Request request, byte[] content) {
+  private S3Response put(Request request, byte[] content) {
     try {
       byte[] md5 = MessageDigest.getInstance("MD5").digest(content);
       request.header("Content-MD5", Base64.getEncoder().encodeToString(md5));
@@ -150,7 +150,7 @@ final class S3Store implements VersionedStore {
 
   @Override
   public void delete(String name) {
-    S3Answer answer = delete(name, "");
+    S3Response answer = delete(name, "");
     if (!answer.isMissing()) {
       successful(answer);
     }
@@ -166,28 +166,28 @@ final class S3Store implements VersionedStore {
     return isDeleted(delete(version.name(), version.id()));
   }
 
-  private S3Answer delete(String name, String version) {
+  private S3Response delete(String name, String version) {
     listed.forget(name);
-    S3Answer answer = send(object(name, version).method(HttpMethod.DELETE));
+    S3Response answer = send(object(name, version).method(HttpMethod.DELETE));
     if (answer.isDeleteMarker()) {
       noteVersions(answer);
     }
     return answer;
   }
 
-  private boolean isDeleted(S3Answer answer) {
+  private boolean isDeleted(S3Response answer) {
     return answer.isMissing() || (!answer.isForbidden() && successful(answer).isSuccess());
   }
 
   @Override
   public void lock(String name, String version, Instant until) {
-    S3Answer answer = retain(object(name, version), until);
+    S3Response answer = retain(object(name, version), until);
     if (!answer.isForbidden()) {
       successful(answer);
       return;
     }
     // A lock can't be shortened, and that of a bucket's default may have the weaker mode.
-    S3Answer present = send(object(name, version).query("retention", ""));
+    S3Response present = send(object(name, version).query("retention", ""));
     String date = present.isSuccess() ? present.element("RetainUntilDate") : "";
     boolean isLonger = !date.isEmpty() && !parsed(() -> Instant.parse(date)).isBefore(until);
     if (present.isSuccess() && present.element("Mode").equals("GOVERNANCE")) {
@@ -198,7 +198,7 @@ final class S3Store implements VersionedStore {
     }
   }
 
-  private S3Answer retain(Request request, Instant until) {
+  private S3Response retain(Request request, Instant until) {
     String xml =
         "<Retention xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"><Mode>COMPLIANCE</Mode>"
             + "<RetainUntilDate>%s</RetainUntilDate></Retention>"
@@ -254,7 +254,7 @@ final class S3Store implements VersionedStore {
 
   /** MinIO lists nothing in a folder while an object has the folder's name. */
   private List<Version> unlisted(String name) {
-    S3Answer latest = send(object(name).method(HttpMethod.HEAD));
+    S3Response latest = send(object(name).method(HttpMethod.HEAD));
     if (latest.isDeleteMarker()) {
       throw TargetException.refused(
           "the versions of '%s' are hidden: the store has some, and lists none; erase all versions of the object that has the name of their folder"
@@ -326,7 +326,7 @@ final class S3Store implements VersionedStore {
     try {
       return parse.get();
     } catch (RuntimeException e) {
-      throw TargetException.away(endpoint + " sent a list that can't be read; is it an S3 server?");
+      throw TargetException.transientFailure(endpoint + " sent a list that can't be read; is it an S3 server?");
     }
   }
 
@@ -363,11 +363,11 @@ final class S3Store implements VersionedStore {
     return version.isEmpty() ? object(name) : object(name).query("versionId", version);
   }
 
-  private S3Answer send(Request request) {
+  private S3Response send(Request request) {
     long began = System.nanoTime();
     try (ResponseInputStream stream = request.responseInputStream()) {
-      S3Answer answer =
-          new S3Answer(stream.statusCode(), stream.headers(), S3Transport.content(stream));
+      S3Response answer =
+          new S3Response(stream.statusCode(), stream.headers(), S3Transport.content(stream));
       long took = System.nanoTime() - began;
       leastNanos.updateAndGet(least -> least == 0 ? took : Math.min(least, took));
       return answer;
@@ -389,10 +389,10 @@ final class S3Store implements VersionedStore {
         reason = cause.getMessage();
       }
     }
-    return TargetException.away(endpoint + transport.route() + " doesn't answer (" + reason + ")");
+    return TargetException.transientFailure(endpoint + transport.route() + " doesn't answer (" + reason + ")");
   }
 
-  private S3Answer successful(S3Answer answer) {
+  private S3Response successful(S3Response answer) {
     if (answer.isSuccess()) {
       return answer;
     }

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClient {
 
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /** For a request with its answer: several pieces at once then need about 1 Mbit/s. */
-  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(60);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
   private static final String LENGTH = "content-length";
 
@@ -45,7 +45,7 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
   private static final Set<String> SET_BY_JAVA = Set.of("host", LENGTH);
 
   /** A thousand of the longest names, each byte encoded, take less. */
-  private static final int MOST_LIST_BYTES = 8 << 20;
+  private static final int MAX_LIST_BYTES = 8 << 20;
 
   private final HttpClient http;
   private final Optional<Proxies.Proxy> proxy;
@@ -55,7 +55,7 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
    */
   S3Transport(String authority, Optional<Proxies.Proxy> proxy) {
     HttpClient.Builder builder =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
     proxy.ifPresent(its -> builder.proxy(ProxySelector.of(its.address())));
     this.http =
         (authority.isEmpty() ? builder : builder.sslContext(Authorities.context(authority)))
@@ -95,8 +95,8 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
         .ifPresent(its -> request.header("Proxy-Authorization", its.authorization()));
     int most =
         String.valueOf(url.getQuery()).contains("prefix=")
-            ? MOST_LIST_BYTES
-            : ObjectStore.MOST_BYTES;
+            ? MAX_LIST_BYTES
+            : ObjectStore.MAX_BYTES;
     HttpResponse<byte[]> answer = finish(http.sendAsync(request.build(), any -> new Body(most)));
     Map<String, List<String>> received = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     received.putAll(answer.headers().map());
@@ -116,10 +116,10 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
   private static final class Body implements BodySubscriber<byte[]> {
     private final BodySubscriber<byte[]> whole = BodySubscribers.ofByteArray();
     private Runnable cancel = () -> {};
-    private long room;
+    private long remainingBytes;
 
     Body(int most) {
-      room = most;
+      remainingBytes = most;
     }
 
     @Override
@@ -130,10 +130,10 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
 
     @Override
     public void onNext(List<ByteBuffer> parts) {
-      if (room >= 0) {
-        room -= parts.stream().mapToLong(ByteBuffer::remaining).sum();
+      if (remainingBytes >= 0) {
+        remainingBytes -= parts.stream().mapToLong(ByteBuffer::remaining).sum();
         whole.onNext(parts);
-        if (room < 0) {
+        if (remainingBytes < 0) {
           whole.onComplete();
           cancel.run();
         }
@@ -158,11 +158,11 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
 
   private static <T> T finish(CompletableFuture<T> exchange) throws IOException {
     try {
-      return exchange.get(REQUEST_LIMIT.toSeconds(), TimeUnit.SECONDS);
+      return exchange.get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     } catch (TimeoutException e) {
-      throw new IOException("no answer in " + REQUEST_LIMIT.toSeconds() + " s", e);
+      throw new IOException("no answer in " + REQUEST_TIMEOUT.toSeconds() + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

@@ -14,7 +14,7 @@ public final class TargetException extends RuntimeException {
   }
 
   /** A failure that may pass by itself, such as a lost connection. */
-  public static TargetException away(String message) {
+  public static TargetException transientFailure(String message) {
     return new TargetException(message, true);
   }
 

@@ -25,15 +25,15 @@ public record TargetLocation(
       Pattern.compile("s3://([a-zA-Z0-9][a-zA-Z0-9._-]{1,254})((?:/[a-zA-Z0-9_][a-zA-Z0-9._-]*)*)");
   private static final Pattern ENDPOINT =
       Pattern.compile("https?://([a-zA-Z0-9.-]+|\\[[0-9a-fA-F:]+])(:[0-9]{1,5})?");
-  private static final int MOST_URL_CHARACTERS = 500;
+  private static final int MAX_URL_CHARACTERS = 500;
 
   /**
    * @throws IllegalArgumentException if no target can be there
    */
   public TargetLocation {
-    if (url.length() > MOST_URL_CHARACTERS) {
+    if (url.length() > MAX_URL_CHARACTERS) {
       throw new IllegalArgumentException(
-          "a URL has at most " + MOST_URL_CHARACTERS + " characters");
+          "a URL has at most " + MAX_URL_CHARACTERS + " characters");
     }
     url = url.replaceFirst("^(file:)?/(?!/)", FILE + "/").replaceFirst("/+$", "");
     endpoint = endpoint.replaceFirst("/+$", "");

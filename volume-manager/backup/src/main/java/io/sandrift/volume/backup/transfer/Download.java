@@ -1,9 +1,9 @@
 package io.sandrift.volume.backup.transfer;
 
-import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeCursor;
 import io.sandrift.volume.backup.format.TreeWalk;
 import java.util.Arrays;
@@ -30,30 +30,30 @@ public final class Download {
   /** The backup that the volume equals can't be read, so only {@link #replace} can continue. */
   public static final class BaseLostException extends RuntimeException {
 
-    BaseLostException(DamageException cause) {
+    BaseLostException(BackupDamageException cause) {
       super(cause.getMessage(), cause);
     }
   }
 
   private final Repository repository;
-  private final Root backup;
-  private final Pieces volume;
+  private final BackupRoot backup;
+  private final PieceDevice volume;
   private final boolean skipsDamage;
-  private final Supervisor supervisor;
+  private final TransferControl supervisor;
   private final Executor threads;
   private final Consumer<Position> checkpoint;
   private PieceRanges skipped = PieceRanges.NONE;
 
   /**
    * @param skipsDamage whether damaged pieces become zeros; if not, they end the download with a
-   *     {@link DamageException}
+   *     {@link BackupDamageException}
    */
   public Download(
       Repository repository,
-      Root backup,
-      Pieces volume,
+      BackupRoot backup,
+      PieceDevice volume,
       boolean skipsDamage,
-      Supervisor supervisor,
+      TransferControl supervisor,
       Executor threads,
       Consumer<Position> checkpoint) {
     this.repository = repository;
@@ -80,7 +80,7 @@ public final class Download {
    *
    * @param allocated the volume's pieces that may not be zeros
    */
-  public PieceRanges replace(Pieces.Selection allocated, Position from) {
+  public PieceRanges replace(PieceDevice.Selection allocated, Position from) {
     if (from.next() == 0) {
       TreeCursor tree = TreeCursor.ofIntactParts(repository, backup.top());
       allocated.forEach(
@@ -90,7 +90,7 @@ public final class Download {
                   .filter(piece -> tree.get(piece) == null)
                   .forEach(
                       piece -> {
-                        supervisor.awaitTurn();
+                        supervisor.throttle();
                         volume.zero(piece);
                       }));
     }
@@ -99,7 +99,7 @@ public final class Download {
 
   private PieceRanges write(@Nullable ObjectId present, Position from, boolean comparesFirst) {
     skipped = from.skipped();
-    try (Window window = new Window(threads, repository.roundTrip())) {
+    try (RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
       TreeWalk.differences(
           repository,
           backup.top(),
@@ -108,7 +108,7 @@ public final class Download {
           new TreeWalk.Visitor() {
             @Override
             public void piece(long piece, @Nullable ObjectId object) {
-              supervisor.awaitTurn();
+              supervisor.throttle();
               window.submit(
                   () -> restore(piece, object, comparesFirst),
                   isWhole -> skipped = isWhole ? skipped : skipped.with(piece, piece + 1));
@@ -120,7 +120,7 @@ public final class Download {
             }
 
             @Override
-            public void damaged(long first, long end, DamageException damage) {
+            public void damaged(long first, long end, BackupDamageException damage) {
               // Skipping would leave the other backup's data there, not zeros.
               if (!skipsDamage || present != null) {
                 throw damage;
@@ -129,7 +129,7 @@ public final class Download {
             }
 
             @Override
-            public void otherDamaged(DamageException damage) {
+            public void otherDamaged(BackupDamageException damage) {
               throw new BaseLostException(damage);
             }
           });
@@ -154,7 +154,7 @@ public final class Download {
       volume.write(piece, content);
       supervisor.written(content.length);
       return true;
-    } catch (DamageException damage) {
+    } catch (BackupDamageException damage) {
       if (!skipsDamage) {
         throw damage;
       }

@@ -16,7 +16,7 @@ public record PieceRanges(List<Range> ranges) {
   public static final PieceRanges NONE = new PieceRanges(List.of());
 
   /** Lists of damage are kept in ZooKeeper, so they must stay short. */
-  private static final int MOST_RANGES = 32;
+  private static final int MAX_RANGES = 32;
 
   /**
    * @param end the first piece after the range
@@ -52,7 +52,7 @@ public record PieceRanges(List<Range> ranges) {
         i++;
       }
     }
-    if (sorted.size() > MOST_RANGES) {
+    if (sorted.size() > MAX_RANGES) {
       joinWithPrevious(sorted, nearest);
     }
     return new PieceRanges(sorted);
@@ -86,6 +86,6 @@ public record PieceRanges(List<Range> ranges) {
                     + (Math.min(sizeBytes, range.end() * Repository.PIECE_BYTES) - 1))
         .collect(
             Collectors.joining(
-                ", ", ranges.size() < MOST_RANGES ? "bytes " : "parts of bytes ", ""));
+                ", ", ranges.size() < MAX_RANGES ? "bytes " : "parts of bytes ", ""));
   }
 }

@@ -39,12 +39,12 @@ public final class Upload {
   private final Repository repository;
   private final long generation;
   private final Base base;
-  private final Pieces snapshot;
-  private final Supervisor supervisor;
+  private final PieceDevice snapshot;
+  private final TransferControl supervisor;
   private long next;
 
   public Upload(
-      Repository repository, long generation, Base base, Pieces snapshot, Supervisor supervisor) {
+      Repository repository, long generation, Base base, PieceDevice snapshot, TransferControl supervisor) {
     this.repository = repository;
     this.generation = generation;
     this.base = base;
@@ -60,17 +60,17 @@ public final class Upload {
    * @throws DamageException if a page of the first tree is needed, and damaged
    */
   public @Nullable ObjectId run(
-      Position from, Pieces.Selection changed, Executor threads, Consumer<Position> checkpoint) {
+      Position from, PieceDevice.Selection changed, Executor threads, Consumer<Position> checkpoint) {
     TreeCursor tree = TreeCursor.editing(repository, from.top(), generation);
     TreeCursor earlier = TreeCursor.ofIntactParts(repository, base.top());
     next = from.next();
-    try (Window window = new Window(threads, repository.roundTrip())) {
+    try (RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
       changed.forEach(
           next,
           range -> {
             while (Math.max(next, range.first()) < range.end()) {
               long piece = Math.max(next, range.first());
-              supervisor.awaitTurn();
+              supervisor.throttle();
               ObjectId known = earlier.get(piece);
               window.submit(() -> send(piece, known), sent -> tree.set(piece, sent.orElse(null)));
               next = piece + 1;
@@ -83,7 +83,7 @@ public final class Upload {
     }
   }
 
-  private Position save(Window window, TreeCursor tree) {
+  private Position save(RequestWindow window, TreeCursor tree) {
     window.drain();
     Position position = new Position(tree.save(), next);
     supervisor.written(tree.takeSentBytes());

@@ -1,10 +1,10 @@
 package io.sandrift.volume.backup.transfer;
 
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeWalk;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
 public final class Verification {
 
   /** With more bad pieces than this, whole backups count as damaged. */
-  private static final int MOST_BAD_PIECES = 50_000;
+  private static final int MAX_BAD_PIECES = 50_000;
 
   private static final PieceRanges EVERYTHING = PieceRanges.NONE.with(0, 1L << 27);
 
   private final Repository repository;
-  private final Supervisor supervisor;
+  private final TransferControl supervisor;
   private final Executor threads;
   private final Set<ObjectId> badPieces = new HashSet<>();
   private final Set<String> volumesRead = new HashSet<>();
   private boolean hasFoundDamage;
   private boolean isBeyondCounting;
 
-  public Verification(Repository repository, Supervisor supervisor, Executor threads) {
+  public Verification(Repository repository, TransferControl supervisor, Executor threads) {
     this.repository = repository;
     this.supervisor = supervisor;
     this.threads = threads;
@@ -53,16 +53,16 @@ public final class Verification {
     ObjectId previous = null;
     for (BackupName backup : chosen) {
       try {
-        ObjectId top = repository.root(backup).map(Root::top).orElse(null);
+        ObjectId top = repository.root(backup).map(BackupRoot::top).orElse(null);
         readPieces(top, previous);
         previous = top;
-      } catch (DamageException e) {
+      } catch (BackupDamageException e) {
         hasFoundDamage = true;
       }
       volumesRead.add(backup.volume());
       onVerified.accept(backup);
     }
-    isBeyondCounting = badPieces.size() >= MOST_BAD_PIECES;
+    isBeyondCounting = badPieces.size() >= MAX_BAD_PIECES;
     return hasFoundDamage ? damagedAmong(all.get()) : new LinkedHashMap<>();
   }
 
@@ -80,7 +80,7 @@ public final class Verification {
   }
 
   private void readPieces(@Nullable ObjectId top, @Nullable ObjectId previous) {
-    try (Window window = new Window(threads)) {
+    try (RequestWindow window = new RequestWindow(threads)) {
       TreeWalk.differences(
           repository,
           top,
@@ -89,8 +89,8 @@ public final class Verification {
           new TreeWalk.Visitor() {
             @Override
             public void piece(long piece, @Nullable ObjectId object) {
-              if (object != null && badPieces.size() < MOST_BAD_PIECES) {
-                supervisor.awaitTurn();
+              if (object != null && badPieces.size() < MAX_BAD_PIECES) {
+                supervisor.throttle();
                 window.submit(
                     () -> isIntact(object),
                     isIntact -> {
@@ -103,7 +103,7 @@ public final class Verification {
             }
 
             @Override
-            public void damaged(long first, long end, DamageException damage) {
+            public void damaged(long first, long end, BackupDamageException damage) {
               hasFoundDamage = true;
             }
           });
@@ -115,7 +115,7 @@ public final class Verification {
     try {
       supervisor.read(repository.readPiece(piece).length);
       return true;
-    } catch (DamageException e) {
+    } catch (BackupDamageException e) {
       return false;
     }
   }
@@ -123,8 +123,8 @@ public final class Verification {
   private PieceRanges damageOf(BackupName backup) {
     ObjectId top;
     try {
-      top = repository.root(backup).map(Root::top).orElse(null);
-    } catch (DamageException e) {
+      top = repository.root(backup).map(BackupRoot::top).orElse(null);
+    } catch (BackupDamageException e) {
       return EVERYTHING;
     }
     var found =
@@ -139,7 +139,7 @@ public final class Verification {
           }
 
           @Override
-          public void damaged(long first, long end, DamageException damage) {
+          public void damaged(long first, long end, BackupDamageException damage) {
             ranges = ranges.with(first, end);
           }
         };

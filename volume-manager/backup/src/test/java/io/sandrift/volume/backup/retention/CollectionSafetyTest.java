@@ -10,7 +10,7 @@ import io.sandrift.volume.backup.MemoryStore;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeWalk;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.transfer.PieceRanges;
@@ -194,7 +194,7 @@ class CollectionSafetyTest {
                         position -> {});
             try {
               registration.commit(
-                  new Root(
+                  new BackupRoot(
                       job.name,
                       "db",
                       "",
@@ -204,7 +204,7 @@ class CollectionSafetyTest {
                       false,
                       1L << 30,
                       Json.MAPPER.createObjectNode(),
-                      Root.Access.CLOSED,
+                      BackupRoot.Access.CLOSED,
                       top,
                       null));
             } catch (BackupEndedException ended) {

@@ -11,7 +11,7 @@ import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeWalk;
 import io.sandrift.volume.backup.target.VersionedStore;
 import io.sandrift.volume.backup.transfer.PieceRanges;
@@ -153,12 +153,12 @@ class RequestsTest implements TargetLedger.Store {
             "properties",
             Map.of(),
             "access",
-            Root.Access.CLOSED,
+            BackupRoot.Access.CLOSED,
             "top",
             top);
     beforeCommit.run();
     dataRequests.clear();
-    registration.commit(Json.read(Json.bytes(fields), Root.class));
+    registration.commit(Json.read(Json.bytes(fields), BackupRoot.class));
     ledger = ledger.release(job -> true);
     backups.add(name);
     return name;

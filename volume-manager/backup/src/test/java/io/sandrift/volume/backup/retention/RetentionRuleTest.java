@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.TimeOfDay;
 import java.time.Duration;
@@ -23,13 +23,13 @@ class RetentionRuleTest {
 
   private static final Instant NOW = at(100, true).taken();
 
-  private static Root at(long hour, boolean isScheduled) {
+  private static BackupRoot at(long hour, boolean isScheduled) {
     return at(hour, isScheduled, hour, "");
   }
 
-  private static Root at(
+  private static BackupRoot at(
       long hour, boolean isScheduled, long sequence, String beforeLoss, RetentionRule... rules) {
-    return new Root(
+    return new BackupRoot(
         new BackupName("v", "" + hour),
         "db",
         "",
@@ -39,14 +39,14 @@ class RetentionRuleTest {
         isScheduled,
         0,
         Json.MAPPER.createObjectNode(),
-        Root.Access.CLOSED,
+        BackupRoot.Access.CLOSED,
         null,
-        new Root.Descent(sequence, beforeLoss, Json.MAPPER.valueToTree(rules), null, null, null));
+        new BackupRoot.Descent(sequence, beforeLoss, Json.MAPPER.valueToTree(rules), null, null, null));
   }
 
   private static List<String> kept(
-      List<RetentionRule> rules, List<Root> backups, String... damaged) {
-    List<Root> expired =
+      List<RetentionRule> rules, List<BackupRoot> backups, String... damaged) {
+    List<BackupRoot> expired =
         RetentionRule.expired(
             rules,
             backups,
@@ -59,7 +59,7 @@ class RetentionRuleTest {
         .toList();
   }
 
-  private static List<Root> hours(int count) {
+  private static List<BackupRoot> hours(int count) {
     return IntStream.range(0, count).mapToObj(hour -> at(hour, true)).toList();
   }
 
@@ -99,7 +99,7 @@ class RetentionRuleTest {
 
   @Test
   void backupsOfAClockThatWasAheadDisplaceNoNewOnes() {
-    List<Root> backups =
+    List<BackupRoot> backups =
         List.of(at(500, true), at(501, true), at(98, true), at(99, true), at(100, true));
     assertThat(kept(List.of(HOURLY), backups)).containsExactly("500", "501", "99", "100");
   }
@@ -126,7 +126,7 @@ class RetentionRuleTest {
 
   @Test
   void aLossPinsTheBackupsBeforeIt() {
-    List<Root> backups =
+    List<BackupRoot> backups =
         List.of(
             at(1, true),
             at(2, true),
@@ -145,7 +145,7 @@ class RetentionRuleTest {
   @Test
   void aReplacedRuleKeepsItsBackupsAsLongAsItWouldHave() {
     RetentionRule old = new RetentionRule(Interval.parse("1d"), 4, TimeOfDay.MIDNIGHT_UTC);
-    List<Root> backups =
+    List<BackupRoot> backups =
         List.of(
             at(0, true, 0, "", old),
             at(24, true, 24, "", old),

@@ -204,7 +204,7 @@ class S3StoreTest {
               }
             });
 
-    assertThat(store.get("a").orElseThrow().length).isLessThan(2 * ObjectStore.MOST_BYTES);
+    assertThat(store.get("a").orElseThrow().length).isLessThan(2 * ObjectStore.MAX_BYTES);
   }
 
   @ParameterizedTest

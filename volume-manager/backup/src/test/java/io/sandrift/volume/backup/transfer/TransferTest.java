@@ -10,10 +10,10 @@ import io.sandrift.volume.backup.MemoryPieces;
 import io.sandrift.volume.backup.MemoryStore;
 import io.sandrift.volume.backup.format.BackupKey;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeCursor;
 import io.sandrift.volume.backup.format.TreeWalk;
 import java.nio.ByteBuffer;
@@ -61,7 +61,7 @@ class TransferTest {
     }
   }
 
-  private Root backUp(Root base, PieceRanges damaged) {
+  private BackupRoot backUp(BackupRoot base, PieceRanges damaged) {
     counts = new CountingSupervisor();
     ObjectId top =
         new Upload(
@@ -73,8 +73,8 @@ class TransferTest {
             .run(new Upload.Position(null, 0), volume.allocated(), Runnable::run, position -> {});
     BackupName name =
         new BackupName(new UUID(0, 0).toString(), "20260101-000000-%08x".formatted(backups));
-    Root root =
-        new Root(
+    BackupRoot root =
+        new BackupRoot(
             name,
             "payroll",
             "",
@@ -84,14 +84,14 @@ class TransferTest {
             false,
             1L << 46,
             Json.MAPPER.createObjectNode(),
-            Root.Access.CLOSED,
+            BackupRoot.Access.CLOSED,
             top,
             null);
     repository.write(root, Instant.EPOCH, Runnable::run);
     return root;
   }
 
-  private Download download(Root root, boolean skipsDamage) {
+  private Download download(BackupRoot root, boolean skipsDamage) {
     counts = new CountingSupervisor();
     return new Download(repository, root, copy, skipsDamage, counts, Runnable::run, position -> {});
   }
@@ -102,11 +102,11 @@ class TransferTest {
         (piece, content) -> assertThat(Arrays.mismatch(copy.read(piece), content)).isEqualTo(-1));
   }
 
-  private String objectOf(Root root, long piece) {
+  private String objectOf(BackupRoot root, long piece) {
     return TreeCursor.ofIntactParts(repository, root.top()).get(piece).name();
   }
 
-  private Map<BackupName, PieceRanges> verify(Root root) {
+  private Map<BackupName, PieceRanges> verify(BackupRoot root) {
     return new Verification(repository, counts, Runnable::run)
         .run(List.of(root.name()), () -> repository.contents().backups(), name -> {});
   }
@@ -129,9 +129,9 @@ class TransferTest {
       encrypt();
     }
     fill(0, 600, LAST);
-    Root first = backUp(null, PieceRanges.NONE);
+    BackupRoot first = backUp(null, PieceRanges.NONE);
     fill(0);
-    Root second = backUp(first, PieceRanges.NONE);
+    BackupRoot second = backUp(first, PieceRanges.NONE);
     String name = objectOf(second, 600);
     byte[] stored = store.objects.get(name);
     switch (fault) {
@@ -144,7 +144,7 @@ class TransferTest {
 
     assertThat(verify(second)).isEqualTo(Map.of(first.name(), bad, second.name(), bad));
     assertThatThrownBy(() -> download(second, false).update(null, Download.Position.START))
-        .isInstanceOf(DamageException.class);
+        .isInstanceOf(BackupDamageException.class);
     assertThat(download(second, true).update(null, Download.Position.START)).isEqualTo(bad);
     assertThat(copy.pieces).containsOnlyKeys(0L, LAST);
     backUp(second, bad);
@@ -157,7 +157,7 @@ class TransferTest {
     backUp(null, PieceRanges.NONE);
     volume.pieces.clear();
     fill(600, LAST);
-    Root root = backUp(null, PieceRanges.NONE);
+    BackupRoot root = backUp(null, PieceRanges.NONE);
     List<ObjectId> pages = new ArrayList<>();
     TreeWalk.differences(
         repository,
@@ -183,7 +183,7 @@ class TransferTest {
   }
 
   @Test
-  void anUploadGoesOnFromItsCheckpoint() {
+  void anUploadContinuesFromItsCheckpoint() {
     fill(1, 2, 700, LAST);
     List<Upload.Position> positions = new ArrayList<>();
     ObjectId whole =
@@ -201,7 +201,7 @@ class TransferTest {
   @Test
   void anUpdateFetchesOnlyDifferencesAndRemovesWhatIsGone() {
     fill(0, 1, 600);
-    Root first = backUp(null, PieceRanges.NONE);
+    BackupRoot first = backUp(null, PieceRanges.NONE);
     download(first, false).update(null, Download.Position.START);
     volume.zero(600);
     fill(1);
@@ -214,11 +214,11 @@ class TransferTest {
   @Test
   void aVolumeWhoseLastBackupIsGoneIsComparedInstead() {
     fill(0, 1, 600);
-    Root first = backUp(null, PieceRanges.NONE);
+    BackupRoot first = backUp(null, PieceRanges.NONE);
     download(first, false).update(null, Download.Position.START);
     volume.zero(600);
     fill(1);
-    Root second = backUp(first, PieceRanges.NONE);
+    BackupRoot second = backUp(first, PieceRanges.NONE);
     store.objects.remove(first.top().name());
 
     assertThatThrownBy(() -> download(second, false).update(first.top(), Download.Position.START))
@@ -230,8 +230,8 @@ class TransferTest {
 
   @Test
   void aRootUnderAnotherBackupsNameIsRefused() {
-    Root first = backUp(null, PieceRanges.NONE);
-    Root second = backUp(null, PieceRanges.NONE);
+    BackupRoot first = backUp(null, PieceRanges.NONE);
+    BackupRoot second = backUp(null, PieceRanges.NONE);
     store.objects.put(second.name().root(), store.objects.get(first.name().root()));
 
     assertThatThrownBy(() -> repository.root(second.name())).hasMessageContaining("another backup");

@@ -1,0 +1,77 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
+import io.sandrift.load.task.ServerRuntime;
+import io.sandrift.server.hosting.InternalDisks;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.UnaryOperator;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * The components of the surrounding server on which the backup service depends.
+ *
+ * @param roomCheck throws if a volume's servers are too full for a snapshot
+ * @param admission gives a restored volume as many of its replicas as the cluster can hold
+ * @param slowdown the hosts' latency at the busiest server, relative to light load
+ */
+public record BackupContext(
+    ServerId self,
+    CuratorFramework zookeeper,
+    byte[] clusterSecret,
+    Membership membership,
+    PeerCalls calls,
+    VolumeCatalog catalog,
+    CatalogMirror mirror,
+    Snapshots snapshots,
+    InternalDisks disks,
+    AccessLists access,
+    ImportMarks imports,
+    Consumer<Volume> roomCheck,
+    UnaryOperator<VolumeSpec> admission,
+    DoubleSupplier slowdown,
+    CheckedClock clock,
+    ServerRuntime runtime) {
+
+  /** A volume as it is now; empty if it is deleted. Blocks. */
+  Optional<Volume> findVolume(String id) {
+    mirror.catchUp();
+    return mirror.volume(VolumeId.parse(id)).filter(volume -> !volume.isDeleted());
+  }
+
+  Volume volume(BackupJob.Part part) {
+    return findVolume(part.volume())
+        .orElseThrow(() -> BackupException.conflict("volume '" + part.name() + "' was deleted"));
+  }
+
+  /** Blocks. */
+  LossCount losses(Volume volume) {
+    mirror.catchUp();
+    return mirror
+        .map(volume.lineage())
+        .map(map -> LossCount.read(zookeeper, map.unpack()))
+        .orElse(LossCount.of(0));
+  }
+
+  /** {@link LossCount#count} from the copy in memory. */
+  long countedLosses(Volume volume) {
+    return mirror.map(volume.lineage()).map(map -> map.unpack().losses()).orElse(0L);
+  }
+
+  Optional<Point> snapshot(Volume volume, String name) {
+    return snapshots.lineages().read(volume.lineage()).snapshot(volume.id(), name);
+  }
+}

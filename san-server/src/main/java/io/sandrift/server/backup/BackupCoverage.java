@@ -1,0 +1,129 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.schedule.Interval;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines one volume's backup status at one target with its schedules, to decide whether a backup or a verification is due or overdue. Does no I/O.
+ *
+ * @param schedules that cover the volume there; may be empty
+ */
+public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSchedule> schedules) {
+
+  private static final Duration USERS_FAILURE_SHOWN = Duration.ofDays(1);
+  static final Duration RETRY_AFTER = Duration.ofMinutes(5);
+
+  private static final Duration MIN_GRACE = Duration.ofMinutes(10);
+  private static final Duration MAX_GRACE = Duration.ofHours(6);
+
+  Stream<RetentionRule> rules() {
+    return schedules.stream().flatMap(schedule -> schedule.rules().stream());
+  }
+
+  /** The shortest of its intervals; empty without a schedule. */
+  public Optional<Interval> every() {
+    return rules().map(RetentionRule::every).min(Comparator.comparing(Interval::length));
+  }
+
+  boolean isBackupDue(Instant now) {
+    Instant last = status.lastScheduled();
+    return mayRetry(status.failure(), now)
+        && rules()
+            .anyMatch(
+                // A time in the future means that the clock was ahead.
+                rule ->
+                    last == null
+                        || !now.isBefore(rule.dueAfter(last))
+                        || last.isAfter(now.plus(MIN_GRACE)));
+  }
+
+  boolean isVerificationDue(Instant now) {
+    Instant last = status.verified().at();
+    return status.newest() != null
+        && mayRetry(status.verified().failure(), now)
+        && schedules.stream()
+            .map(BackupSchedule::verifyEvery)
+            .anyMatch(
+                every ->
+                    every != null
+                        && (last == null
+                            || Duration.between(last, now).abs().compareTo(every.length()) >= 0));
+  }
+
+  static boolean mayRetry(BackupStatus.@Nullable Failure failure, Instant now) {
+    return failure == null || Duration.between(failure.at(), now).abs().compareTo(RETRY_AFTER) >= 0;
+  }
+
+  /** Whether the newest backup is older than one interval, plus a grace period: another interval, but 10 minutes to 6 hours. */
+  public boolean isOverdue(Instant now) {
+    Duration interval = every().map(Interval::length).orElse(null);
+    if (interval == null) {
+      return false;
+    }
+    Instant scheduled = Collections.min(schedules.stream().map(BackupSchedule::since).toList());
+    Instant taken = status.newest() == null ? Instant.EPOCH : status.newest().taken();
+    // A date in the future says nothing about how long ago that was.
+    UnaryOperator<Instant> past =
+        time -> time.isAfter(now.plus(MIN_GRACE)) ? Instant.EPOCH : time;
+    Instant due =
+        Collections.max(
+            List.of(
+                past.apply(scheduled),
+                past.apply(volume.created()),
+                past.apply(taken).plus(interval)));
+    return now.isAfter(due.plus(grace(interval)));
+  }
+
+  static Duration grace(Duration interval) {
+    return Collections.max(List.of(MIN_GRACE, Collections.min(List.of(interval, MAX_GRACE))));
+  }
+
+  /**
+   * Why the last backup failed. If no schedule will retry it, only the failure of a backup that a user started is reported, and only for a day.
+   */
+  public Optional<BackupStatus.Failure> failure(Instant now) {
+    return Optional.ofNullable(status.failure())
+        .filter(
+            its ->
+                !schedules.isEmpty()
+                    || (!its.scheduled()
+                        && Duration.between(its.at(), now).abs().compareTo(USERS_FAILURE_SHOWN)
+                            < 0));
+  }
+
+  /** Why the last scheduled verification couldn't finish, while a schedule wants one. */
+  public Optional<BackupStatus.Failure> verificationFailure() {
+    return Optional.ofNullable(status.verified().failure())
+        .filter(its -> schedules.stream().anyMatch(schedule -> schedule.verifyEvery() != null));
+  }
+
+  /** The rules that keep a backup besides the schedules' present ones. */
+  List<RetentionRule> madeUnder(BackupRoot backup) {
+    return schedules.stream()
+            .anyMatch(schedule -> schedule.prunes() && backup.taken().isBefore(schedule.since()))
+        ? List.of()
+        : RetentionRule.of(backup)
+            .orElse(Objects.requireNonNullElse(status.notes().firstRules(), List.of()));
+  }
+
+  /** The lowest of its schedules' limits; 0 for none. */
+  long bytesPerSecond() {
+    return schedules.stream()
+        .mapToLong(BackupSchedule::bytesPerSecond)
+        .filter(rate -> rate > 0)
+        .min()
+        .orElse(0);
+  }
+}

@@ -1,0 +1,459 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.hosting.snapshot.ChangedRanges;
+import io.sandrift.server.iscsi.access.AccessList;
+import io.sandrift.volume.backup.format.PieceCounts;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.ObjectId;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.retention.BackupRegistration;
+import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.backup.transfer.PieceDevice;
+import io.sandrift.volume.backup.transfer.Upload;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The job that backs up one or more volumes from snapshots of the same point in time, and then applies their schedules' retention rules.
+ */
+final class CreateBackupTask implements BackupJobTask {
+  /** Stands for the id of the last backup before a data loss, if there is no backup from before it. */
+  static final String NO_INTACT_BACKUP = "none";
+
+  private final BackupContext host;
+  private final BackupTables tables;
+  private final BackupTargets targets;
+  private final JobSnapshots snapshots;
+
+  CreateBackupTask(BackupContext host, BackupTables tables, BackupTargets targets, JobSnapshots snapshots) {
+    this.host = host;
+    this.tables = tables;
+    this.targets = targets;
+    this.snapshots = snapshots;
+  }
+
+  @Override
+  public void run(
+      BackupJobControl control, BackupTarget target, Repository repository, Executor threads) {
+    targets.writable(target.name());
+    repository.requireWriter(targets.cluster());
+    takeSnapshots(control.job());
+    for (BackupJob.Part part : control.job().parts()) {
+      if (!part.done()) {
+        backUp(control, target, repository, part, threads);
+      }
+    }
+    // A group's backup counts only when all of it is there.
+    control.job().parts().forEach(part -> record(control.job(), target, repository, part.volume()));
+    control.conclude("");
+  }
+
+  /**
+   * A group's backup continues even if a volume is moved to the trash, since the other parts don't count without this one.
+   */
+  private Volume volume(BackupJob job, BackupJob.Part part) {
+    return host.findVolume(part.volume())
+        .or(
+            () ->
+                host.mirror()
+                    .volume(VolumeId.parse(part.volume()))
+                    .filter(its -> its.isInTrash() && job.parts().size() > 1))
+        .orElseGet(() -> host.volume(part));
+  }
+
+  private void takeSnapshots(BackupJob job) {
+    String name = JobSnapshots.name(job.id());
+    if (job.parts().get(0).checkpoint() == null
+        && host.snapshot(volume(job, job.parts().get(0)), name).isEmpty()) {
+
+      host.snapshots()
+          .take(
+              job.parts().stream()
+                  .map(host::volume)
+                  .map(volume -> new SnapshotName(volume.name(), name))
+                  .toList(),
+              JobSnapshots.OWNER,
+              host.roomCheck(),
+              volume -> {
+                if (host.imports().read(volume.id()).isPresent()) {
+                  throw BackupException.conflict(
+                      "volume '"
+                          + volume.name()
+                          + "' is being imported or restored, or is a standby");
+                }
+              });
+    }
+  }
+
+  private void backUp(
+      BackupJobControl control,
+      BackupTarget target,
+      Repository repository,
+      BackupJob.Part part,
+      Executor threads) {
+    BackupJob job = control.job();
+    Volume volume = volume(job, part);
+    Point snapshot =
+        host.snapshot(volume, JobSnapshots.name(job.id()))
+            .filter(
+                point ->
+                    part.checkpoint() == null || part.checkpoint().snapshot() == point.number())
+            .orElseThrow(
+                () ->
+                    BackupException.conflict(
+                        "the backup's snapshot of '" + volume.name() + "' was deleted"));
+    BackupName name = new BackupName(part.volume(), job.id());
+    TargetLedger.Store ledger = tables.ledger(target);
+    BackupIndex index = new BackupIndex(repository, ledger.read(), host.runtime());
+    BackupRoot previous =
+        index
+            .newest(
+                index.namesOf(part.volume()).stream().filter(other -> !other.equals(name)).toList())
+            .orElse(null);
+    BackupName candidate = previous == null ? relative(index, volume) : previous.name();
+    BackupRegistration registration =
+        BackupRegistration.register(repository, ledger, job.id(), name, candidate, host.clock());
+    try (VolumePieces pieces =
+        new VolumePieces(host.disks().open(volume, snapshot, "backup/" + job.id()), volume)) {
+      ObjectId top = send(control, target, registration, part, volume, snapshot, pieces, threads);
+      long stored = Objects.requireNonNull(current(control, part).checkpoint()).losses();
+      LossCount losses = host.losses(volume);
+      if (!losses.isUnchangedSince(stored)) {
+        throw new RetryJobException(
+            "the backup begins again, because the volume may have lost data");
+      }
+      UploadCheck sent = new UploadCheck(repository, control, threads);
+      if (!target.location().needsCredentials()) {
+        sent.requirePresent(
+            top, registration.base(), () -> control.save(fromScratch(part, snapshot, stored)));
+      }
+      BackupCoverage coverage = coverage(target, volume);
+      String volumeName = volume.isDeleted() ? part.name() : volume.name().value();
+      BackupRoot root =
+          new BackupRoot(
+              name,
+              volumeName,
+              volume.lineage().toString(),
+              snapshot.number(),
+              stored,
+              snapshot.taken().toEpochMilli(),
+              job.order().by().isEmpty(),
+              snapshot.sizeBytes(),
+              VolumeProperties.write(volume.spec()).put("sizeBytes", snapshot.sizeBytes()),
+              access(host.access().of(volume.id())),
+              top,
+              new BackupRoot.Descent(
+                  Math.max(snapshot.number(), previous == null ? 0 : previous.sequence() + 1),
+                  host.snapshots().lineages().isDamaged(volume.lineage(), snapshot)
+                      ? lastIntact(previous)
+                      : previous == null ? "" : beforeLoss(previous, coverage.status(), losses),
+                  Json.MAPPER.valueToTree(coverage.rules().toList()),
+                  coverage.status().notes().origin(),
+                  PieceCounts.of(repository, top, registration.base()),
+                  index.relatives(
+                      job, name, volumeName, previous, coverage.status().notes().origin())));
+      repository.requireWriter(targets.cluster());
+      control.save(current(control, part).settledOn(top));
+      registration.commit(root);
+      tables.changeStatus(
+          target.name(),
+          part.volume(),
+          status ->
+              root.followsLoss()
+                  ? status.adopting(-1, coverage.rules().toList())
+                  : status
+                      .adopting(losses.count(), coverage.rules().toList())
+                      .accepting(losses.count()));
+      if (isMarkedUnverified(target, name)) {
+        sent.repair(root, pieces);
+      }
+    }
+    control.save(current(control, part).finished());
+  }
+
+  private boolean isMarkedUnverified(BackupTarget target, BackupName backup) {
+    tables.sync();
+    return tables.status(target.name(), backup.volume()).notes().doubted().equals(backup.id());
+  }
+
+  /**
+   * See {@link BackupRoot.Descent#beforeLoss}. The backups tell if the cluster has forgotten the target.
+   */
+  static String beforeLoss(BackupRoot previous, BackupStatus status, LossCount losses) {
+    boolean hasLoss =
+        status.notes().losses() == null
+            ? previous.followsLoss() || losses.hasRisenSince(previous.losses())
+            : status.hasLoss(losses.count());
+    return hasLoss ? lastIntact(previous) : "";
+  }
+
+  private static String lastIntact(@Nullable BackupRoot previous) {
+    if (previous == null) {
+      return NO_INTACT_BACKUP;
+    }
+    return previous.followsLoss() ? previous.beforeLoss() : previous.name().id();
+  }
+
+  private static BackupJob.Part fromScratch(BackupJob.Part part, Point snapshot, long losses) {
+    return part.at(
+        new BackupJob.Checkpoint(snapshot.number(), losses, false, null, 0, PieceRanges.NONE));
+  }
+
+  private static BackupJob.Part current(BackupJobControl control, BackupJob.Part part) {
+    return control.job().parts().stream()
+        .filter(each -> each.volume().equals(part.volume()))
+        .findAny()
+        .orElseThrow();
+  }
+
+  /** The base of a volume's first backup: that of a clone, or of an earlier volume of its name. */
+  private @Nullable BackupName relative(BackupIndex index, Volume volume) {
+    // Other live volumes are known to be unrelated without reading their roots.
+    return index
+        .latestOfEach(
+            other ->
+                !other.equals(volume.id().toString())
+                    && host.mirror()
+                        .volume(VolumeId.parse(other))
+                        .filter(
+                            known ->
+                                !known.isDeleted() && !known.lineage().equals(volume.lineage()))
+                        .isEmpty())
+        .stream()
+        .filter(
+            root ->
+                root.lineage().equals(volume.lineage().toString())
+                    || root.volumeName().equals(volume.name().value()))
+        .max(BackupRoot.BY_DESCENT)
+        .map(BackupRoot::name)
+        .orElse(null);
+  }
+
+  private @Nullable ObjectId send(
+      BackupJobControl control,
+      BackupTarget target,
+      BackupRegistration registration,
+      BackupJob.Part part,
+      Volume volume,
+      Point snapshot,
+      PieceDevice pieces,
+      Executor threads) {
+    BackupRoot base = registration.base();
+    PieceRanges damaged =
+        base == null
+            ? PieceRanges.NONE
+            : tables.status(target.name(), base.name().volume()).damageOf(base.name().id());
+    LossCount losses = host.losses(volume);
+    // After a loss, as by a replaced disk, the base's snapshot may no longer equal its backup.
+    Point since =
+        base == null || damaged.hasAny() || !losses.isUnchangedSince(base.losses())
+            ? null
+            : snapshotOf(base, volume);
+    BackupJob.Checkpoint saved = part.checkpoint();
+    BackupJob.Checkpoint start =
+        saved != null && canContinue(saved, losses, since != null)
+            ? saved
+            : new BackupJob.Checkpoint(
+                snapshot.number(),
+                losses.count(),
+                since != null,
+                since == null ? null : Objects.requireNonNull(base).top(),
+                0,
+                PieceRanges.NONE);
+    control.save(part.at(start));
+    int index = control.job().parts().indexOf(part.at(start));
+    int parts = control.job().parts().size();
+    PieceDevice.Selection changed =
+        changes(control.job(), part, start.incremental() ? since : null, snapshot);
+    if (start.next() == 0) {
+      control.reached((double) index / parts);
+    }
+    control.countPieces(1.0 / parts / Math.max(1, changed.count()));
+    try {
+      return registration
+          .upload(damaged, pieces, control)
+          .run(
+              new Upload.Position(start.top(), start.next()),
+              changed,
+              threads,
+              position ->
+                  control.save(
+                      part.at(
+                          new BackupJob.Checkpoint(
+                              snapshot.number(),
+                              start.losses(),
+                              start.incremental(),
+                              position.top(),
+                              position.next(),
+                              PieceRanges.NONE))));
+    } catch (BackupDamageException e) {
+      control.save(fromScratch(part, snapshot, start.losses()));
+      throw new RetryJobException("the whole volume is read, because " + e.getMessage(), e);
+    }
+  }
+
+  /** What was read before a loss of data must not be joined with what is read after it. */
+  static boolean canContinue(BackupJob.Checkpoint saved, LossCount losses, boolean knowsChanges) {
+    return losses.isUnchangedSince(saved.losses()) && (knowsChanges || !saved.incremental());
+  }
+
+  /** The snapshot that a backup of this volume was made from, if it still exists. */
+  private @Nullable Point snapshotOf(BackupRoot backup, Volume volume) {
+    return host.snapshot(volume, JobSnapshots.name(backup.name().id()))
+        .filter(
+            point ->
+                backup.name().volume().equals(volume.id().toString())
+                    && point.number() == backup.snapshot())
+        .orElse(null);
+  }
+
+  private PieceDevice.Selection changes(
+      BackupJob job, BackupJob.Part part, @Nullable Point since, Point to) {
+    return VolumePieces.selection(
+        offset -> {
+          Volume volume = volume(job, part);
+          try {
+            ChangedRanges page =
+                host.snapshots()
+                    .changes(
+                        since == null ? null : new SnapshotName(volume.name(), since.name()),
+                        new SnapshotName(volume.name(), to.name()),
+                        offset);
+            // The query used snapshot names, which may have been given to other snapshots
+            // meanwhile.
+            if (exists(volume, to) && (since == null || exists(volume, since))) {
+              return page;
+            }
+          } catch (LineageException e) {
+            throw new RetryJobException(String.valueOf(e.getMessage()), e);
+          }
+          throw new RetryJobException("a snapshot of '" + volume.name() + "' was deleted");
+        });
+  }
+
+  private boolean exists(Volume volume, Point snapshot) {
+    return host.snapshot(volume, snapshot.name())
+        .filter(now -> now.number() == snapshot.number())
+        .isPresent();
+  }
+
+  /** Backups have no attachments, so a volume that they fence is saved as closed. */
+  static BackupRoot.Access access(AccessList list) {
+    return new BackupRoot.Access(
+        list.isOpen() && list.attachments().isEmpty(),
+        !list.chapUsers().isEmpty(),
+        list.rules().stream()
+            .map(rule -> new BackupRoot.Rule(rule.isAllowed(), rule.initiator(), rule.network()))
+            .toList());
+  }
+
+  /** Notes the new backup, and deletes those that have expired. */
+  private void record(BackupJob job, BackupTarget target, Repository repository, String volume) {
+    TargetLedger.Store ledger = tables.ledger(target);
+    BackupIndex index = new BackupIndex(repository, ledger.read(), host.runtime());
+    boolean isScheduled = job.order().by().isEmpty();
+    List<BackupName> names = new ArrayList<>(index.namesOf(volume));
+    List<BackupRoot> roots =
+        index.readable(isScheduled ? names : List.of(new BackupName(volume, job.id())));
+    BackupCoverage coverage = host.findVolume(volume).map(found -> coverage(target, found)).orElse(null);
+    if (isScheduled
+        && coverage != null
+        && host.clock().doubt().isEmpty()
+        && ledger.read().deleted().size() < TargetLedger.MAX_DELETED) {
+      List<BackupName> expired =
+          RetentionRule.expired(
+                  coverage.rules().toList(),
+                  roots,
+                  coverage::madeUnder,
+                  root -> coverage.status().damageOf(root.name().id()).hasAny(),
+                  host.clock().instant())
+              .stream()
+              .map(BackupRoot::name)
+              .filter(name -> !repository.lockedUntil(name).isAfter(host.clock().instant()))
+              .limit(TargetLedger.MAX_DELETED / 8)
+              .toList();
+      ledger.update(before -> before.delete(expired));
+      names.removeAll(expired);
+    }
+    Set<String> ids = names.stream().map(BackupName::id).collect(Collectors.toSet());
+    roots.stream()
+        .filter(root -> root.name().id().equals(job.id()))
+        .forEach(
+            root ->
+                tables.changeStatus(
+                    target.name(),
+                    volume,
+                    before ->
+                        before
+                            .made(new BackupStatus.Newest(job.id(), root.taken()), isScheduled)
+                            .with(before.verified().retaining(ids::contains))));
+  }
+
+  /** Reads the schedules from ZooKeeper, because a user may just have asked to keep more. */
+  private BackupCoverage coverage(BackupTarget target, Volume volume) {
+    return new BackupCoverage(
+        volume,
+        tables.status(target.name(), volume.id().toString()),
+        Znodes.children(host.zookeeper(), ZnodeTree.BACKUP_SCHEDULES.path()).stream()
+            .flatMap(key -> tables.schedules().read(key).stream())
+            .filter(schedule -> schedule.target().equals(target.name()) && schedule.covers(volume))
+            .toList());
+  }
+
+  @Override
+  public void finish(BackupJob job, BackupTarget target) {
+    for (BackupJob.Part part : job.parts()) {
+      if (!part.done()) {
+        tables
+            .ledger(target)
+            .update(
+                ledger ->
+                    ledger.abandon(
+                        new BackupName(part.volume(), job.id()), part.checkpoint() != null));
+      }
+      boolean isWithdrawn =
+          job.failure().equals(BackupJob.CANCELLED) && !job.order().by().isEmpty();
+      if (!job.failure().isEmpty() && !isWithdrawn) {
+        BackupStatus.Failure failure =
+            new BackupStatus.Failure(
+                host.clock().instant(), job.failure(), job.order().by().isEmpty());
+        tables.changeStatus(
+            target.name(),
+            part.volume(),
+            status ->
+                status.newest() != null && status.newest().id().equals(job.id())
+                    ? status
+                    : status.failed(failure));
+      }
+      snapshots.sweepAfter(job, part.volume());
+      if (part.done()
+          && tables.status(target.name(), part.volume()).verified().hasDamage()
+          && (wasFull(part) || isMarkedUnverified(target, new BackupName(part.volume(), job.id())))) {
+        // The backup has sent damaged pieces again, which may have repaired the earlier backups.
+        tables.queueVerification(job, part.volume(), part.name(), host.clock().instant());
+      }
+    }
+  }
+
+  private static boolean wasFull(BackupJob.Part part) {
+    return part.checkpoint() != null && !part.checkpoint().incremental();
+  }
+}

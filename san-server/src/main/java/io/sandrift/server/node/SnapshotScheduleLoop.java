@@ -1,0 +1,89 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.OnDemandTask;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
+import io.sandrift.server.backup.IncompleteVolumeGuard;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.schedule.ScheduleRunner;
+import io.sandrift.volume.schedule.Schedules;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Runs the snapshot schedules. Only the cluster's first server ({@link Membership#isFirst}) takes and deletes scheduled snapshots, on the threads {@code schedules}.
+ */
+final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseable {
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** Several, so that a volume whose servers don't answer holds up no other. */
+  private static final int THREADS = 4;
+
+  private final ServerId self;
+  private final Membership membership;
+  private final Snapshots snapshots;
+  private final SnapshotSpaceCheck room;
+  private final ImportMarks imports;
+  private final ScheduleRunner runner;
+  private final Schedules schedules;
+  private final Worker threads;
+
+  SnapshotScheduleLoop(
+      StorageStage storage, ClusterStage cluster, VolumeStage volumes, SnapshotSpaceCheck room) {
+    this.threads = storage.runtime().worker("schedules", THREADS);
+    this.room = room;
+    this.imports = volumes.access().imports();
+    this.self = storage.self();
+    this.membership = cluster.membership();
+    this.snapshots = volumes.upkeep().snapshots();
+    this.schedules = volumes.upkeep().schedules();
+    this.runner =
+        new ScheduleRunner(
+            volumes.upkeep().schedules(),
+            volumes.catalog(),
+            snapshots.lineages(),
+            this,
+            volumes.upkeep().clock());
+  }
+
+  void start() {
+    OnDemandTask rounds = threads.whileNeeded(PAUSE, this::dispatchDue);
+    schedules.onChange(rounds::wake);
+    rounds.wake();
+  }
+
+  @Override
+  public void take(SnapshotName name, String schedule) {
+    snapshots.take(
+        List.of(name),
+        schedule,
+        room::require,
+        volume -> IncompleteVolumeGuard.requireSnapshotAllowed(name, imports.read(volume.id())));
+  }
+
+  @Override
+  public void delete(SnapshotName name) {
+    snapshots.delete(name);
+  }
+
+  /**
+   * Doesn't interrupt, since that might close the store's files. The next server finishes the
+   * remaining work.
+   */
+  @Override
+  public void close() {
+    threads.close();
+  }
+
+  private boolean dispatchDue() {
+    if (membership.isFirst(self)) {
+      runner.dispatch(threads);
+    }
+    return !schedules.known().isEmpty();
+  }
+}

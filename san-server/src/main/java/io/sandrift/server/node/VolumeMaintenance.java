@@ -1,0 +1,98 @@
+package io.sandrift.server.node;
+
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
+import io.sandrift.server.hosting.snapshot.Holds;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.server.monitoring.clock.ClockComparison;
+import io.sandrift.server.monitoring.clock.ClockWatch;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.recovery.CatalogGuard;
+import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.repair.BlockRepairer;
+import io.sandrift.server.replication.repair.CopyComparer;
+import io.sandrift.server.replication.repair.DiskScrubs;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.schedule.Schedules;
+import java.time.Clock;
+
+/**
+ * Creates and holds the services that maintain online volumes: the trash, snapshots and their schedules, scrubs and replica comparisons.
+ *
+ * @param clock the wall clock, checked against the other servers; for everything that deletes or expires something by date
+ */
+record VolumeMaintenance(
+    Trash trash,
+    Snapshots snapshots,
+    Schedules schedules,
+    DiskScrubs scrubs,
+    CopyComparer comparer,
+    ClockComparison clock) {
+
+  static VolumeMaintenance start(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      VolumeCatalog catalog,
+      NodeAccess access,
+      NodeData data,
+      Hosting hosting,
+      Clock clock,
+      CloseableStack parts) {
+    NodeDisks disks = data.disks();
+    OnlineVolumes online = data.online();
+    CatalogGuard guard = data.guard();
+    Replication replication = data.replication();
+    ClockComparison checked =
+        parts
+            .add(
+                new ClockWatch(
+                    storage.self(),
+                    cluster.membership(),
+                    new PeerRpc(cluster.peers().calls()),
+                    storage.directory().path().resolve("clock.json"),
+                    clock,
+                    settings.get(ServerSettings.VOLUME_TRASH)))
+            .start();
+    hosting.expireBy(checked::earliest);
+    access.abandoned().expireBy(checked::earliest);
+    Trash trash = NodeTrash.start(settings, storage, cluster, data, access, checked, parts);
+    Lineages lineages = new Lineages(storage.zookeeper(), clock);
+    parts.add(lineages.damage()).start();
+    Snapshots snapshots =
+        parts.add(
+            new Snapshots(
+                storage.zookeeper(),
+                catalog,
+                new Holds(storage.mirror(), lineages),
+                new LocalLineageAccess(
+                    online,
+                    disks.open(),
+                    lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage))),
+                cluster.peers().calls(),
+                trash::purgeOldestIn,
+                storage.runtime()));
+    snapshots.start(guard::beforeCollecting);
+    DiskScrubs scrubs =
+        parts.add(
+            new DiskScrubs(
+                disks.open(), store -> new BlockRepairer(store, online, replication, catalog)));
+    Schedules schedules = parts.add(new Schedules(storage.zookeeper()));
+    schedules.start();
+    data.load()
+        .measurements()
+        .register(
+            ServerMetrics.SCHEDULES_FAILING,
+            () -> schedules.failing(clock.instant(), storage.mirror()::volume).size());
+
+    CopyComparer comparer =
+        parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog));
+    return new VolumeMaintenance(trash, snapshots, schedules, scrubs, comparer, checked);
+  }
+}
