@@ -11,7 +11,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.InitialPlacement;
 import io.sandrift.volume.placement.PlacementTopology;
@@ -158,7 +158,7 @@ public final class LargeClusterBench {
     servers.forEach(server -> sites.put(server.id, new PlacementTopology.Site(server.id.value(), 1)));
     LineageSpec spec = LineageSpec.of(volume);
     // As after the volume's first use.
-    List<PartitionEntry> entries =
+    List<PartitionState> entries =
         InitialPlacement.of(spec, 2, sites, ClusterSpace.UNKNOWN).stream()
             .map(entry -> entry.next(entry.inSync()))
             .toList();

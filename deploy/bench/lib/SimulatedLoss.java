@@ -3,7 +3,7 @@ package io.sandrift.server.hosting;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.SimulatedServer.Placed;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -60,7 +60,7 @@ final class SimulatedLoss {
     List<CompletableFuture<Double>> itsTakeovers = new ArrayList<>();
     for (int i = 0; i < placed.map().size(); i++) {
       int partition = i;
-      PartitionEntry entry = placed.map().entry(partition);
+      PartitionState entry = placed.map().entry(partition);
       if (entry.inSync().contains(lost)) {
         SimulatedServer heir = servers.get(afterLoss(entry).primary());
         boolean isTakeover = entry.primary().equals(lost);
@@ -132,7 +132,7 @@ final class SimulatedLoss {
         at -> request(user, follower, areLed), user.after(REQUEST_PAUSE_MILLIS));
   }
 
-  private PartitionEntry afterLoss(PartitionEntry entry) {
+  private PartitionState afterLoss(PartitionState entry) {
     return entry.inSync().contains(lost) ? entry.without(Set.of(lost)) : entry;
   }
 

@@ -28,8 +28,8 @@ import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.mirror.ZnodeWatch;
-import io.sandrift.volume.partition.EntryChanges;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionStateWriter;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -77,7 +77,7 @@ final class SimulatedServer {
 
   private final Map<Long, CompletableFuture<?>> ticks = new HashMap<>();
   private final PartitionMaps maps;
-  private final EntryChanges changes;
+  private final PartitionStateWriter changes;
   private final Lineages lineages;
   private final NexusEpochZnodes epochs;
   private final LostLogins lost;
@@ -98,7 +98,7 @@ final class SimulatedServer {
     this.id = id;
     zookeeper = ensemble.client(SESSION_TIMEOUT);
     maps = new PartitionMaps(zookeeper);
-    changes = new EntryChanges(zookeeper, loop);
+    changes = new PartitionStateWriter(zookeeper, loop);
     lineages = new Lineages(zookeeper, Clock.systemUTC());
     epochs = new NexusEpochZnodes(zookeeper, id.value());
     lost = new LostLogins(id, zookeeper, new LivingPeers(), () -> false);
@@ -265,7 +265,7 @@ final class SimulatedServer {
    */
   CompletableFuture<?> proceedWithout(
       ServerId dead, Placed placed, PartitionMapFollower follower, int partition) {
-    PartitionEntry before = placed.map().entry(partition);
+    PartitionState before = placed.map().entry(partition);
     boolean isTakeover = before.primary().equals(dead);
     return changes
         .change(follower, partition, before.without(Set.of(dead)))

@@ -17,7 +17,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.View;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
@@ -114,7 +114,7 @@ public final class Copies implements AutoCloseable {
   }
 
   /** Returns the partition entries of all volumes, always in the same order. */
-  public List<PartitionEntry> entries() {
+  public List<PartitionState> entries() {
     return volumes().stream().flatMap(volume -> map(volume).entries().stream()).toList();
   }
 
@@ -135,7 +135,7 @@ public final class Copies implements AutoCloseable {
         .until(() -> zookeeper.checkExists().forPath("/sandrift/servers/" + server.id()) == null);
   }
 
-  public PartitionEntry firstEntryOf(String volume) {
+  public PartitionState firstEntryOf(String volume) {
     return map(volume).entry(0);
   }
 

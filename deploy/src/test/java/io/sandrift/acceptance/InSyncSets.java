@@ -8,7 +8,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.time.Duration;
@@ -88,7 +88,7 @@ public final class InSyncSets implements AutoCloseable {
   /** Whether each partition has all its replicas in its set, at an epoch after its last fault. */
   boolean isWhole(PartitionMap map) {
     for (int number = 0; number < map.size(); number++) {
-      PartitionEntry entry = map.entry(number);
+      PartitionState entry = map.entry(number);
       if (!entry.inSync().containsAll(entry.replicas())
           || entry.epoch() <= faults.getOrDefault(new Partition(map.volume(), number), 0L)) {
         return false;
@@ -100,11 +100,11 @@ public final class InSyncSets implements AutoCloseable {
   /** Whether a server is alone in the set of a partition that has other replicas. */
   boolean hasALastCopy(String server) throws Exception {
     return entries().stream()
-        .filter(PartitionEntry::isReplicated)
+        .filter(PartitionState::isReplicated)
         .anyMatch(entry -> entry.inSync().equals(List.of(new ServerId(server))));
   }
 
-  private List<PartitionEntry> entries() throws Exception {
+  private List<PartitionState> entries() throws Exception {
     return maps().stream().flatMap(map -> map.entries().stream()).toList();
   }
 
@@ -121,7 +121,7 @@ public final class InSyncSets implements AutoCloseable {
   }
 
   /** A blank partition doesn't count: it has no primary that could miss a member. */
-  private static boolean isShared(PartitionEntry entry, String server) {
+  private static boolean isShared(PartitionState entry, String server) {
     return !entry.isBlank()
         && entry.inSync().size() > 1
         && entry.inSync().contains(new ServerId(server));

@@ -94,7 +94,7 @@ final class ReadCommand implements Runnable {
         copy(device, begin, bytes, out);
       }
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILURE, FileFailure.told(e), e);
+      throw new CommandFailure(ExitCode.FAILURE, FileFailure.describe(e), e);
     }
   }
 

@@ -88,7 +88,7 @@ final class WriteCommand implements Runnable {
       }
       copy(in, device, total);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILURE, FileFailure.told(e), e);
+      throw new CommandFailure(ExitCode.FAILURE, FileFailure.describe(e), e);
     }
   }
 

@@ -118,7 +118,7 @@ final class Candidates {
   }
 
   private Stream<String> names(String path, String list, String field) {
-    AdminClient server = admin.connect().waiting(ANSWER_LIMIT);
+    AdminClient server = admin.connect().withTimeout(ANSWER_LIMIT);
     boolean isPaged = path.equals("/v1/volumes") || path.equals("/v1/snapshots");
     return (isPaged ? server.list(path, list) : server.get(path))
         .path(list)

@@ -2,7 +2,7 @@ package io.sandrift.deploy.help;
 
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.text.Nearest;
+import io.sandrift.volume.text.SpellingSuggestion;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,7 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
             synonyms(option)
                 .filter(known::contains)
                 .findFirst()
-                .or(() -> Nearest.to(option, known));
+                .or(() -> SpellingSuggestion.to(option, known));
       } else if (!command.subcommands().isEmpty() && command.positionalParameters().isEmpty()) {
         problem = "there is no command '" + command.qualifiedName() + " " + word + "'";
         meant = commandFor(line, word, List.of(arguments));
@@ -147,7 +147,7 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
     return commands.keySet().stream()
         .filter(name -> name.startsWith(word))
         .findFirst()
-        .or(() -> Nearest.to(word, commands.keySet()))
+        .or(() -> SpellingSuggestion.to(word, commands.keySet()))
         .map(commands::get);
   }
 

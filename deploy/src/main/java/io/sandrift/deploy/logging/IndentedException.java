@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 
 /**
  * Prints an exception below its log line, with every line indented, so that no exception message
@@ -29,6 +29,6 @@ public final class IndentedException extends ThrowableProxyConverter {
 
   private static String indented(String trace) {
     String text = trace.stripTrailing();
-    return "  " + Visible.lines(text.replace("\t", "  ")).replace("\n", "\n  ") + "\n";
+    return "  " + ControlCharacters.escapeLines(text.replace("\t", "  ")).replace("\n", "\n  ") + "\n";
   }
 }

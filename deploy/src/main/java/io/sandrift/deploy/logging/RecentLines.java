@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import io.sandrift.server.monitoring.support.RecentLog;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -43,13 +43,13 @@ public final class RecentLines extends AppenderBase<ILoggingEvent> {
             + "] "
             + event.getLoggerName().substring(event.getLoggerName().lastIndexOf('.') + 1)
             + ": "
-            + Visible.line(String.valueOf(event.getFormattedMessage()))
+            + ControlCharacters.escapeLine(String.valueOf(event.getFormattedMessage()))
             + (event.getKeyValuePairs() == null
                 ? ""
-                : " " + Visible.line(event.getKeyValuePairs().toString()))
+                : " " + ControlCharacters.escapeLine(event.getKeyValuePairs().toString()))
             + (event.getThrowableProxy() == null
                 ? ""
-                : Visible.lines(
+                : ControlCharacters.escapeLines(
                     ("\n" + ThrowableProxyUtil.asString(event.getThrowableProxy()).strip())
                         .replace("\t", "  ")
                         .replace("\n", "\n  ")));

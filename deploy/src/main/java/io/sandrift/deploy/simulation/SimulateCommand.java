@@ -210,7 +210,7 @@ public final class SimulateCommand implements Runnable {
         Files.writeString(file, Picture.draw(scenario, outcomes));
       } catch (IOException e) {
         throw new CommandFailure(
-            ExitCode.FAILURE, "the picture can't be written: " + FileFailure.told(e), e);
+            ExitCode.FAILURE, "the picture can't be written: " + FileFailure.describe(e), e);
       }
     }
   }

@@ -16,7 +16,7 @@ import io.sandrift.server.node.setup.ZooKeeperAccess;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
@@ -143,7 +143,7 @@ final class BackupSite implements AutoCloseable {
       PartitionMaps maps = new PartitionMaps(zookeeper);
       VolumeName name = new VolumeName(volume);
       PartitionMap map = maps.find(name).orElseThrow();
-      List<PartitionEntry> entries =
+      List<PartitionState> entries =
           map.entries().stream().map(entry -> entry.withMoreLosses(1)).toList();
       assertThat(maps.replace(name, new PartitionMap(map.volume(), map.version(), entries)))
           .isPresent();

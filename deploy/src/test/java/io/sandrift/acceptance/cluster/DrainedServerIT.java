@@ -46,9 +46,9 @@ class DrainedServerIT {
 
       // The end of the first mark shows that a sweep has run.
       marks.confirm(new ServerId("b"), firstDeletion);
-      await().atMost(Duration.ofMinutes(2)).until(() -> marks.among(Set.of(seen)).isEmpty());
+      await().atMost(Duration.ofMinutes(2)).until(() -> marks.deletedAmong(Set.of(seen)).isEmpty());
 
-      assertThat(marks.among(Set.of(unseen))).containsExactly(unseen);
+      assertThat(marks.deletedAmong(Set.of(unseen))).containsExactly(unseen);
     }
   }
 

@@ -12,7 +12,7 @@ import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class PrimariesFollowIT {
       cluster.sandrift("policy", "set", "default", "round-robin");
       cluster.createVolume("db", BYTES);
       cluster.awaitWhole("db");
-      List<PartitionEntry> before = partitions(cluster);
+      List<PartitionState> before = partitions(cluster);
       // A server of the east that must read some partition from the west.
       String server =
           before.stream()
@@ -87,11 +87,11 @@ class PrimariesFollowIT {
     }
   }
 
-  private static List<Set<ServerId>> copies(List<PartitionEntry> partitions) {
+  private static List<Set<ServerId>> copies(List<PartitionState> partitions) {
     return partitions.stream().map(entry -> Set.copyOf(entry.replicas())).toList();
   }
 
-  private static List<PartitionEntry> partitions(RunningCluster cluster) {
+  private static List<PartitionState> partitions(RunningCluster cluster) {
     try (CuratorFramework zookeeper =
         CuratorFrameworkFactory.newClient(
             cluster.zookeeper().getConnectString(), new RetryOneTime(100))) {

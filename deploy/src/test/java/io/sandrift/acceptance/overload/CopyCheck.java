@@ -4,7 +4,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.util.HashMap;
@@ -74,7 +74,7 @@ final class CopyCheck implements AutoCloseable {
   }
 
   /** A copy that has moved to another server isn't dropped. */
-  private static boolean isDropped(ServerId server, PartitionEntry now) {
+  private static boolean isDropped(ServerId server, PartitionState now) {
     return !now.inSync().contains(server)
         && (now.replicas().contains(server) || now.inSync().size() < COPIES);
   }
@@ -103,7 +103,7 @@ final class CopyCheck implements AutoCloseable {
   }
 
   /** The partitions that have too few copies in sync. */
-  synchronized List<PartitionEntry> degraded() {
+  synchronized List<PartitionState> degraded() {
     return maps.values().stream()
         .flatMap(map -> map.entries().stream())
         .filter(

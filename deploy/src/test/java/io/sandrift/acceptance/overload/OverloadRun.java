@@ -10,7 +10,7 @@ import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.TestVolume;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.acceptance.overload.OverloadPlan.Rebuild;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,7 +201,7 @@ final class OverloadRun implements AutoCloseable {
     try {
       await().atMost(RESYNC_TIMEOUT).until(() -> copies.degraded().isEmpty());
     } catch (ConditionTimeoutException e) {
-      List<PartitionEntry> degraded = copies.degraded();
+      List<PartitionState> degraded = copies.degraded();
       findings.add(
           "copies are out of sync a minute after the trigger",
           degraded.size() + " partitions, such as " + degraded.stream().limit(2).toList());

@@ -11,7 +11,7 @@ import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.Seeds;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
@@ -173,7 +173,7 @@ class SnapshotFaultsIT {
     VOLUMES.forEach(volume -> call(first, "PATCH", "/v1/volumes/" + volume, Map.of("replicas", 1)));
     Awaitility.await()
         .atMost(SOON)
-        .until(() -> cluster.copies().entries().stream().noneMatch(PartitionEntry::isReplicated));
+        .until(() -> cluster.copies().entries().stream().noneMatch(PartitionState::isReplicated));
     ServerId source = cluster.copies().entries().get(0).primary();
     call(first, "POST", "/v1/repartition/plans", Map.of("remove", List.of(source.value())));
     Awaitility.await()

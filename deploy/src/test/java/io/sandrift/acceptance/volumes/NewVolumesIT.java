@@ -9,7 +9,7 @@ import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
@@ -70,7 +70,7 @@ class NewVolumesIT {
   void aServerThatIsAwayAtTheCreationOrAtTheFirstLoginGetsNoCopy() throws Exception {
     closeNewVolumes();
     create("before");
-    assertThat(map("before").entries()).allMatch(PartitionEntry::isBlank);
+    assertThat(map("before").entries()).allMatch(PartitionState::isBlank);
     assertThat(map("before").servers()).hasSize(3);
     assertThat(a.run("volume show before")).contains("every partition has 2 copies in sync");
 
@@ -97,7 +97,7 @@ class NewVolumesIT {
     a.run("server remove c");
 
     await().atMost(LIMIT).until(() -> !map("unused").servers().contains(new ServerId("c")));
-    assertThat(map("unused").entries()).allMatch(PartitionEntry::isBlank);
+    assertThat(map("unused").entries()).allMatch(PartitionState::isBlank);
     write("unused");
   }
 

@@ -3,13 +3,13 @@ package io.sandrift.deploy.simulation;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.Standing;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.ReplicaPolicy;
 import io.sandrift.volume.placement.PartitionPlacementState;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
@@ -69,7 +69,7 @@ final class ModelPartition {
   final ModelVolume volume;
   final int number;
   final Map<ServerId, Copy> copies = new LinkedHashMap<>();
-  PartitionEntry entry;
+  PartitionState entry;
   long bytes;
 
   /** The planner's move to another server, and the disk that it names. */
@@ -101,7 +101,7 @@ final class ModelPartition {
       copy.hasLatestWrites = true;
       copies.put(copy.server(), copy);
     }
-    this.entry = PartitionEntry.first(List.copyOf(copies.keySet()));
+    this.entry = PartitionState.first(List.copyOf(copies.keySet()));
     this.inSync = List.copyOf(copies.values());
   }
 
@@ -412,7 +412,7 @@ final class ModelPartition {
 
   private boolean hasRoom(ModelDisk disk) {
     return disk.isReachable()
-        && Admission.NEED.hasRoom(new Fullness(disk.capacity, disk.used), bytes);
+        && SpaceAdmission.NEED.hasSpace(new Fullness(disk.capacity, disk.used), bytes);
   }
 
   void prefer(ServerId server) {
@@ -434,7 +434,7 @@ final class ModelPartition {
     volume.forgetShares();
   }
 
-  private void change(PartitionEntry next) {
+  private void change(PartitionState next) {
     entry = next;
     inSync = next.inSync().stream().map(this::copy).toList();
     restsFor = -1;

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.ReplicaShares;
 import io.sandrift.volume.placement.PlacementTopology;
@@ -84,7 +84,7 @@ final class ModelVolume {
     this.demand = demand;
   }
 
-  List<PartitionEntry> entries() {
+  List<PartitionState> entries() {
     return partitions.stream().map(each -> each.entry).toList();
   }
 

@@ -13,7 +13,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -71,7 +71,7 @@ public record BackupContext(
     return mirror.map(volume.lineage()).map(map -> map.unpack().losses()).orElse(0L);
   }
 
-  Optional<Point> snapshot(Volume volume, String name) {
+  Optional<SnapshotPoint> snapshot(Volume volume, String name) {
     return snapshots.lineages().read(volume.lineage()).snapshot(volume.id(), name);
   }
 }

@@ -2,7 +2,7 @@ package io.sandrift.server.backup;
 
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.lineage.Damage;
+import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.text.Words;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -134,9 +134,9 @@ public final class BackupHealth {
   }
 
   private boolean isDamaged(Volume volume) {
-    Damage damage = host.snapshots().lineages().damage().cached(volume.lineage());
-    return !damage.equals(Damage.NONE)
-        && damage.touches(host.mirror().lineage(volume.lineage()), volume.id());
+    LineageDamage damage = host.snapshots().lineages().damage().cached(volume.lineage());
+    return !damage.equals(LineageDamage.NONE)
+        && damage.affects(host.mirror().lineage(volume.lineage()), volume.id());
   }
 
   public List<Trouble> afterLoss() {

@@ -21,7 +21,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +111,7 @@ final class CreateBackupTask implements BackupJobTask {
       Executor threads) {
     BackupJob job = control.job();
     Volume volume = volume(job, part);
-    Point snapshot =
+    SnapshotPoint snapshot =
         host.snapshot(volume, JobSnapshots.name(job.id()))
             .filter(
                 point ->
@@ -212,7 +212,7 @@ final class CreateBackupTask implements BackupJobTask {
     return previous.followsLoss() ? previous.beforeLoss() : previous.name().id();
   }
 
-  private static BackupJob.Part fromScratch(BackupJob.Part part, Point snapshot, long losses) {
+  private static BackupJob.Part fromScratch(BackupJob.Part part, SnapshotPoint snapshot, long losses) {
     return part.at(
         new BackupJob.Checkpoint(snapshot.number(), losses, false, null, 0, PieceRanges.NONE));
   }
@@ -253,7 +253,7 @@ final class CreateBackupTask implements BackupJobTask {
       BackupRegistration registration,
       BackupJob.Part part,
       Volume volume,
-      Point snapshot,
+      SnapshotPoint snapshot,
       PieceDevice pieces,
       Executor threads) {
     BackupRoot base = registration.base();
@@ -263,7 +263,7 @@ final class CreateBackupTask implements BackupJobTask {
             : tables.status(target.name(), base.name().volume()).damageOf(base.name().id());
     LossCount losses = host.losses(volume);
     // After a loss, as by a replaced disk, the base's snapshot may no longer equal its backup.
-    Point since =
+    SnapshotPoint since =
         base == null || damaged.hasAny() || !losses.isUnchangedSince(base.losses())
             ? null
             : snapshotOf(base, volume);
@@ -316,7 +316,7 @@ final class CreateBackupTask implements BackupJobTask {
   }
 
   /** The snapshot that a backup of this volume was made from, if it still exists. */
-  private @Nullable Point snapshotOf(BackupRoot backup, Volume volume) {
+  private @Nullable SnapshotPoint snapshotOf(BackupRoot backup, Volume volume) {
     return host.snapshot(volume, JobSnapshots.name(backup.name().id()))
         .filter(
             point ->
@@ -326,7 +326,7 @@ final class CreateBackupTask implements BackupJobTask {
   }
 
   private PieceDevice.Selection changes(
-      BackupJob job, BackupJob.Part part, @Nullable Point since, Point to) {
+      BackupJob job, BackupJob.Part part, @Nullable SnapshotPoint since, SnapshotPoint to) {
     return VolumePieces.selection(
         offset -> {
           Volume volume = volume(job, part);
@@ -349,7 +349,7 @@ final class CreateBackupTask implements BackupJobTask {
         });
   }
 
-  private boolean exists(Volume volume, Point snapshot) {
+  private boolean exists(Volume volume, SnapshotPoint snapshot) {
     return host.snapshot(volume, snapshot.name())
         .filter(now -> now.number() == snapshot.number())
         .isPresent();

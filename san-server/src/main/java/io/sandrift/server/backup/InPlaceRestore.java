@@ -7,7 +7,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class InPlaceRestore {
   }
 
   /** Whether the snapshot is from before the restore that has this mark. */
-  public static boolean isUndoneBy(ImportMark mark, Point snapshot) {
+  public static boolean isUndoneBy(ImportMark mark, SnapshotPoint snapshot) {
     return Restores.isRestore(mark) && snapshot.number() <= mark.lineageNumber();
   }
 
@@ -54,7 +54,7 @@ public final class InPlaceRestore {
    *
    * @return whether the volume is half restored
    */
-  public static boolean stop(ImportMarks marks, Volume volume, Point snapshot) {
+  public static boolean stop(ImportMarks marks, Volume volume, SnapshotPoint snapshot) {
     return marks
         .update(
             volume.id(),
@@ -102,7 +102,7 @@ public final class InPlaceRestore {
     replace(Optional.of(earlier), mark(RestoreTask.RESTORE_MARK, earlier.lineageNumber()));
     return lineage()
         .point(earlier.lineageNumber())
-        .filter(point -> point.state() == Point.State.READY)
+        .filter(point -> point.state() == SnapshotPoint.State.READY)
         .map(point -> new SnapshotName(volume.name(), point.name()));
   }
 
@@ -115,7 +115,7 @@ public final class InPlaceRestore {
     try {
       vacate.run();
       SnapshotName before = unusedName();
-      Point snapshot =
+      SnapshotPoint snapshot =
           host.snapshots()
               .take(List.of(before), "", host.roomCheck(), its -> requireMark(closing))
               .get(0);

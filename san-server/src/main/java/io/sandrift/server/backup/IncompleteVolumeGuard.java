@@ -2,7 +2,7 @@ package io.sandrift.server.backup;
 
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.catalog.VolumeRefusal;
+import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.Optional;
@@ -18,11 +18,11 @@ public final class IncompleteVolumeGuard {
   private IncompleteVolumeGuard() {}
 
   /**
-   * @throws VolumeRefusal if the volume has an import mark
+   * @throws VolumeRefusedException if the volume has an import mark
    */
   public static void requireComplete(VolumeName volume, Optional<ImportMark> mark) {
     if (mark.isPresent()) {
-      throw new VolumeRefusal(VolumeRefusal.Reason.INCOMPLETE, reason(volume, mark.get()));
+      throw new VolumeRefusedException(VolumeRefusedException.Reason.INCOMPLETE, reason(volume, mark.get()));
     }
   }
 

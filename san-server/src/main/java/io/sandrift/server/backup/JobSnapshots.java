@@ -4,7 +4,7 @@ import io.sandrift.server.hosting.snapshot.Hold;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class JobSnapshots implements Holds.Holders {
   }
 
   @Override
-  public List<Hold> of(Volume volume, Point snapshot, boolean isFresh) {
+  public List<Hold> of(Volume volume, SnapshotPoint snapshot, boolean isFresh) {
     // A running restore needs the snapshot that can undo it.
     String restore =
         host.imports()

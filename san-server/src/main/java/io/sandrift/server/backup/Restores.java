@@ -14,7 +14,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -488,12 +488,12 @@ public final class Restores {
     SnapshotName applied = new SnapshotName(volume.name(), newest.snapshot());
     if (isClosed(volume)) {
       // The rollback removes a half-applied backup, and fences every job that could still write.
-      Point before = host.snapshots().rollBack(applied, true).orElseThrow();
+      SnapshotPoint before = host.snapshots().rollBack(applied, true).orElseThrow();
       if (isClosed(volume)) {
         snapshots.delete(new SnapshotName(volume.name(), before.name()));
       }
       if (!taken.equals(newest) && isClosed(volume)) {
-        Point newer =
+        SnapshotPoint newer =
             host.snapshots()
                 .rollBack(new SnapshotName(volume.name(), taken.snapshot()), true)
                 .orElseThrow();

@@ -29,7 +29,7 @@ import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
       BooleanSupplier hasDamage) {
 
     /** Puts a server first among the replicas. The reconciler then hands it the primary role. */
-    void prefer(ServerId server, PartitionId partition, PartitionEntry entry) {
+    void prefer(ServerId server, PartitionId partition, PartitionState entry) {
       if (entry.primary().equals(self) && entry.inSync().containsAll(entry.replicas())) {
         List<ServerId> order =
             entry.replicas().stream()
@@ -98,7 +98,7 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
 
   /** Finds the zone from which a volume is used here; see {@link InZone#at}. */
   public interface Zoning {
-    @Nullable InZone of(VolumeName volume, List<PartitionEntry> partitions);
+    @Nullable InZone of(VolumeName volume, List<PartitionState> partitions);
   }
 
   private final LocalComponents local;
@@ -328,7 +328,7 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
     return IntStream.range(0, map.size())
         .anyMatch(
             p -> {
-              PartitionEntry entry = map.entry(p);
+              PartitionState entry = map.entry(p);
               return entry.inSync().size()
                       < Math.min(volume.spec().replicas(), entry.replicas().size())
                   && entry.primary().equals(local.self)

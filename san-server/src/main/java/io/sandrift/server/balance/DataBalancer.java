@@ -320,7 +320,7 @@ public final class DataBalancer implements AutoCloseable {
     // The copies of a removed server may be waiting for the free space that only the planner can make.
     absent.removeIf(cluster.view::isRemoved);
     absent.addAll(sites.keySet());
-    absent.removeIf(server -> now.lastReports.containsKey(server) || MissingDisk.isOne(server));
+    absent.removeIf(server -> now.lastReports.containsKey(server) || MissingDisk.isPlaceholder(server));
     absent.addAll(cluster.view.inMaintenance());
     return new PlannerInput(
         now.lastReports.values().stream().map(ReceivedReport::report).toList(),

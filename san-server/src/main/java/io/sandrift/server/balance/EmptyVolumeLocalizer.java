@@ -12,7 +12,7 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.repartition.PlannerMoves;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.HomeServer;
 import io.sandrift.volume.repartition.Move;
@@ -151,7 +151,7 @@ public final class EmptyVolumeLocalizer implements AutoCloseable {
   private void prefer(ServerId home, PartitionMap map) {
     int copies = local.volumes().hosted(map.volume()).map(open -> open.spec().replicas()).orElse(0);
     for (int partition = 0; partition < map.size(); partition++) {
-      PartitionEntry entry = map.entry(partition);
+      PartitionState entry = map.entry(partition);
       if (entry.replicas().indexOf(home) > 0 && entry.replicas().size() <= copies) {
         local.prefer(home, new PartitionId(map.volume(), partition), entry);
       }

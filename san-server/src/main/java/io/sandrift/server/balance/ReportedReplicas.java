@@ -10,9 +10,9 @@ import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -51,7 +51,7 @@ final class ReportedReplicas {
   }
 
   /** Empty if the volume was deleted. */
-  Optional<PartitionEntry> entry(PartitionId partition) {
+  Optional<PartitionState> entry(PartitionId partition) {
     return maps.computeIfAbsent(partition.volume(), volumes::mapOf)
         .map(map -> map.entry(partition.number()));
   }
@@ -118,7 +118,7 @@ final class ReportedReplicas {
     Map<VolumeId, Long> sizes = new HashMap<>();
     for (PartitionId partition : chosen) {
       LineageSpec spec = spec(partition.volume()).orElse(null);
-      PartitionEntry entry = entry(partition).orElse(null);
+      PartitionState entry = entry(partition).orElse(null);
       if (spec != null && entry != null) {
         DiskGauge.Heat heat = heats.getOrDefault(partition, new DiskGauge.Heat());
         boolean isSettled =
@@ -154,7 +154,7 @@ final class ReportedReplicas {
   private List<LineageSpec> byInterest(Disk disk, String diskClass) {
     Map<VolumeId, Long> bytes = new HashMap<>();
     disk.store().volumes().forEach(id -> bytes.put(id, disk.store().allocatedBytes(id)));
-    Predicate<LineageSpec> isMisplaced = spec -> !Admission.isInClass(spec.diskClass(), diskClass);
+    Predicate<LineageSpec> isMisplaced = spec -> !SpaceAdmission.isInClass(spec.diskClass(), diskClass);
     List<LineageSpec> specs =
         bytes.keySet().stream()
             .flatMap(id -> spec(id).stream())

@@ -2,7 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ public final class LineageGates {
   }
 
   private void follow(PartitionMap map, int partition) {
-    PartitionEntry entry = map.entry(partition);
+    PartitionState entry = map.entry(partition);
     PartitionGate gate = partitions.get(partition);
     if (entry.epoch() <= gate.epoch() || gate.isHeldExclusively()) {
       return;

@@ -1,6 +1,6 @@
 package io.sandrift.server.block;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 
 /**
  * Retries a write that found no space while a {@link SpaceReclaimer} is freeing some, until the
@@ -40,7 +40,7 @@ public final class NoSpaceRetry implements Stage, EndListener {
   }
 
   private void repeat(BlockRequest request, long sinceNanos) {
-    PartitionEntry entry = route.map().entry(route.layout().partitionOf(request.unit()));
+    PartitionState entry = route.map().entry(route.layout().partitionOf(request.unit()));
     // A secondary may have carried out an atomic request that the primary had no space for.
     boolean mayRepeat = request.operation().isRepeatable() || !entry.isReplicated();
     boolean waits =

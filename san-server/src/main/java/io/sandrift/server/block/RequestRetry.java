@@ -5,7 +5,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.BlockRequest.Operation;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +99,7 @@ class RequestRetry implements EndListener {
    * named ended.
    */
   void ask(PartitionMap by) {
-    PartitionEntry entry = by.entry(route.layout().partitionOf(request.unit()));
+    PartitionState entry = by.entry(route.layout().partitionOf(request.unit()));
     if (isInDoubt() && !entry.isReplicated()) {
       request.end(IoStatus.IN_DOUBT);
       return;

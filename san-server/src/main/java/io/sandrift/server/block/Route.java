@@ -4,7 +4,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -260,7 +260,7 @@ public final class Route implements Stage, AutoCloseable {
    * Whether a read may go to this server's secondary replica. The primary must have answered one
    * lately: that shows that it has fenced the host's earlier logins, and hasn't fenced this one.
    */
-  boolean mayReadHere(PartitionEntry entry) {
+  boolean mayReadHere(PartitionState entry) {
     return entry.inSync().contains(self)
         && contact(entry.primary()).readsHereUntil - System.nanoTime() > 0;
   }

@@ -2,7 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest.Operation;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.HashMap;
@@ -161,7 +161,7 @@ public final class WriteLossReporter implements Stage {
     if (status == IoStatus.OK) {
       synchronized (this) {
         earlyWrites.merge(
-            layout.partitionOf(request.unit()), PartitionEntry.losses(request.epoch()), Math::min);
+            layout.partitionOf(request.unit()), PartitionState.losses(request.epoch()), Math::min);
       }
     }
     request.end(status);

@@ -10,7 +10,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.time.Instant;
@@ -95,7 +95,7 @@ public final class DiskAdmissionCheck {
   }
 
   /** See {@link DiskMover.ReplicaRemoval}. */
-  void resign(VolumeId lineage, Map<Integer, PartitionEntry> partitions) {
+  void resign(VolumeId lineage, Map<Integer, PartitionState> partitions) {
     List<Volume> members = mirror.volumesOf(lineage);
     if (!members.isEmpty()) {
       new PartitionMaps(zookeeper).resign(LineageSpec.of(members), self, partitions);

@@ -2,7 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.server.replication.disks.DiskChoice;
 import io.sandrift.volume.catalog.DiskClass;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Fullness.Level;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class DiskBalance {
    * @param bytes as many as should go
    * @param mostBytes the limit for a single partition, if none is as small as that
    */
-  record TransferOption(int to, Admission terms, long bytes, long mostBytes) {}
+  record TransferOption(int to, SpaceAdmission terms, long bytes, long mostBytes) {}
 
   private DiskBalance() {}
 
@@ -55,13 +55,13 @@ final class DiskBalance {
     disks.forEach(
         (to, target) -> {
           if (source.fullness.share() - target.fullness.share() > MIN_GAP) {
-            all.add(transferOption(source, to, target, Admission.RELIEF));
-            all.add(transferOption(source, to, target, Admission.NEED));
+            all.add(transferOption(source, to, target, SpaceAdmission.RELIEF));
+            all.add(transferOption(source, to, target, SpaceAdmission.NEED));
           }
         });
     return all.stream()
         .filter(its -> its.mostBytes > 0)
-        .filter(its -> isUrgent || (its.terms == Admission.RELIEF && !leavesClass.test(its)))
+        .filter(its -> isUrgent || (its.terms == SpaceAdmission.RELIEF && !leavesClass.test(its)))
         .sorted(
             Comparator.<TransferOption, Boolean>comparing(leavesClass::test)
                 .thenComparing(TransferOption::terms)
@@ -73,20 +73,20 @@ final class DiskBalance {
   /**
    * The target stays emptier than the source was, so that nothing moves straight back. A move that changes the disk class or needs the trash's space takes only enough to bring the source below "nearly full".
    */
-  private static TransferOption transferOption(CandidateDisk from, int to, CandidateDisk site, Admission terms) {
+  private static TransferOption transferOption(CandidateDisk from, int to, CandidateDisk site, SpaceAdmission terms) {
     Fullness source = from.fullness;
     Fullness target = site.fullness;
     double gap = source.share() - target.share();
     long most =
-        Math.min(terms.room(target), (long) ((gap - MIN_GAP / 2) * target.capacityBytes()));
+        Math.min(terms.availableBytes(target), (long) ((gap - MIN_GAP / 2) * target.capacityBytes()));
     long even =
         Math.min(
             most, (long) (gap / (1.0 / source.capacityBytes() + 1.0 / target.capacityBytes())));
-    boolean isFree = terms == Admission.RELIEF && site.diskClass.equals(from.diskClass);
+    boolean isFree = terms == SpaceAdmission.RELIEF && site.diskClass.equals(from.diskClass);
     return new TransferOption(
         to,
         terms,
-        isFree ? even : Math.min(even, -source.roomBelow(Level.NEARLY_FULL)),
+        isFree ? even : Math.min(even, -source.bytesBelow(Level.NEARLY_FULL)),
         source.isAbove(Level.NEARLY_FULL) ? most : even);
   }
 
@@ -119,12 +119,12 @@ final class DiskBalance {
   static Map<Integer, Integer> toDrain(
       Map<Integer, Long> sizes, Map<Integer, CandidateDisk> disks, String wanted, RandomGenerator random) {
     for (String diskClass : List.of(wanted, "")) {
-      for (Admission terms : List.of(Admission.RELIEF, Admission.NEED)) {
+      for (SpaceAdmission terms : List.of(SpaceAdmission.RELIEF, SpaceAdmission.NEED)) {
         Map<Integer, Long> freeSpace = new HashMap<>();
         disks.forEach(
             (disk, site) -> {
-              if (Admission.isInClass(diskClass, site.diskClass)) {
-                freeSpace.put(disk, terms.room(site.fullness));
+              if (SpaceAdmission.isInClass(diskClass, site.diskClass)) {
+                freeSpace.put(disk, terms.availableBytes(site.fullness));
               }
             });
         Map<Integer, Integer> chosen = spread(sizes, freeSpace, random);

@@ -18,10 +18,10 @@ import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.redundancy.PartitionCopies;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.redundancy.PartitionHealth;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class DiskMover {
    * Blocks.
    */
   interface ReplicaRemoval {
-    void resign(VolumeId lineage, Map<Integer, PartitionEntry> partitions);
+    void resign(VolumeId lineage, Map<Integer, PartitionState> partitions);
   }
 
   private final MovableCopies copies;
@@ -115,7 +115,7 @@ final class DiskMover {
             copies.self(),
             copies.volumes()::mapOf,
             () ->
-                Admission.REBUILD.room(
+                SpaceAdmission.REBUILD.availableBytes(
                     disks.takingCopies().stream().map(disks::fullness).toList()));
   }
 
@@ -151,7 +151,7 @@ final class DiskMover {
    * @param queryCopies asks the servers about the copies of a lineage
    */
   boolean runOnce(
-      Function<VolumeId, List<PartitionCopies>> queryCopies, boolean isInMaintenance, BalanceMode mode) {
+      Function<VolumeId, List<PartitionHealth>> queryCopies, boolean isInMaintenance, BalanceMode mode) {
     byDisk.keySet().retainAll(registry.disks());
     for (DiskList.Entry entry : registry.list().disks()) {
       DiskMoveProgress work = work(entry.number());
@@ -172,7 +172,7 @@ final class DiskMover {
       DiskMoveProgress work,
       @Nullable Disk disk,
       BalanceMode mode,
-      Function<VolumeId, List<PartitionCopies>> queryCopies) {
+      Function<VolumeId, List<PartitionHealth>> queryCopies) {
     if (disk != null) {
       followPlan(work, disk);
     }
@@ -246,7 +246,7 @@ final class DiskMover {
 
   /** Continues the pass over a disk's lineages for one time slice, or begins a new pass. */
   private void pass(
-      DiskMoveProgress work, @Nullable Disk disk, Function<VolumeId, List<PartitionCopies>> queryCopies) {
+      DiskMoveProgress work, @Nullable Disk disk, Function<VolumeId, List<PartitionHealth>> queryCopies) {
     if (work.pass.isEmpty()) {
       work.pass.addAll(copies.lineagesOn(work.number));
       work.hasPassFailed = false;
@@ -269,7 +269,7 @@ final class DiskMover {
       DiskMoveProgress work,
       @Nullable Disk disk,
       VolumeId id,
-      Function<VolumeId, List<PartitionCopies>> queryCopies)
+      Function<VolumeId, List<PartitionHealth>> queryCopies)
       throws StoreException {
     boolean isHere = disks.mayBeLocation(work.number, id);
     if (isHere && work.state == State.DRAINING) {
@@ -286,22 +286,22 @@ final class DiskMover {
     work.pass.remove(id);
   }
 
-  private Predicate<PartitionEntry> takes(DiskMoveProgress work, Step step) {
+  private Predicate<PartitionState> takes(DiskMoveProgress work, Step step) {
     return entry -> MovePolicy.step(work.state, entry, copies.self()) == step;
   }
 
   /** Releases the replicas on a disk that doesn't work, as far as they can be rebuilt. */
-  private void releaseDeadCopies(DiskMoveProgress work, VolumeId id, Function<VolumeId, List<PartitionCopies>> queryCopies)
+  private void releaseDeadCopies(DiskMoveProgress work, VolumeId id, Function<VolumeId, List<PartitionHealth>> queryCopies)
       throws StoreException {
     List<Integer> stale = copies.partitionsOn(work.number, id, takes(work, Step.RELEASE));
     if (stale.isEmpty() || disks.takingCopies().isEmpty()) {
       return;
     }
-    List<PartitionCopies> reported = queryCopies.apply(id);
-    Map<Integer, PartitionEntry> served =
+    List<PartitionHealth> reported = queryCopies.apply(id);
+    Map<Integer, PartitionState> served =
         reported.stream()
             .filter(each -> stale.contains(each.number()) && each.survivesLossOf(copies.self()))
-            .collect(Collectors.toMap(PartitionCopies::number, PartitionCopies::entry));
+            .collect(Collectors.toMap(PartitionHealth::number, PartitionHealth::entry));
     long bytes = served.isEmpty() ? 0 : reported.get(0).meanBytes();
     if (!rebuilds.admits(id, served.keySet(), bytes)) {
       throw new StoreException(
@@ -317,14 +317,14 @@ final class DiskMover {
    * fit there, their primaries are to choose among all servers instead, as for any missing copy.
    */
   private void replaceLost(
-      DiskMoveProgress work, VolumeId id, Function<VolumeId, List<PartitionCopies>> queryCopies)
+      DiskMoveProgress work, VolumeId id, Function<VolumeId, List<PartitionHealth>> queryCopies)
       throws StoreException {
     PartitionMap map = copies.map(id);
     Set<Integer> lost =
         Set.copyOf(
             copies.partitionsOn(work.number, id, map, entry -> entry.isBehind(copies.self())));
     if (!lost.isEmpty()) {
-      List<PartitionCopies> reported = queryCopies.apply(id);
+      List<PartitionHealth> reported = queryCopies.apply(id);
       long bytes = meanBytesElsewhere(reported);
       if (bytes == 0 || !rebuilds.admits(id, lost, bytes)) {
         // A replica that is left alone serves whatever it has, so it must be known to work.
@@ -332,15 +332,15 @@ final class DiskMover {
             id,
             reported.stream()
                 .filter(each -> lost.contains(each.number()) && each.survivesLossOf(copies.self()))
-                .collect(Collectors.toMap(PartitionCopies::number, PartitionCopies::entry)));
+                .collect(Collectors.toMap(PartitionHealth::number, PartitionHealth::entry)));
       }
     }
-    Predicate<PartitionEntry> isDispensable = takes(work, Step.RELEASE);
+    Predicate<PartitionState> isDispensable = takes(work, Step.RELEASE);
     release(work, id, copies.partitionsOn(work.number, id, map, isDispensable), isDispensable);
   }
 
   /** This server's own figure lacks the lost disk. Returns 0 if no other server tells the size. */
-  private long meanBytesElsewhere(List<PartitionCopies> reported) {
+  private long meanBytesElsewhere(List<PartitionHealth> reported) {
     return reported.stream()
         .limit(1)
         .flatMap(partition -> partition.reports().entrySet().stream())
@@ -351,7 +351,7 @@ final class DiskMover {
   }
 
   private void release(DiskMoveProgress work, VolumeId id) throws StoreException {
-    Predicate<PartitionEntry> isDispensable = takes(work, Step.RELEASE);
+    Predicate<PartitionState> isDispensable = takes(work, Step.RELEASE);
     release(work, id, copies.partitionsOn(work.number, id, isDispensable), isDispensable);
   }
 
@@ -359,7 +359,7 @@ final class DiskMover {
       DiskMoveProgress work,
       VolumeId id,
       Collection<Integer> partitions,
-      Predicate<PartitionEntry> isDispensable)
+      Predicate<PartitionState> isDispensable)
       throws StoreException {
     if (!partitions.isEmpty()) {
       work.swept = null;

@@ -18,7 +18,7 @@ import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.redundancy.PartitionCopies;
+import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ public final class DiskService implements AutoCloseable {
   private final Worker driveChecks;
 
   /** Null until this server is a member. */
-  private volatile @Nullable Function<VolumeId, List<PartitionCopies>> queryCopies;
+  private volatile @Nullable Function<VolumeId, List<PartitionHealth>> queryCopies;
 
   /** The disks from this number on are being added: listed, but perhaps not open yet. */
   private volatile int firstArriving = Integer.MAX_VALUE;
@@ -127,7 +127,7 @@ public final class DiskService implements AutoCloseable {
    * @param isInMaintenance whether this server is; doesn't block
    */
   public void start(
-      Function<VolumeId, List<PartitionCopies>> queryCopies, BooleanSupplier isInMaintenance) {
+      Function<VolumeId, List<PartitionHealth>> queryCopies, BooleanSupplier isInMaintenance) {
     this.queryCopies = queryCopies;
     this.isInMaintenance = isInMaintenance;
     driveChecks.execute(() -> checkDrives(false));
@@ -140,7 +140,7 @@ public final class DiskService implements AutoCloseable {
     drives.poll(mayDrain);
   }
 
-  private void startMoves(Function<VolumeId, List<PartitionCopies>> queryCopies) {
+  private void startMoves(Function<VolumeId, List<PartitionHealth>> queryCopies) {
     upkeep.start(queryCopies, this::isInMaintenance, () -> mode.get());
   }
 
@@ -299,7 +299,7 @@ public final class DiskService implements AutoCloseable {
   }
 
   private List<VolumeName> onlyOn(int disk) {
-    Function<VolumeId, List<PartitionCopies>> ask = queryCopies;
+    Function<VolumeId, List<PartitionHealth>> ask = queryCopies;
     if (ask == null) {
       throw new DiskRefusal(setup.server() + " is still starting; try again in a moment");
     }
@@ -314,14 +314,14 @@ public final class DiskService implements AutoCloseable {
 
   /** A copy counts as the last one unless the servers' reports rule that out. */
   private boolean mayHaveLastCopy(
-      int disk, KnownLineage known, Function<VolumeId, List<PartitionCopies>> ask) {
+      int disk, KnownLineage known, Function<VolumeId, List<PartitionHealth>> ask) {
     PartitionMap map = known.map().unpack();
     // Where the map decides, the servers aren't asked: that opens the lineage.
     if (!copies.partitionsOn(disk, known.id(), map, copies::isInSync).isEmpty()) {
       return true;
     }
     List<Integer> placed = copies.partitionsOn(disk, known.id(), map, copies::isPlaced);
-    List<PartitionCopies> reported = placed.isEmpty() ? List.of() : ask.apply(known.id());
+    List<PartitionHealth> reported = placed.isEmpty() ? List.of() : ask.apply(known.id());
     return placed.stream()
         .anyMatch(p -> p >= reported.size() || !reported.get(p).survivesLossOf(setup.server()));
   }

@@ -13,7 +13,7 @@ import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.redundancy.PartitionCopies;
+import io.sandrift.volume.redundancy.PartitionHealth;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ final class DiskUpkeep {
 
   /** Starts the periodic work, once there is an added disk. May be called again. */
   void start(
-      Function<VolumeId, List<PartitionCopies>> queryCopies,
+      Function<VolumeId, List<PartitionHealth>> queryCopies,
       BooleanSupplier isInMaintenance,
       Supplier<BalanceMode> mode) {
     moves.execute(this::classifyNvmeDisks);
@@ -144,7 +144,7 @@ final class DiskUpkeep {
   }
 
   private boolean runOnce(
-      Function<VolumeId, List<PartitionCopies>> queryCopies, boolean isInMaintenance, BalanceMode mode) {
+      Function<VolumeId, List<PartitionHealth>> queryCopies, boolean isInMaintenance, BalanceMode mode) {
     try {
       registry.settle();
       classifyNvmeDisks();

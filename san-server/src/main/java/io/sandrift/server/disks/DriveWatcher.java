@@ -263,6 +263,6 @@ final class DriveWatcher {
       boolean stays = registry.takesCopies(disk.number()) && !leaving.contains(disk.number());
       rest = rest.and(new Fullness(stays ? its.capacityBytes() : 0, its.storedBytes()));
     }
-    return rest.roomBelow(Fullness.Level.FILLING) > 0;
+    return rest.bytesBelow(Fullness.Level.FILLING) > 0;
   }
 }

@@ -11,7 +11,7 @@ import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -40,7 +40,7 @@ record MovableCopies(
 
   /** The partitions that have their location on a disk, and whose entries pass a test. */
   List<Integer> partitionsOn(
-      int disk, VolumeId id, PartitionMap map, Predicate<PartitionEntry> test) {
+      int disk, VolumeId id, PartitionMap map, Predicate<PartitionState> test) {
     Locations locations = disks.locationsOf(id);
     return IntStream.range(0, map.size())
         .filter(p -> locations.diskOf(p) == disk && test.test(map.entry(p)))
@@ -48,7 +48,7 @@ record MovableCopies(
         .toList();
   }
 
-  List<Integer> partitionsOn(int disk, VolumeId id, Predicate<PartitionEntry> test)
+  List<Integer> partitionsOn(int disk, VolumeId id, Predicate<PartitionState> test)
       throws StoreException {
     return partitionsOn(disk, id, map(id), test);
   }
@@ -57,11 +57,11 @@ record MovableCopies(
     return volumes.mapOf(id).orElseThrow(() -> new StoreException("the catalog doesn't list it"));
   }
 
-  boolean isPlaced(PartitionEntry entry) {
+  boolean isPlaced(PartitionState entry) {
     return entry.replicas().contains(self);
   }
 
-  boolean isInSync(PartitionEntry entry) {
+  boolean isInSync(PartitionState entry) {
     return entry.inSync().contains(self);
   }
 
@@ -76,7 +76,7 @@ record MovableCopies(
   }
 
   /** The bytes of a disk's partitions that pass a test. Walks through the index. */
-  Map<Integer, Long> sizes(Disk disk, VolumeId id, Predicate<PartitionEntry> test)
+  Map<Integer, Long> sizes(Disk disk, VolumeId id, Predicate<PartitionState> test)
       throws StoreException {
     List<Integer> partitions = partitionsOn(disk.number(), id, test);
     StripeLayout layout =

@@ -2,7 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceMode;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 
 /**
  * Decides what {@link DiskMover} does next for a disk, and for each copy on it. {@code DiskBalance}
@@ -77,7 +77,7 @@ public final class MovePolicy {
   }
 
   /** A copy that is in sync is never released. */
-  public static Step step(State state, PartitionEntry entry, ServerId self) {
+  public static Step step(State state, PartitionState entry, ServerId self) {
     boolean isPlacedHere = entry.replicas().contains(self);
     return switch (state) {
       case SERVING, SLOW -> isPlacedHere ? Step.KEEP : Step.RELEASE;
@@ -88,7 +88,7 @@ public final class MovePolicy {
   }
 
   /** Whether a replica that has moved is back in its in-sync set, or has none to return to. */
-  static boolean hasRejoined(PartitionEntry before, PartitionEntry now, ServerId self) {
+  static boolean hasRejoined(PartitionState before, PartitionState now, ServerId self) {
     return before.inSync().size() == 1
         || !before.inSync().contains(self)
         || !now.replicas().contains(self)

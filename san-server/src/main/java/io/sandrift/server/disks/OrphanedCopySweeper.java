@@ -11,7 +11,7 @@ import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -91,7 +91,7 @@ record OrphanedCopySweeper(
       if (copies.isStopping().getAsBoolean() || !disk.answers()) {
         return false;
       }
-      PartitionEntry entry = volume.map().entry(partition);
+      PartitionState entry = volume.map().entry(partition);
       Verdict verdict = disks.judge(spec, partition, entry, disk);
       if (verdict == Verdict.ERASE) {
         try {

@@ -19,7 +19,7 @@ import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.Collection;
@@ -214,7 +214,7 @@ final class Relocation {
    *
    * @param isDispensable judges each by an entry that was read while it had no replica here
    */
-  void release(Collection<Integer> partitions, Predicate<PartitionEntry> isDispensable)
+  void release(Collection<Integer> partitions, Predicate<PartitionState> isDispensable)
       throws StoreException {
     try {
       suspend(partitions);

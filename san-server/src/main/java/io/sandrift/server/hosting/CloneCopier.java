@@ -10,11 +10,11 @@ import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
-import io.sandrift.volume.catalog.VolumeRefusal;
+import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
@@ -74,7 +74,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
     return mirror
         .lineage(copy.lineage())
         .point(copy.point())
-        .filter(point -> point.state() == Point.State.READY)
+        .filter(point -> point.state() == SnapshotPoint.State.READY)
         .flatMap(
             point ->
                 mirror
@@ -134,7 +134,7 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
         log.info("Volume '{}' is copied from {}", clone.name(), clone.status().origin());
       }
       return true;
-    } catch (VolumeRefusal over) {
+    } catch (VolumeRefusedException over) {
       return false;
     } catch (CatalogException | LineageException e) {
       report(clone, known, String.valueOf(e.getMessage()));
@@ -148,8 +148,8 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
     }
     log.warn("The copy into volume '{}' will be tried again: {}", clone.name(), trouble);
     try {
-      transitions.changeCopy(clone, copy -> copy.troubledBy(trouble));
-    } catch (CatalogException | VolumeRefusal e) {
+      transitions.changeCopy(clone, copy -> copy.failedWith(trouble));
+    } catch (CatalogException | VolumeRefusedException e) {
       log.debug("The copy's error can't be recorded: {}", e.getMessage());
     }
   }

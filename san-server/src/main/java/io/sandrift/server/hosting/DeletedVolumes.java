@@ -63,7 +63,7 @@ final class DeletedVolumes {
     boolean areAllWorking = disks.areAllWorking();
     Set<VolumeId> here = new HashSet<>(disks.volumes());
     here.addAll(online);
-    for (VolumeId id : marks.among(here)) {
+    for (VolumeId id : marks.deletedAmong(here)) {
       if (online.contains(id)) {
         return false;
       }

@@ -71,7 +71,7 @@ public final class DeletionSweep implements AutoCloseable {
       if (Membership.isFirst(self, present)) {
         marks.sweep(present, hasLeft);
       } else {
-        marks.rest();
+        marks.clearCache();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

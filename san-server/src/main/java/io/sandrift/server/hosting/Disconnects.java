@@ -18,7 +18,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -244,7 +244,7 @@ public final class Disconnects {
     return mirror.map(lineage).stream()
         .map(PackedMap::unpack)
         .flatMap(map -> map.entries().stream())
-        .map(PartitionEntry::primary)
+        .map(PartitionState::primary)
         .collect(Collectors.toSet());
   }
 }

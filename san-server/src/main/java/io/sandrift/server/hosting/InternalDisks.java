@@ -9,7 +9,7 @@ import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -46,7 +46,7 @@ public final class InternalDisks {
    * @param snapshot null for the volume itself
    * @throws CatalogException if the volume can't be opened now
    */
-  public Disk open(Volume volume, @Nullable Point snapshot, String name) {
+  public Disk open(Volume volume, @Nullable SnapshotPoint snapshot, String name) {
     OpenLineage lineage = lineage(volume);
     lineage.catchUp();
     long view =

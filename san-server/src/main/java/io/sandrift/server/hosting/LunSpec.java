@@ -6,7 +6,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param snapshot null for the volume itself
  */
-record LunSpec(Volume volume, @Nullable Point snapshot) {
+record LunSpec(Volume volume, @Nullable SnapshotPoint snapshot) {
 
   /** The id by which hosts know the disk. It is unique, and the same at all servers. */
   VolumeId id() {

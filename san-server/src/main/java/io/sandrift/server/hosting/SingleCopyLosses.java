@@ -10,7 +10,7 @@ import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ public final class SingleCopyLosses {
 
   /**
    * Records the loss of unsynced writes, before the disk is used. Volumes without {@link
-   * CachedWrites} get only a {@linkplain PartitionEntry#afterGap gap}. Skips volumes that are known
+   * CachedWrites} get only a {@linkplain PartitionState#afterGap gap}. Skips volumes that are known
    * to be closed, as they were flushed then. A recovery of the catalog forgets which are closed.
    * Blocks on ZooKeeper.
    *
@@ -95,7 +95,7 @@ public final class SingleCopyLosses {
 
   /** Returns whether the volume has a single copy on the disk. */
   private boolean record(Volume volume, boolean isLoss) {
-    UnaryOperator<PartitionEntry> next =
+    UnaryOperator<PartitionState> next =
         entry -> isLoss ? entry.afterLoss(List.of(self)) : entry.afterGap(List.of(self));
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       PartitionMap map = maps.find(volume.name(), volume.lineage()).orElse(null);
@@ -105,7 +105,7 @@ public final class SingleCopyLosses {
       if (isLoss) {
         listNexuses(volume);
       }
-      List<PartitionEntry> entries =
+      List<PartitionState> entries =
           IntStream.range(0, map.size())
               .mapToObj(p -> isOnlyHere(map, p) ? next.apply(map.entry(p)) : map.entry(p))
               .toList();

@@ -7,7 +7,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -121,7 +121,7 @@ final class VolumeLifecycle {
   }
 
   private void followSnapshots(Lineage lineage, Volume volume) throws StoreException {
-    Set<Point> missing = new HashSet<>(lineage.snapshotsOf(volume.id()));
+    Set<SnapshotPoint> missing = new HashSet<>(lineage.snapshotsOf(volume.id()));
     missing.removeIf(point -> !point.isPublished() || volume.isUnusable());
     for (PublishedLun snapshot : online.snapshotsOf(volume.id())) {
       if (missing.remove(snapshot.disk().snapshot())) {
@@ -130,7 +130,7 @@ final class VolumeLifecycle {
         unpublish(snapshot);
       }
     }
-    for (Point point : missing) {
+    for (SnapshotPoint point : missing) {
       LunSpec disk = new LunSpec(volume, point);
       present(disk);
       log.info("Snapshot '{}' is published", disk.name());

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.RestoreChecks;
 import io.sandrift.volume.catalog.LineageSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.PlacementCandidates;
@@ -57,7 +57,7 @@ public final class VolumePlacer {
         .noneMatch(entry -> entry.isBlank() && !present.containsAll(entry.replicas()))) {
       return map;
     }
-    List<PartitionEntry> entries = withBlankOnesReassigned(map, entries(volume));
+    List<PartitionState> entries = withBlankOnesReassigned(map, entries(volume));
     // After a restore of ZooKeeper, only the absent server may know that they aren't blank.
     if (entries.equals(map.entries())
         || !checks.beforeFreeing(map).handle((done, failure) -> failure == null).join()) {
@@ -73,22 +73,22 @@ public final class VolumePlacer {
   }
 
   /** A partition keeps its place if the new one has fewer copies. */
-  private static List<PartitionEntry> withBlankOnesReassigned(
-      PartitionMap map, List<PartitionEntry> anew) {
-    List<PartitionEntry> entries = new ArrayList<>(map.entries());
+  private static List<PartitionState> withBlankOnesReassigned(
+      PartitionMap map, List<PartitionState> anew) {
+    List<PartitionState> entries = new ArrayList<>(map.entries());
     for (int partition = 0; partition < entries.size(); partition++) {
-      PartitionEntry entry = entries.get(partition);
+      PartitionState entry = entries.get(partition);
       List<ServerId> servers = anew.get(partition).replicas();
       if (entry.isBlank()
           && servers.size() >= entry.replicas().size()
           && !servers.equals(entry.replicas())) {
-        entries.set(partition, new PartitionEntry(entry.epoch() + 1, servers, servers).blank());
+        entries.set(partition, new PartitionState(entry.epoch() + 1, servers, servers).blank());
       }
     }
     return entries;
   }
 
-  private synchronized List<PartitionEntry> entries(LineageSpec volume) {
+  private synchronized List<PartitionState> entries(LineageSpec volume) {
     Map<ServerId, String> zones = new HashMap<>();
     members.get().forEach(member -> zones.put(member.id(), member.zone()));
     return candidates.get().place(volume, volume.replicas(), zones);

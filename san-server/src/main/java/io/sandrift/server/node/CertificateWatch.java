@@ -10,7 +10,7 @@ import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -125,7 +125,7 @@ final class CertificateWatch {
     files.forEach(
         (link, file) -> {
           try {
-            certificates.put(link, PemFiles.firstToExpire(PemFiles.chain(Authorities.read(file))));
+            certificates.put(link, PemFiles.firstToExpire(PemFiles.chain(CertificateAuthorities.read(file))));
           } catch (IOException e) {
             // The certificate that was read last stays in use, unless it was taken back.
             if (link.equals(DASHBOARD)) {

@@ -10,7 +10,7 @@ import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -80,10 +80,10 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
    * @param peers the file of the servers' authorities; may be empty
    */
   static String authority(Path file, String peers) throws IOException {
-    List<X509Certificate> chain = PemFiles.chain(Authorities.read(file));
+    List<X509Certificate> chain = PemFiles.chain(CertificateAuthorities.read(file));
     X509Certificate last = chain.get(chain.size() - 1);
     List<X509Certificate> known =
-        peers.isEmpty() || PemFiles.isRoot(last) ? List.of() : Authorities.read(Path.of(peers));
+        peers.isEmpty() || PemFiles.isRoot(last) ? List.of() : CertificateAuthorities.read(Path.of(peers));
     try {
       return Base64.getEncoder()
           .encodeToString(

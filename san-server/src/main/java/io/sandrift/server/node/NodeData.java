@@ -15,7 +15,7 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.EntryChanges;
+import io.sandrift.volume.partition.PartitionStateWriter;
 import java.time.Clock;
 
 /**
@@ -78,7 +78,7 @@ record NodeData(
         new Replication(
             storage.self(),
             disks.open(),
-            new EntryChanges(storage.zookeeper(), cluster.peers().replicas().loop()),
+            new PartitionStateWriter(storage.zookeeper(), cluster.peers().replicas().loop()),
             disks.counters().addedTo(guard),
             new Replication.Peers(
                 cluster.peers().replicas(),

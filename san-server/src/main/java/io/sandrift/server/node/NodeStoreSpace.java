@@ -4,10 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.reconcile.FreeSpace;
 import io.sandrift.server.replication.repartition.StoreCapacity;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ record NodeStoreSpace(Disks disks, LongSupplier trashBytes) implements StoreCapa
         .collect(
             Collectors.toMap(
                 disk -> disks.classOf(disk.number()),
-                disk -> Admission.RELIEF.room(disks.fullness(disk)),
+                disk -> SpaceAdmission.RELIEF.availableBytes(disks.fullness(disk)),
                 Long::sum));
   }
 
@@ -44,7 +44,7 @@ record NodeStoreSpace(Disks disks, LongSupplier trashBytes) implements StoreCapa
     Fullness sum = all.stream().reduce(Fullness.NONE, Fullness::and);
     Fullness withoutTrash = new Fullness(sum.capacityBytes(), sum.usedBytes());
     ClusterSpace cluster = space.get().with(self, space.server(self, withoutTrash));
-    Ranking ranking = new Ranking(cluster, server -> "");
+    ServerRanking ranking = new ServerRanking(cluster, server -> "");
     return new FreeSpace(all, size -> ranking.isRoomy(self, size), rebuildingBytes);
   }
 }

@@ -18,7 +18,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -124,7 +124,7 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
   }
 
   @Override
-  public List<PartitionEntry> partitionsOf(VolumeId lineage) {
+  public List<PartitionState> partitionsOf(VolumeId lineage) {
     return volumes.mirror().map(lineage).map(map -> map.unpack().entries()).orElse(List.of());
   }
 

@@ -100,7 +100,7 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
     await(save(lineage.id()));
     requireMayFree(lineage.id(), membersOf(lineage.id()));
     if (mirror.map(lineage.id()).stream()
-        .anyMatch(map -> map.servers().stream().anyMatch(MissingDisk::isOne))) {
+        .anyMatch(map -> map.servers().stream().anyMatch(MissingDisk::isPlaceholder))) {
       throw new CatalogRefusedException(
           "a restored data directory is kept as it is until 'sandrift volume recover'");
     }

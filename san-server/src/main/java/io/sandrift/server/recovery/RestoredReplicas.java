@@ -18,7 +18,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -136,7 +136,7 @@ public final class RestoredReplicas {
           mirror.volumesOf(map.volume()).forEach(each -> incomplete.add(each.name()));
         }
       }
-      List<PartitionEntry> entries =
+      List<PartitionState> entries =
           IntStream.range(0, map.size())
               .mapToObj(
                   p ->

@@ -79,6 +79,6 @@ public final class ZnodeTrees {
 
   /** Runs requests, and turns their failure into a {@link CatalogException}. */
   public static <T> T asking(Callable<T> requests) {
-    return Znodes.asking("reach the catalog", requests);
+    return Znodes.withZooKeeper("reach the catalog", requests);
   }
 }

@@ -7,7 +7,7 @@ import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import java.nio.charset.StandardCharsets;
@@ -89,7 +89,7 @@ final class LineageMaps implements MapSource {
   }
 
   /** See {@link EntryChanges#change}. */
-  CompletableFuture<PartitionMap> change(int partition, PartitionEntry to) {
+  CompletableFuture<PartitionMap> change(int partition, PartitionState to) {
     return context.entries().change(follower, partition, to);
   }
 
@@ -119,6 +119,6 @@ final class LineageMaps implements MapSource {
     return context
         .calls()
         .ask(server, topic, id, CALL_TIMEOUT)
-        .thenAcceptAsync(follower::takeFromPeer, context.loop()::soon);
+        .thenAcceptAsync(follower::adoptFromPeer, context.loop()::soon);
   }
 }

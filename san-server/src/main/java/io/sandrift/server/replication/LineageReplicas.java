@@ -16,7 +16,7 @@ import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestOutcome;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import java.time.Duration;
@@ -289,7 +289,7 @@ public final class LineageReplicas {
     return map.entries().stream().flatMap(LineageReplicas::behind).collect(Collectors.toSet());
   }
 
-  private static Stream<ServerId> behind(PartitionEntry entry) {
+  private static Stream<ServerId> behind(PartitionState entry) {
     return entry.replicas().stream().filter(server -> !entry.inSync().contains(server));
   }
 
@@ -302,7 +302,7 @@ public final class LineageReplicas {
   }
 
   /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#change}. */
-  void change(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+  void change(int partition, PartitionState to, Consumer<Optional<PartitionState>> then) {
     Replica leader = leaderOf(partition);
     Duration delay =
         leader == null || leader.entry().inSync().size() < minInSync
@@ -324,7 +324,7 @@ public final class LineageReplicas {
 
   /** A former primary's change would only upset its successor's takeover. */
   private void changeIfLeading(
-      int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+      int partition, PartitionState to, Consumer<Optional<PartitionState>> then) {
     if (leaderOf(partition) == null) {
       then.accept(Optional.empty());
     } else {
@@ -333,7 +333,7 @@ public final class LineageReplicas {
   }
 
   private void changeNow(
-      int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+      int partition, PartitionState to, Consumer<Optional<PartitionState>> then) {
     LineageMaps through = maps;
     if (through == null || isClosed || !mayChangeMap()) {
       context.loop().soon(() -> then.accept(Optional.empty()));
@@ -388,7 +388,7 @@ public final class LineageReplicas {
   }
 
   /** Writes an entry that records lost writes, after listing the nexuses that must be notified. */
-  void changeAfterLoss(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+  void changeAfterLoss(int partition, PartitionState to, Consumer<Optional<PartitionState>> then) {
     noticeListings.ask(
         isDone -> {
           if (isDone) {

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 
 /**
@@ -18,7 +18,7 @@ final class MapWriteThrottle {
    * delayed. A removal may still have to wait for a delayed change of its own partition.
    */
   static Duration delay(
-      PartitionEntry from, PartitionEntry to, int partitions, int stretch, long now) {
+      PartitionState from, PartitionState to, int partitions, int stretch, long now) {
     boolean canWait =
         !from.isBlank()
             && to.primary().equals(from.primary())

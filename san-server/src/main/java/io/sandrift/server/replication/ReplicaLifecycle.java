@@ -11,7 +11,7 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.PrimaryRole;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class ReplicaLifecycle {
 
   private boolean isReleasing;
 
-  private PartitionEntry entry;
+  private PartitionState entry;
   private int changedBy;
   private @Nullable ExclusivePartitionAccess exclusive;
   private volatile @Nullable ReplicatedPartition partition;
@@ -88,7 +88,7 @@ final class ReplicaLifecycle {
   }
 
   /** As the map has it; the replica may know a newer one. */
-  PartitionEntry entry() {
+  PartitionState entry() {
     return entry;
   }
 
@@ -311,7 +311,7 @@ final class ReplicaLifecycle {
    * a record that says so. Its writes bypass the clean flag until its replica runs, so the flag
    * stays dirty meanwhile.
    */
-  private void grow(PartitionEntry grown, LineageStorage store) {
+  private void grow(PartitionState grown, LineageStorage store) {
     PartitionMetadata ledger = store.ledger().partition(number);
     isBusy = true;
 

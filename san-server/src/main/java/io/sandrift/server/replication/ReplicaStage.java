@@ -6,7 +6,7 @@ import io.sandrift.server.block.Stage;
 import io.sandrift.server.replication.protocol.PrimaryRole;
 import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestOutcome;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ final class ReplicaStage implements Stage {
     boolean needsStore = !isFlush;
     List<Consumer<Reply>> replicaCalls = new ArrayList<>();
     for (ReplicaLifecycle lifecycle : inRange(request)) {
-      PartitionEntry entry = lifecycle.entry();
+      PartitionState entry = lifecycle.entry();
       if (request.epoch() < lifecycle.changedBy()) {
         endAfterTurn(request, IoStatus.MOVED);
         return;

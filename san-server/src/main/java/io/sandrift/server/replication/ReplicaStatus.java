@@ -1,7 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Map;
 import java.util.Set;
 
@@ -35,7 +35,7 @@ public record ReplicaStatus(
    *
    * @param recorded the last epoch in sync, according to the disk
    */
-  static long lastInSync(long recorded, PartitionEntry entry, ServerId self) {
+  static long lastInSync(long recorded, PartitionState entry, ServerId self) {
     return recorded == 0 && entry.isBlank() && entry.inSync().contains(self)
         ? entry.epoch()
         : recorded;

@@ -26,8 +26,8 @@ import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.EntryChanges;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionStateWriter;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -116,7 +116,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   public Replication(
       ServerId self,
       Disks disks,
-      EntryChanges entries,
+      PartitionStateWriter entries,
       RestoreChecks checks,
       Peers peers,
       boolean hasLeases,
@@ -366,7 +366,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   /** Whether this server refuses to resync because it keeps pausing. That applies only if the partition can do without this one replica, and never to the new replica of a rebuild. */
   private boolean staysOut(LineageReplicas volume, Message.Open open) {
-    PartitionEntry entry = open.entry();
+    PartitionState entry = open.entry();
     Location location = volume.extents().location(open.partition().number());
     int needed = Math.max(volume.wantedReplicas() - 1, volume.minInSync());
     return !entry.inSync().contains(context.self())

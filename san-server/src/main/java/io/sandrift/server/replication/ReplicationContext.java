@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Replicas;
-import io.sandrift.volume.partition.EntryChanges;
+import io.sandrift.volume.partition.PartitionStateWriter;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -19,7 +19,7 @@ record ReplicationContext(
     ServerId self,
     ReplicaLoop loop,
     Replicas replicas,
-    EntryChanges entries,
+    PartitionStateWriter entries,
     RestoreChecks checks,
     PeerRpc calls,
     Consumer<ServerId> suspect,

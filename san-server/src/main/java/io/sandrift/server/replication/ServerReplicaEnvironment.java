@@ -20,7 +20,7 @@ import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,7 +100,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public boolean hasLeft(ServerId server) {
-    return left.contains(server) || MissingDisk.isOne(server);
+    return left.contains(server) || MissingDisk.isPlaceholder(server);
   }
 
   long takeovers() {
@@ -166,10 +166,10 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public void change(
       PartitionId partition,
-      PartitionEntry from,
-      PartitionEntry to,
-      Consumer<Optional<PartitionEntry>> then) {
-    Consumer<Optional<PartitionEntry>> counted =
+      PartitionState from,
+      PartitionState to,
+      Consumer<Optional<PartitionState>> then) {
+    Consumer<Optional<PartitionState>> counted =
         found -> {
           if (found.equals(Optional.of(to)) && !to.inSync().contains(from.primary())) {
             takeovers.incrementAndGet();

@@ -10,7 +10,7 @@ import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.replication.protocol.RequestIds;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -118,15 +118,15 @@ final class WireFields {
   }
 
   /** Writes an entry, with the epoch negated if it is blank. */
-  static void putEntry(ByteBuf out, PartitionEntry entry) {
+  static void putEntry(ByteBuf out, PartitionState entry) {
     out.writeLong(entry.isBlank() ? -entry.epoch() : entry.epoch());
     putList(out, entry.replicas(), WireFields::putServer);
     putList(out, entry.inSync(), WireFields::putServer);
   }
 
-  static PartitionEntry entry(ByteBuf in) {
+  static PartitionState entry(ByteBuf in) {
     long epoch = in.readLong();
-    return new PartitionEntry(
+    return new PartitionState(
         Math.abs(epoch), list(in, WireFields::server), list(in, WireFields::server), epoch < 0);
   }
 

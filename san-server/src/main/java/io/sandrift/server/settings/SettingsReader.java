@@ -13,7 +13,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.sandrift.volume.files.TextFile;
-import io.sandrift.volume.text.Nearest;
+import io.sandrift.volume.text.SpellingSuggestion;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -339,6 +339,6 @@ public final class SettingsReader {
   }
 
   private Optional<String> closest(String key) {
-    return Nearest.to(key, declared.keySet());
+    return SpellingSuggestion.to(key, declared.keySet());
   }
 }

@@ -17,7 +17,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
@@ -60,7 +60,7 @@ class LossCountTest {
                         .put("sizeBytes", 1 << 20)
                         .put("partitions", 1)))
             .volume();
-    maps.findOrPlace(LineageSpec.of(volume), () -> List.of(PartitionEntry.first(List.of(A))));
+    maps.findOrPlace(LineageSpec.of(volume), () -> List.of(PartitionState.first(List.of(A))));
   }
 
   @Test
@@ -84,8 +84,8 @@ class LossCountTest {
 
   @Test
   void aDiskWithTheOnlyCopyCountsAsSoonAsItIsGivenUp() {
-    PartitionEntry single = PartitionEntry.first(List.of(A));
-    PartitionEntry replicated = PartitionEntry.first(List.of(A, B));
+    PartitionState single = PartitionState.first(List.of(A));
+    PartitionState replicated = PartitionState.first(List.of(A, B));
 
     assertThat(RestoreDetection.RULES.withoutOldCopy(single, A).losses()).isOne();
     assertThat(RestoreDetection.RULES.withoutOldCopy(replicated, A).losses()).isZero();

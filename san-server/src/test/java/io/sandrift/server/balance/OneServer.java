@@ -27,7 +27,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -95,7 +95,7 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
                 diskClass,
                 Locality.STRIPED),
             new PartitionMap(
-                id, 0, Collections.nCopies(partitions, PartitionEntry.first(List.of(A, B))))));
+                id, 0, Collections.nCopies(partitions, PartitionState.first(List.of(A, B))))));
     return id;
   }
 

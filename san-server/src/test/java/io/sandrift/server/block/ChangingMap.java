@@ -2,7 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,20 +17,20 @@ public final class ChangingMap implements Stage {
   private Runnable beforeFlush = () -> {};
 
   public ChangingMap(int partitions, Stage next) {
-    PartitionEntry first = PartitionEntry.first(List.of(new ServerId("a")));
+    PartitionState first = PartitionState.first(List.of(new ServerId("a")));
     this.map = new PartitionMap(VolumeId.random(), 0, Collections.nCopies(partitions, first));
     this.next = next;
   }
 
   public void change(
-      int partition, BiFunction<PartitionEntry, List<ServerId>, PartitionEntry> how) {
-    List<PartitionEntry> entries = new ArrayList<>(map.entries());
+      int partition, BiFunction<PartitionState, List<ServerId>, PartitionState> how) {
+    List<PartitionState> entries = new ArrayList<>(map.entries());
     entries.set(partition, how.apply(map.entry(partition), map.entry(partition).inSync()));
     map = new PartitionMap(map.volume(), map.version() + 1, entries);
   }
 
   public void changeBeforeFlushes(
-      int partition, BiFunction<PartitionEntry, List<ServerId>, PartitionEntry> how) {
+      int partition, BiFunction<PartitionState, List<ServerId>, PartitionState> how) {
     beforeFlush = () -> change(partition, how);
   }
 

@@ -7,7 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
@@ -260,7 +260,7 @@ class LineageGatesTest {
     return opened.get(0);
   }
 
-  private static PartitionEntry entry(ServerId server) {
-    return PartitionEntry.first(List.of(server));
+  private static PartitionState entry(ServerId server) {
+    return PartitionState.first(List.of(server));
   }
 }

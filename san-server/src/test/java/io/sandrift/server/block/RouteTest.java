@@ -12,7 +12,7 @@ import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -627,9 +627,9 @@ class RouteTest {
             VolumeId.random(),
             0,
             List.of(
-                PartitionEntry.first(List.of(HERE)),
-                PartitionEntry.first(List.of(B)),
-                PartitionEntry.first(List.of(C))));
+                PartitionState.first(List.of(HERE)),
+                PartitionState.first(List.of(B)),
+                PartitionState.first(List.of(C))));
     private volatile PartitionMap next = current;
     private final AtomicInteger refreshes = new AtomicInteger();
     private volatile int failures;

@@ -6,7 +6,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.View;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 @Tag("S12")
 class SnapshotGateTest {
   private static final VolumeId ID = VolumeId.random();
-  private static final List<Point> MONDAY =
+  private static final List<SnapshotPoint> MONDAY =
       List.of(
-          new Point(1, 0, ID, "monday", Instant.EPOCH, 1 << 20, Point.State.READY, true, "", 0));
+          new SnapshotPoint(1, 0, ID, "monday", Instant.EPOCH, 1 << 20, SnapshotPoint.State.READY, true, "", 0));
   private static final Lineage TAKEN = new Lineage(ID, 1, 1, List.of(new Branch(0, 0, ID)), MONDAY);
   private static final Lineage DELETED = new Lineage(ID, 2, 1, TAKEN.branches(), List.of());
   private static final Lineage ROLLED_BACK =

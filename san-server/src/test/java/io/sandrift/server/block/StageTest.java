@@ -7,7 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ class StageTest {
         };
     ServerId self = new ServerId("a");
     PartitionMap map =
-        new PartitionMap(VolumeId.random(), 0, List.of(PartitionEntry.first(List.of(self))));
+        new PartitionMap(VolumeId.random(), 0, List.of(PartitionState.first(List.of(self))));
     LineageGates volume = new LineageGates(self, new StripeLayout(UNIT, 1), copying, map);
     List<NexusGate> logins = new ArrayList<>();
     volume.open("n", 1, 0, null, logins::add);

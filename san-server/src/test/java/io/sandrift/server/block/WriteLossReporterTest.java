@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ class WriteLossReporterTest {
 
   private final List<BlockRequest> held = new ArrayList<>();
   private PartitionMap map =
-      new PartitionMap(VolumeId.random(), 0, Collections.nCopies(4, PartitionEntry.first(SERVERS)));
+      new PartitionMap(VolumeId.random(), 0, Collections.nCopies(4, PartitionState.first(SERVERS)));
 
   /** Requests for all partitions wait while one of them is away. */
   private boolean isAPartitionAway;
@@ -207,7 +207,7 @@ class WriteLossReporterTest {
 
   /** The partition returns without its unflushed writes. */
   private void lose(int partition) {
-    List<PartitionEntry> entries = new ArrayList<>(map.entries());
+    List<PartitionState> entries = new ArrayList<>(map.entries());
     entries.set(partition, map.entry(partition).afterLoss(SERVERS));
     map = new PartitionMap(map.volume(), map.version() + 1, entries);
     isAPartitionAway = false;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.sandrift.server.disks.DiskBalance.TransferOption;
 import io.sandrift.server.disks.DiskBalance.CandidateDisk;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness;
 import java.util.Map;
 import java.util.Random;
@@ -77,10 +77,10 @@ class DiskBalanceTest {
     assertThat(DiskBalance.transferOptions(1, disks, true))
         .extracting(TransferOption::to, TransferOption::terms)
         .containsExactly(
-            tuple(3, Admission.RELIEF),
-            tuple(3, Admission.NEED),
-            tuple(2, Admission.RELIEF),
-            tuple(2, Admission.NEED));
+            tuple(3, SpaceAdmission.RELIEF),
+            tuple(3, SpaceAdmission.NEED),
+            tuple(2, SpaceAdmission.RELIEF),
+            tuple(2, SpaceAdmission.NEED));
     assertThat(DiskBalance.transferOptions(1, disks, true).get(3).bytes()).isEqualTo(100);
   }
 

@@ -14,10 +14,10 @@ import io.sandrift.server.hosting.HostingServer;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.redundancy.PartitionCopies;
-import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.redundancy.PartitionHealth;
+import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -220,12 +220,12 @@ class DiskMoverTest {
     server.disks.remove(server.disks.find(1).orElseThrow());
     use(1, DiskList.Use.ABANDONED);
     server.arrivals.withdraw(1);
-    Report.Replica other =
-        new Report.Replica(
+    VolumeReplicaReport.Replica other =
+        new VolumeReplicaReport.Replica(
             isOtherLeading, isOtherLeading ? entry(2).epoch() : 0, false, 0, Set.of());
-    Map<ServerId, Report> reports =
-        Map.of(servers.get(1).id, new Report(Map.of(2, other), mebibytes << 20, 0));
-    List<PartitionCopies> survey = List.of(new PartitionCopies(2, entry(2), reports));
+    Map<ServerId, VolumeReplicaReport> reports =
+        Map.of(servers.get(1).id, new VolumeReplicaReport(Map.of(2, other), mebibytes << 20, 0));
+    List<PartitionHealth> survey = List.of(new PartitionHealth(2, entry(2), reports));
 
     await()
         .atMost(SOON)
@@ -239,7 +239,7 @@ class DiskMoverTest {
     server.assertHas(volume, PARTITIONS);
   }
 
-  private PartitionEntry entry(int partition) {
+  private PartitionState entry(int partition) {
     return new PartitionMaps(zookeeper).find(volume.name()).orElseThrow().entry(partition);
   }
 

@@ -10,7 +10,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.InitialPlacement;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.ClusterFacts;
@@ -170,7 +170,7 @@ class FillSimulationTest {
       Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
       servers.forEach(
           (server, its) -> sites.put(server, new PlacementTopology.Site("", Math.max(1, its.free()))));
-      List<PartitionEntry> entries =
+      List<PartitionState> entries =
           InitialPlacement.byFreeSpace(
               new LineageSpec(
                   id, name, name, false, bytes, 1 << 20, PARTITIONS, 2, 1, "", Locality.STRIPED),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ class LocalRebuildsTest {
   private static final ServerId SELF = new ServerId("a");
   private static final ServerId OTHER = new ServerId("b");
 
-  private PartitionEntry entry = new PartitionEntry(1, List.of(OTHER, SELF), List.of(OTHER));
+  private PartitionState entry = new PartitionState(1, List.of(OTHER, SELF), List.of(OTHER));
   private final LocalRebuilds rebuilds =
       new LocalRebuilds(
           SELF, id -> Optional.of(new PartitionMap(id, 0, List.of(entry, entry))), () -> 100);

@@ -8,7 +8,7 @@ import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
 import io.sandrift.server.disks.MovePolicy.Step;
 import io.sandrift.volume.balance.BalanceMode;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,8 +93,8 @@ class MovePolicyTest {
         .isEqualTo(expected);
   }
 
-  private static PartitionEntry entry(long epoch, String replicas, String inSync) {
-    return new PartitionEntry(epoch, servers(replicas), servers(inSync));
+  private static PartitionState entry(long epoch, String replicas, String inSync) {
+    return new PartitionState(epoch, servers(replicas), servers(inSync));
   }
 
   private static List<ServerId> servers(String letters) {

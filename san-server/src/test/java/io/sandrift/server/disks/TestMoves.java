@@ -7,7 +7,7 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
@@ -38,7 +38,7 @@ public final class TestMoves {
             new ServerRuntime());
     try (Relocation.TargetWrites arrival = new Relocation.TargetWrites()) {
       move.move(Map.of(partition, to), arrival, beforeEachStep::run);
-      PartitionEntry entry = volume.refresh().join().entry(partition);
+      PartitionState entry = volume.refresh().join().entry(partition);
       if (disks.judge(volume.spec(), partition, entry, from) == Verdict.ERASE) {
         move.repairFrom(from, partition, arrival, () -> {});
         disks.eraseOrphan(volume.spec(), partition, entry, from);

@@ -10,7 +10,7 @@ import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionMap;
@@ -326,10 +326,10 @@ final class ClusterScenario implements Scenario {
     return lineage.branchOf(site.volume.id()).orElseThrow().number();
   }
 
-  private Point point(Lineage lineage, String name) {
+  private SnapshotPoint point(Lineage lineage, String name) {
     return lineage
         .snapshot(site.volume.id(), name)
-        .filter(point -> point.state() == Point.State.READY)
+        .filter(point -> point.state() == SnapshotPoint.State.READY)
         .orElse(null);
   }
 

@@ -11,7 +11,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -123,12 +123,12 @@ final class SimulatedSite {
   }
 
   private synchronized void noteMap(PartitionMap map) {
-    story.tell("in sync: %s", map.entries().stream().map(PartitionEntry::inSync).toList());
+    story.tell("in sync: %s", map.entries().stream().map(PartitionState::inSync).toList());
     noteExposure(map);
   }
 
   private void noteExposure(PartitionMap map) {
-    for (PartitionEntry entry : map.entries()) {
+    for (PartitionState entry : map.entries()) {
       Set<ServerId> set = MissingDisk.without(entry.inSync());
       wasExposed |=
           machines.stream().noneMatch(its -> set.contains(its.id) && its.destroyedBlocks() == 0);

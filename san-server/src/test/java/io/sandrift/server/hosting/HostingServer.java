@@ -31,10 +31,10 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.mirror.MirroredCatalog;
-import io.sandrift.volume.partition.EntryChanges;
+import io.sandrift.volume.partition.PartitionStateWriter;
 import io.sandrift.volume.placement.PlacementCandidates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -109,7 +109,7 @@ public final class HostingServer implements AutoCloseable {
         new Replication(
             id,
             disks,
-            new EntryChanges(zookeeper, Runnable::run),
+            new PartitionStateWriter(zookeeper, Runnable::run),
             new TrustedCatalog(),
             new Replication.Peers(
                 new PeerMessages(peers, links, replicaLoop.next(), "replica"),
@@ -179,7 +179,7 @@ public final class HostingServer implements AutoCloseable {
     return new InternalDisks.Disk(session.device(), session.release());
   }
 
-  public InternalDisks.Disk logIn(Volume volume, Point snapshot) {
+  public InternalDisks.Disk logIn(Volume volume, SnapshotPoint snapshot) {
     return new InternalDisks(hosting, online, io::next).open(volume, snapshot, "reader");
   }
 

@@ -48,9 +48,9 @@ import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.mirror.MirroredCatalog;
-import io.sandrift.volume.partition.EntryChanges;
+import io.sandrift.volume.partition.PartitionStateWriter;
 import io.sandrift.volume.partition.MapMigration;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.placement.FreeSpaceByClass;
@@ -367,7 +367,7 @@ class HostingTest {
   @Tag("S12")
   void aVolumeWhosePartitionsAreElsewhereIsServedAndItsOwnerWaitedFor() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
-    PartitionEntry elsewhere = PartitionEntry.first(List.of(new ServerId("beta")));
+    PartitionState elsewhere = PartitionState.first(List.of(new ServerId("beta")));
     new PartitionMaps(zookeeper)
         .findOrPlace(
             LineageSpec.of(volume),
@@ -635,7 +635,7 @@ class HostingTest {
             LineageSpec.of(volume),
             () ->
                 Collections.nCopies(
-                    SPEC.fixed().partitions(), PartitionEntry.first(List.of(SELF))));
+                    SPEC.fixed().partitions(), PartitionState.first(List.of(SELF))));
     new MapMigration(zookeeper).advance(catalog.list());
     lineages.finish(lineages.begin(List.of(MONDAY), "", any -> {}), List.of(), Labels.NONE);
     return volume;
@@ -707,7 +707,7 @@ class HostingTest {
             new Replication(
                 SELF,
                 disks,
-                new EntryChanges(zookeeper, Runnable::run),
+                new PartitionStateWriter(zookeeper, Runnable::run),
                 new TrustedCatalog(),
                 new Replication.Peers(
                     new PeerMessages(peers, links, loops.next(), "replica"),

@@ -28,7 +28,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -491,7 +491,7 @@ class LineageReplicasTest {
     soon(
         () -> {
           for (int p = 0; p < PARTITIONS; p++) {
-            PartitionEntry entry = map().entry(p);
+            PartitionState entry = map().entry(p);
             servers.get(wanted[0]).replication.place(volume.id(), p, entry.epoch(), replicas);
           }
           return map().entries().stream().allMatch(entry -> entry.replicas().equals(replicas));

@@ -29,7 +29,7 @@ import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.EntryChanges;
+import io.sandrift.volume.partition.PartitionStateWriter;
 import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.placement.FreeSpaceByClass;
 import io.sandrift.volume.space.ClusterSpace;
@@ -134,7 +134,7 @@ public final class StorageServer implements AutoCloseable {
         new Replication(
             id,
             disks,
-            new EntryChanges(zookeeper, Runnable::run),
+            new PartitionStateWriter(zookeeper, Runnable::run),
             new TrustedCatalog(),
             new Replication.Peers(
                 new PeerMessages(peers, links, replicaLoop.next(), "replica"),

@@ -17,7 +17,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
@@ -281,7 +281,7 @@ class CatalogCheckTest {
     Volume db = catalog().find(new VolumeName("db")).orElseThrow();
     PartitionMap map =
         new PartitionMaps(zookeeper)
-            .findOrPlace(LineageSpec.of(db), () -> List.of(PartitionEntry.first(List.of(A, B, c))));
+            .findOrPlace(LineageSpec.of(db), () -> List.of(PartitionState.first(List.of(A, B, c))));
     for (ServerId id : List.of(A, B, c)) {
       start(id);
     }

@@ -18,11 +18,11 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.LineageCopies;
 import io.sandrift.volume.lineage.LineageCopy;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,7 +69,7 @@ class LegacyLineageMigrationTest {
     db = catalog.create(spec("db")).volume();
     new PartitionMaps(zookeeper)
         .findOrPlace(
-            LineageSpec.of(db), () -> List.of(PartitionEntry.first(List.of(new ServerId("a")))));
+            LineageSpec.of(db), () -> List.of(PartitionState.first(List.of(new ServerId("a")))));
     new MapMigration(zookeeper).advance(catalog.list());
     take("old");
     backup = zookeeper.getData().forPath(LineageMembers.path(db.id()));
@@ -202,7 +202,7 @@ class LegacyLineageMigrationTest {
   }
 
   private Stream<String> snapshots() {
-    return lineages.read(db.id()).snapshotsOf(db.id()).stream().map(Point::name);
+    return lineages.read(db.id()).snapshotsOf(db.id()).stream().map(SnapshotPoint::name);
   }
 
   private Path file() {

@@ -22,7 +22,7 @@ import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -38,8 +38,8 @@ class CodecTest {
   private static final PartitionId PARTITION = new PartitionId(new VolumeId(new UUID(1, 2)), 3);
   private static final LinkId LINK = new LinkId(4, 5);
   private static final RequestId ID = new RequestId("hôte", 6, 7);
-  private static final PartitionEntry ENTRY =
-      new PartitionEntry(
+  private static final PartitionState ENTRY =
+      new PartitionState(
           8, List.of(new ServerId("a"), new ServerId("b")), List.of(new ServerId("b")));
 
   private static final SalvagedSectors SALVAGE =

@@ -3,7 +3,7 @@ package io.sandrift.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -14,8 +14,8 @@ class MapWriteThrottleTest {
 
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
-  private static final PartitionEntry BOTH = PartitionEntry.first(List.of(A, B));
-  private static final PartitionEntry ALONE = BOTH.next(List.of(A));
+  private static final PartitionState BOTH = PartitionState.first(List.of(A, B));
+  private static final PartitionState ALONE = BOTH.next(List.of(A));
 
   @Test
   void additionsOnALaggingServerAreWrittenTogether() {

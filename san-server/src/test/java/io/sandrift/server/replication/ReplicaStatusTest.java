@@ -3,7 +3,7 @@ package io.sandrift.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,18 +16,18 @@ class ReplicaStatusTest {
 
   @Test
   void aBlankPartitionThatIsStillOpeningHasLostNothing() {
-    assertThat(ReplicaStatus.lastInSync(0, new PartitionEntry(1, BOTH, BOTH, true), B))
+    assertThat(ReplicaStatus.lastInSync(0, new PartitionState(1, BOTH, BOTH, true), B))
         .isEqualTo(1);
   }
 
   @Test
   void aDiskWithoutARecordIsEmptyOnceThePartitionWasUsed() {
-    assertThat(ReplicaStatus.lastInSync(0, new PartitionEntry(2, BOTH, BOTH, false), B)).isZero();
+    assertThat(ReplicaStatus.lastInSync(0, new PartitionState(2, BOTH, BOTH, false), B)).isZero();
   }
 
   @Test
   void aReplicaOutsideTheInSyncSetOfABlankPartitionIsEmpty() {
-    assertThat(ReplicaStatus.lastInSync(0, new PartitionEntry(1, BOTH, List.of(A), true), B))
+    assertThat(ReplicaStatus.lastInSync(0, new PartitionState(1, BOTH, List.of(A), true), B))
         .isZero();
   }
 }

@@ -4,7 +4,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.View;
 import java.time.Instant;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class TestLineage {
   /** The lineage as a catalog would have it: only what the live views rest on. */
   Lineage catalog() {
     Map<Long, Branch> branches = new TreeMap<>();
-    Map<Long, Point> points = new TreeMap<>();
+    Map<Long, SnapshotPoint> points = new TreeMap<>();
     for (View view : live.values()) {
       for (View link = view; link != null; link = link.parent()) {
         long origin = link.parent() == null ? 0 : link.parent().to();
@@ -53,11 +53,11 @@ public final class TestLineage {
             link.branch(),
             new Branch(link.branch(), origin, live.containsKey(link.branch()) ? ANY : null));
         if (!link.isWritable()) {
-          Point.State state =
-              live.containsKey(link.to()) ? Point.State.READY : Point.State.NAMELESS;
+          SnapshotPoint.State state =
+              live.containsKey(link.to()) ? SnapshotPoint.State.READY : SnapshotPoint.State.NAMELESS;
           points.put(
               link.to(),
-              new Point(link.to(), link.branch(), ANY, "", Instant.EPOCH, 0, state, false, "", 0));
+              new SnapshotPoint(link.to(), link.branch(), ANY, "", Instant.EPOCH, 0, state, false, "", 0));
         }
       }
     }

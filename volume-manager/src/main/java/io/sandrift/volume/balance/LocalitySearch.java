@@ -7,7 +7,7 @@ import io.sandrift.volume.balance.ReplicaMove.Goal;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.placement.HomeServer;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -203,7 +203,7 @@ final class LocalitySearch {
         && layout.mayBePrimary(held.copy, to)
         && recentMoves.allows(held.copy, held.disk, to)
         && search.keepsFreeSpace(held.copy, to)
-        && layout.suits(held.copy, held.disk, to, Admission.BALANCE);
+        && layout.suits(held.copy, held.disk, to, SpaceAdmission.BALANCE);
   }
 
   private void planMove(PlacedReplica held, Disk to, Goal goal) {

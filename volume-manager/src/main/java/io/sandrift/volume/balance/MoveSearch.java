@@ -6,7 +6,7 @@ import io.sandrift.volume.balance.ReplicaMove.Goal;
 import io.sandrift.volume.repartition.GreedySearch;
 import io.sandrift.volume.repartition.GreedySearch.Choice;
 import io.sandrift.volume.repartition.GreedySearch.Gain;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,7 +81,7 @@ final class MoveSearch {
             copy.heat() > 0
                     && to.busy() <= OVERLOADED
                     && keepsFreeSpace(copy, to)
-                    && layout.suits(copy, from, to, Admission.BALANCE)
+                    && layout.suits(copy, from, to, SpaceAdmission.BALANCE)
                 ? urgency(copy) + 1 / (1 + to.load(copy.heat())) / 1e6
                 : 0);
   }
@@ -134,7 +134,7 @@ final class MoveSearch {
                     && freesEnough(copy, from, to)
                     && growth.expectedFill(from, 0) > MAX_DESTINATION_FILL
                     && to.fill(copy.bytes()) <= from.fill(-copy.bytes())
-                    && layout.suits(copy, from, to, Admission.toRelieve(from.fullness(0)))
+                    && layout.suits(copy, from, to, SpaceAdmission.forFreeingSpace(from.fullness(0)))
                 ? (isSlow.test(to) ? 0 : 1) + (1 - to.fill(0)) * fitnessToFreeSpace(copy, from)
                 : 0);
   }
@@ -167,7 +167,7 @@ final class MoveSearch {
         (copy, from, to) ->
             !copy.belongsOn(from)
                     && copy.belongsOn(to)
-                    && layout.suits(copy, from, to, Admission.BALANCE)
+                    && layout.suits(copy, from, to, SpaceAdmission.BALANCE)
                 ? (1 - to.fill(0)) / (1 + to.arrivals)
                 : 0);
   }
@@ -222,7 +222,7 @@ final class MoveSearch {
     if (!mayMove
         || !freesEnough(copy, from, to)
         || overshoots(copy, from, to)
-        || !layout.suits(copy, from, to, Admission.toRelieve(from.fullness(0)))) {
+        || !layout.suits(copy, from, to, SpaceAdmission.forFreeingSpace(from.fullness(0)))) {
       return 0;
     }
     double evened =
@@ -264,7 +264,7 @@ final class MoveSearch {
                     && growth.expectedFill(to, to.leaving + copy.bytes())
                         <= Math.max(FULL, from.fill(-copy.bytes()))
                     && copy.bytes() <= copy.heat() * BYTES_REPAID_BY_HEAT
-                    && layout.suits(copy, from, to, Admission.BALANCE)
+                    && layout.suits(copy, from, to, SpaceAdmission.BALANCE)
                 ? heatGain(copy, from, to) / Math.max(1, copy.bytes())
                 : 0);
   }

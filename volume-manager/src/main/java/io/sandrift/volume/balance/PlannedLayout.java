@@ -5,11 +5,11 @@ import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.Speed;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,7 +63,7 @@ final class PlannedLayout {
 
     /** Whether the disk is of the class that its volume asks for. */
     boolean belongsOn(Disk disk) {
-      return Admission.isInClass(load.diskClass(), disk.report.diskClass());
+      return SpaceAdmission.isInClass(load.diskClass(), disk.report.diskClass());
     }
   }
 
@@ -116,7 +116,7 @@ final class PlannedLayout {
   final List<ReplicaMove> shifts = new ArrayList<>();
   private final Map<ServerId, PlannerInput.Site> sites;
   private final Map<VolumeId, String> usedFrom;
-  private final Ranking ranking;
+  private final ServerRanking ranking;
   private final boolean isFullyReplicated;
   private final Map<Partition, List<Disk>> holders = new HashMap<>();
   private final Set<Place> shifted = new HashSet<>();
@@ -163,7 +163,7 @@ final class PlannedLayout {
     disks.forEach(disk -> sums.merge(disk.server(), disk.fullness(0), Fullness::and));
     Map<ServerId, ClusterSpace.Server> servers = new HashMap<>();
     sums.forEach((id, sum) -> servers.put(id, new ClusterSpace.Server(sum, 0)));
-    ranking = new Ranking(new ClusterSpace(servers, 0), this::zone);
+    ranking = new ServerRanking(new ClusterSpace(servers, 0), this::zone);
   }
 
   private void add(Disk disk, CopyLoad load, double reads) {
@@ -206,13 +206,13 @@ final class PlannedLayout {
   }
 
   /** Whether a disk can take a replica. Data that have yet to leave the disk don't count as free space. */
-  boolean suits(Copy copy, Disk from, Disk to, Admission terms) {
+  boolean suits(Copy copy, Disk from, Disk to, SpaceAdmission terms) {
     List<ServerId> replicas = copy.load().replicas();
     return to.takesCopies
         && !to.equals(from)
         && isFree(copy, from, to)
         && to.arriving < BATCH_BYTES
-        && terms.hasRoom(to.fullness(to.leaving), copy.bytes())
+        && terms.hasSpace(to.fullness(to.leaving), copy.bytes())
         && terms.allowsClass(
             copy.load().diskClass(), from.report.diskClass(), to.report.diskClass())
         && (to.server().equals(from.server())

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.HomeServer;
 import java.util.List;
 import java.util.Map;
@@ -206,7 +206,7 @@ public record ServerReport(
         ServerId server,
         int sessions,
         Locality locality,
-        List<PartitionEntry> partitions,
+        List<PartitionState> partitions,
         @Nullable InZone zone) {
       Map<ServerId, Integer> leads =
           locality == Locality.STRIPED ? Map.of() : HomeServer.primaryCounts(partitions);
@@ -235,7 +235,7 @@ public record ServerReport(
         ServerId server,
         Map<String, List<ServerId>> zones,
         Stream<String> hosts,
-        List<PartitionEntry> partitions) {
+        List<PartitionState> partitions) {
       String name =
           zones.entrySet().stream()
               .filter(zone -> zone.getValue().contains(server))

@@ -15,8 +15,8 @@ public record Burst(double factor, int seconds) {
 
   public static final Burst NONE = new Burst(1, 0);
 
-  private static final int MOST_FACTOR = 10;
-  private static final int MOST_SECONDS = 3600;
+  private static final int MAX_FACTOR = 10;
+  private static final int MAX_SECONDS = 3600;
   private static final Pattern FORM =
       Pattern.compile("([0-9]{1,3}(?:\\.[0-9]{1,2})?)x?:([0-9]{1,5})(s|m|min|h)?");
 
@@ -38,7 +38,7 @@ public record Burst(double factor, int seconds) {
                 case "m", "min" -> 60;
                 default -> 1;
               };
-      if (factor > 1 && factor <= MOST_FACTOR && seconds >= 1 && seconds <= MOST_SECONDS) {
+      if (factor > 1 && factor <= MAX_FACTOR && seconds >= 1 && seconds <= MAX_SECONDS) {
         return new Burst(factor, seconds);
       }
     }

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  *   4. the ids of the latest removed marks are kept, for disks that are restored from an image ─▶ /sandrift/freed
  * </pre>
  *
- * <p>A mark waits indefinitely for an offline server that held partitions of the volume when it was deleted. Any other offline server may still have orphaned data of the volume, from a move that was interrupted when the server stopped; the mark waits {@link #LEFTOVERS_LIMIT} for such a server. So the number of marks is bounded by the volumes that have data on offline servers, plus the volumes deleted within that time.
+ * <p>A mark waits indefinitely for an offline server that held partitions of the volume when it was deleted. Any other offline server may still have orphaned data of the volume, from a move that was interrupted when the server stopped; the mark waits {@link #ORPHAN_RETENTION} for such a server. So the number of marks is bounded by the volumes that have data on offline servers, plus the volumes deleted within that time.
  *
- * <p>{@link #sweep} and {@link #rest} must be called by one thread, the other methods by any. All block on ZooKeeper.
+ * <p>{@link #sweep} and {@link #clearCache} must be called by one thread, the other methods by any. All block on ZooKeeper.
  */
 public final class DeletionMarks {
 
@@ -54,10 +54,10 @@ public final class DeletionMarks {
   private static final int FREED_KEPT = 4096;
 
   /** How long a mark is kept for an offline server that may have orphaned data of the volume. */
-  static final Duration LEFTOVERS_LIMIT = Duration.ofDays(30);
+  static final Duration ORPHAN_RETENTION = Duration.ofDays(30);
 
   /** Deleting a mark takes 80 bytes of a transaction; ZooKeeper accepts a million. */
-  private static final int AT_ONCE = 500;
+  private static final int MAX_BATCH_SIZE = 500;
 
   private static final Logger log = LoggerFactory.getLogger(DeletionMarks.class);
 
@@ -101,7 +101,7 @@ public final class DeletionMarks {
     Set<String> freed = freedIds();
     for (VolumeId lineage : lineages) {
       if (freed.contains(lineage.toString())) {
-        asking(() -> create(path(lineage), content(Set.of(holder.value()))));
+        withZooKeeper(() -> create(path(lineage), content(Set.of(holder.value()))));
       }
     }
   }
@@ -134,7 +134,7 @@ public final class DeletionMarks {
 
   /** The zxid of the last creation or removal of a mark; 0 if there never was one. */
   public long latest() {
-    return asking(
+    return withZooKeeper(
         () -> {
           Stat stat = zookeeper.checkExists().forPath(MARKS);
           return stat == null ? 0 : stat.getPzxid();
@@ -142,8 +142,8 @@ public final class DeletionMarks {
   }
 
   /** Returns those of the given volumes that have a deletion mark. */
-  public Set<VolumeId> among(Set<VolumeId> volumes) {
-    return asking(
+  public Set<VolumeId> deletedAmong(Set<VolumeId> volumes) {
+    return withZooKeeper(
         () -> {
           Stat stat = zookeeper.checkExists().forPath(MARKS);
           if (stat == null || stat.getNumChildren() == 0) {
@@ -171,7 +171,7 @@ public final class DeletionMarks {
    */
   public void confirm(ServerId server, long latest) {
     byte[] number = Long.toString(latest).getBytes(StandardCharsets.US_ASCII);
-    asking(
+    withZooKeeper(
         () ->
             zookeeper
                 .create()
@@ -188,7 +188,7 @@ public final class DeletionMarks {
    * @return the number of marks that remain
    */
   public int sweep(Set<ServerId> present, Predicate<ServerId> hasLeft) {
-    return asking(
+    return withZooKeeper(
         () -> {
           Set<String> seenBefore = Set.copyOf(marks.keySet());
           list();
@@ -204,8 +204,8 @@ public final class DeletionMarks {
                       mark -> servers.stream().noneMatch(server -> needs(server, mark.getValue())))
                   .map(Map.Entry::getKey)
                   .toList();
-          for (int i = 0; i < over.size(); i += AT_ONCE) {
-            remove(over.subList(i, Math.min(i + AT_ONCE, over.size())));
+          for (int i = 0; i < over.size(); i += MAX_BATCH_SIZE) {
+            remove(over.subList(i, Math.min(i + MAX_BATCH_SIZE, over.size())));
           }
           if (!over.isEmpty()) {
             log.info("{} deleted volumes are free at all servers", over.size());
@@ -216,11 +216,11 @@ public final class DeletionMarks {
 
   /** The servers that have, or had, a data directory. */
   public List<ServerId> knownServers() {
-    return asking(() -> children(SERVERS).stream().map(ServerId::new).toList());
+    return withZooKeeper(() -> children(SERVERS).stream().map(ServerId::new).toList());
   }
 
   /** Drops the cached marks. Called when another server is responsible for sweeping. */
-  public void rest() {
+  public void clearCache() {
     marks.clear();
     listedAt = 0;
   }
@@ -237,7 +237,7 @@ public final class DeletionMarks {
     if (server.isPresent() || mark.holders().contains(server.id())) {
       return true;
     }
-    boolean isOld = clock.millis() - mark.madeMillis() > LEFTOVERS_LIMIT.toMillis();
+    boolean isOld = clock.millis() - mark.madeMillis() > ORPHAN_RETENTION.toMillis();
     return !server.hasLeft() && (mark.holders().isEmpty() || !isOld);
   }
 
@@ -339,7 +339,7 @@ public final class DeletionMarks {
     return SERVERS + "/" + server + "/freed";
   }
 
-  private static <T> T asking(Callable<T> requests) {
-    return Znodes.asking("reach the marks of deleted volumes", requests);
+  private static <T> T withZooKeeper(Callable<T> requests) {
+    return Znodes.withZooKeeper("reach the marks of deleted volumes", requests);
   }
 }

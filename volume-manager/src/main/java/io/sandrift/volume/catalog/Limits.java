@@ -16,19 +16,19 @@ public record Limits(int maxIops, long maxBytesPerSecond, Burst burst, int minIo
   /** The text that users write for a value that is not set. */
   static final String UNSET = "none";
 
-  static final int MOST_IOPS = 100_000_000;
+  static final int MAX_IOPS = 100_000_000;
 
   /** With lower limits, commands would wait nearly as long as the hosts' timeouts. */
-  private static final int LEAST_IOPS = 10;
+  private static final int MIN_IOPS = 10;
 
-  private static final long LEAST_BYTES_PER_SECOND = 1_000_000;
+  private static final long MIN_BYTES_PER_SECOND = 1_000_000;
 
   public Limits {
-    if (maxIops != 0 && maxIops < LEAST_IOPS) {
+    if (maxIops != 0 && maxIops < MIN_IOPS) {
       throw new IllegalArgumentException(
-          "max-iops can't be " + maxIops + ": at least " + LEAST_IOPS + ", or none");
+          "max-iops can't be " + maxIops + ": at least " + MIN_IOPS + ", or none");
     }
-    if (maxBytesPerSecond != 0 && maxBytesPerSecond < LEAST_BYTES_PER_SECOND) {
+    if (maxBytesPerSecond != 0 && maxBytesPerSecond < MIN_BYTES_PER_SECOND) {
       throw new IllegalArgumentException(
           "max-bandwidth can't be "
               + new ByteSize(maxBytesPerSecond)

@@ -72,7 +72,7 @@ public final class LineageMembers {
    * Returns the operations that accompany the creation of a lineage's znode. They change the
    * volume's record, so that a concurrent deletion that has seen no lineage fails.
    */
-  public static List<CuratorOp> founding(CuratorFramework zookeeper, Volume first)
+  public static List<CuratorOp> foundingOperations(CuratorFramework zookeeper, Volume first)
       throws Exception {
     Znodes.makeParent(zookeeper, LINEAGES);
     String path = ZooKeeperVolumeCatalog.path(first.key());
@@ -88,12 +88,12 @@ public final class LineageMembers {
    * Returns the operations that accompany a clone's new branch. They create the clone's record, and
    * copy its parent's pointer to the partition map.
    */
-  public static List<CuratorOp> joining(CuratorFramework zookeeper, Volume clone, Volume parent)
+  public static List<CuratorOp> joinOperations(CuratorFramework zookeeper, Volume clone, Volume parent)
       throws Exception {
     String path = ZooKeeperVolumeCatalog.path(clone.key());
     String parentPath = ZooKeeperVolumeCatalog.path(parent.key());
     String pointer = "/" + ZooKeeperVolumeCatalog.PARTITIONS;
-    List<CuratorOp> operations = new NameIndex(zookeeper).changing(null, clone);
+    List<CuratorOp> operations = new NameIndex(zookeeper).changeOperations(null, clone);
     operations.add(
         zookeeper.transactionOp().check().withVersion(parent.version()).forPath(parentPath));
     operations.add(zookeeper.transactionOp().create().forPath(path, VolumeJson.encode(clone)));
@@ -113,7 +113,7 @@ public final class LineageMembers {
   }
 
   /** Removes a volume from the lineage. Removing the last volume deletes the lineage's znode. */
-  CuratorOp leaving(Volume volume) throws Exception {
+  CuratorOp leaveOperation(Volume volume) throws Exception {
     if (others(volume).isEmpty()) {
       return zookeeper.transactionOp().delete().withVersion(version()).forPath(znode.getPath());
     }
@@ -134,7 +134,7 @@ public final class LineageMembers {
    * Copies a volume's replicas, min-in-sync and disk class to the lineage's other volumes, since
    * all share their partitions.
    */
-  List<CuratorOp> replicatingLike(Volume volume) throws Exception {
+  List<CuratorOp> copyReplicationSettings(Volume volume) throws Exception {
     JsonNode shared =
         Json.MAPPER
             .createObjectNode()

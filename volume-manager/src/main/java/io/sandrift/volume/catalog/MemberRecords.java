@@ -27,7 +27,7 @@ public final class MemberRecords {
    *
    * @param relative any volume of the lineage that ZooKeeper has
    */
-  public static List<CuratorOp> exchanging(
+  public static List<CuratorOp> exchangeOperations(
       CuratorFramework zookeeper, Volume relative, List<Volume> removed, List<Volume> added)
       throws Exception {
     List<CuratorOp> operations = new ArrayList<>();

@@ -98,7 +98,7 @@ public final class NameIndex {
    * @param before null for a creation
    * @param after null for a deletion
    */
-  List<CuratorOp> changing(@Nullable Volume before, @Nullable Volume after) throws Exception {
+  List<CuratorOp> changeOperations(@Nullable Volume before, @Nullable Volume after) throws Exception {
     List<CuratorOp> operations = new ArrayList<>();
     for (Claim claim : Claim.values()) {
       if (before != null && after != null && claim.of(before).equals(claim.of(after))) {
@@ -108,7 +108,7 @@ public final class NameIndex {
         operations.add(zookeeper.transactionOp().delete().forPath(claim.path(claim.of(before))));
       }
       if (after != null) {
-        operations.addAll(taking(claim, after));
+        operations.addAll(claimOperations(claim, after));
       }
     }
     if (after != null && !operations.isEmpty()) {
@@ -117,7 +117,7 @@ public final class NameIndex {
     return operations;
   }
 
-  private List<CuratorOp> taking(Claim claim, Volume volume) throws Exception {
+  private List<CuratorOp> claimOperations(Claim claim, Volume volume) throws Exception {
     VolumeName value = claim.of(volume);
     if (value.equals(volume.key())) {
       return absent(claim.path(value));

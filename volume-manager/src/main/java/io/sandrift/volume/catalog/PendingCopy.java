@@ -36,7 +36,7 @@ public record PendingCopy(
     return new PendingCopy(lineage, point, sizeBytes, ownsSnapshot, offset, attempt, "");
   }
 
-  public PendingCopy troubledBy(String reason) {
+  public PendingCopy failedWith(String reason) {
     return new PendingCopy(lineage, point, sizeBytes, ownsSnapshot, copiedBytes, attempt, reason);
   }
 }

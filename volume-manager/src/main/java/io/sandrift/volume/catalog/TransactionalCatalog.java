@@ -6,10 +6,10 @@ package io.sandrift.volume.catalog;
 public interface TransactionalCatalog extends VolumeCatalog {
 
   /** Creates a volume with its records, or returns the existing volume and makes none. */
-  Creation create(VolumeSpec spec, SideRecords records);
+  Creation create(VolumeSpec spec, CompanionZnodes records);
 
   @Override
   default Creation create(VolumeSpec spec) {
-    return create(spec, SideRecords.NONE);
+    return create(spec, CompanionZnodes.NONE);
   }
 }

@@ -94,12 +94,12 @@ public record Volume(
 
   /**
    * @param what the refused action for the message, such as "deleted"
-   * @throws VolumeRefusal if it is protected
+   * @throws VolumeRefusedException if it is protected
    */
   public void requireUnprotected(String what) {
     if (status.isProtected()) {
-      throw new VolumeRefusal(
-          VolumeRefusal.Reason.PROTECTED,
+      throw new VolumeRefusedException(
+          VolumeRefusedException.Reason.PROTECTED,
           "volume '%s' is protected, and can't be %s; an admin lifts that with 'sandrift volume unprotect %s'"
               .formatted(name(), what, name()));
     }
@@ -111,18 +111,18 @@ public record Volume(
   }
 
   /**
-   * @throws VolumeRefusal if it is deleted, or is still being copied
+   * @throws VolumeRefusedException if it is deleted, or is still being copied
    */
   public Volume requireLive() {
     if (isBeingCopied()) {
-      throw new VolumeRefusal(
-          VolumeRefusal.Reason.INCOMPLETE,
+      throw new VolumeRefusedException(
+          VolumeRefusedException.Reason.INCOMPLETE,
           "volume '%s' is still being copied; 'sandrift volume show %s' tells how far"
               .formatted(name(), name()));
     }
     if (isDeleted()) {
-      throw new VolumeRefusal(
-          VolumeRefusal.Reason.DELETED,
+      throw new VolumeRefusedException(
+          VolumeRefusedException.Reason.DELETED,
           "volume '%s' is deleted; %s"
               .formatted(
                   deletion().name(),

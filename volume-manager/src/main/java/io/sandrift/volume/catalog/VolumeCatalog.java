@@ -78,7 +78,7 @@ public interface VolumeCatalog {
    * the data that they show.
    *
    * @return the deleted volume; empty if there was none of that name
-   * @throws VolumeRefusal if it is protected
+   * @throws VolumeRefusedException if it is protected
    */
   Optional<Volume> delete(VolumeName name);
 

@@ -42,11 +42,11 @@ final class VolumeDeletion {
     volume.requireUnprotected("deleted");
     deleteRecord();
     deleteSchedules();
-    operations.addAll(new NameIndex(zookeeper).changing(volume, null));
+    operations.addAll(new NameIndex(zookeeper).changeOperations(volume, null));
     Optional<LineageMembers> members = LineageMembers.of(zookeeper, volume);
     if (members.isPresent()) {
       guard.run();
-      operations.add(members.get().leaving(volume));
+      operations.add(members.get().leaveOperation(volume));
     }
     Optional<ChildData> map =
         Znodes.find(zookeeper, ZooKeeperVolumeCatalog.mapPath(volume.lineage()));

@@ -103,7 +103,7 @@ public final class VolumeProperties {
         ALL.stream()
             .filter(property -> asked.has(property.field()))
             .filter(property -> !there.get(property.field()).equals(wanted.get(property.field())))
-            .map(property -> property.told(there));
+            .map(property -> property.describeValue(there));
     Stream<String> labels =
         Stream.of(is.labels())
             .filter(its -> !its.with(asked.path(Labels.FIELD)).equals(its))

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumeProperty {
 
-  private static final int SHOWN = 80;
+  private static final int MAX_QUOTED_LENGTH = 80;
 
   private final RecordComponent component;
   private final Described described;
@@ -47,7 +47,7 @@ public final class VolumeProperty {
   }
 
   /** Describes the property and its allowed values: a sentence without its full stop. */
-  public String words() {
+  public String description() {
     return described.words();
   }
 
@@ -93,7 +93,7 @@ public final class VolumeProperty {
   }
 
   /** Formats a value for display. */
-  public String shown(JsonNode value) {
+  public String format(JsonNode value) {
     if (isSwitch()) {
       return value.asBoolean() ? "yes" : "no";
     }
@@ -107,12 +107,12 @@ public final class VolumeProperty {
   }
 
   /** Describes the value in a JSON object for a message, as in {@code its size is 1GiB}. */
-  String told(JsonNode object) {
+  String describeValue(JsonNode object) {
     boolean isPlural = title().matches(".*[^s]s");
     return "its "
         + title().toLowerCase(Locale.ROOT)
         + (isPlural ? " are " : " is ")
-        + shown(object.path(field()));
+        + format(object.path(field()));
   }
 
   /**
@@ -169,7 +169,7 @@ public final class VolumeProperty {
     if (!byDefault().isEmpty() && described.setting().isEmpty()) {
       schema.set("default", parse(byDefault()));
     }
-    return schema.put("description", words());
+    return schema.put("description", description());
   }
 
   /**
@@ -197,15 +197,15 @@ public final class VolumeProperty {
       return value.intValue();
     }
     if (value.isMissingNode()) {
-      throw new IllegalArgumentException("field '" + field() + "' is missing: " + words());
+      throw new IllegalArgumentException("field '" + field() + "' is missing: " + description());
     }
     String text = value.toString();
     throw new IllegalArgumentException(
         title().toLowerCase(Locale.ROOT)
             + " can't be "
-            + text.substring(0, Math.min(SHOWN, text.length()))
+            + text.substring(0, Math.min(MAX_QUOTED_LENGTH, text.length()))
             + ": "
-            + words());
+            + description());
   }
 
   private boolean isAllowed(JsonNode number) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     ◀── restore ──    └─ release ─▶ only its snapshots are left ── purge ─▶ gone
  * </pre>
  *
- * <p>Older servers can't read the records that this class writes; the caller checks that there are no such servers. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusal} or {@link CatalogException}.
+ * <p>Older servers can't read the records that this class writes; the caller checks that there are no such servers. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusedException} or {@link CatalogException}.
  *
  * <p>See docs/decisions/0016-a-volumes-record-never-moves.md.
  */
@@ -94,18 +94,18 @@ public final class VolumeTransitions {
   }
 
   /** Lowers the replicas of a volume in the trash. Does nothing if it has left the trash. */
-  public Volume limitReplicas(Volume seen, int most) {
+  public Volume limitReplicas(Volume seen, int maxReplicas) {
     return change(
         "change",
         seen,
         (now, operations) ->
-            !now.isInTrash() || now.live().replicas() <= most
+            !now.isInTrash() || now.live().replicas() <= maxReplicas
                 ? now
                 : now.changed(
                     JsonNodeFactory.instance
                         .objectNode()
-                        .put("replicas", most)
-                        .put("minInSync", Math.min(most, now.live().minInSync()))));
+                        .put("replicas", maxReplicas)
+                        .put("minInSync", Math.min(maxReplicas, now.live().minInSync()))));
   }
 
   /**
@@ -140,7 +140,7 @@ public final class VolumeTransitions {
    * Changes the record of an independent clone's copy.
    *
    * @param change returns null to declare the volume complete; may be called more than once
-   * @throws VolumeRefusal if the volume is gone or complete
+   * @throws VolumeRefusedException if the volume is gone or complete
    */
   public Volume changeCopy(Volume seen, Function<PendingCopy, @Nullable PendingCopy> change) {
     return change(
@@ -149,8 +149,8 @@ public final class VolumeTransitions {
         (now, operations) -> {
           PendingCopy copy = now.status().copy();
           if (copy == null) {
-            throw new VolumeRefusal(
-                VolumeRefusal.Reason.GONE, "volume '" + now.name() + "' is complete");
+            throw new VolumeRefusedException(
+                VolumeRefusedException.Reason.GONE, "volume '" + now.name() + "' is complete");
           }
           return now.with(now.name(), now.status().withCopy(change.apply(copy)));
         });
@@ -160,7 +160,7 @@ public final class VolumeTransitions {
    * Deletes a volume permanently, as {@link VolumeCatalog#delete} does.
    *
    * @param guard throws if a snapshot must stay; runs again if the lineage changes meanwhile
-   * @throws VolumeRefusal if it was trashed or restored since the caller saw it
+   * @throws VolumeRefusedException if it was trashed or restored since the caller saw it
    */
   public void purge(Volume seen, Runnable guard) {
     ZooKeeperVolumeCatalog.retrying(
@@ -168,7 +168,7 @@ public final class VolumeTransitions {
         () -> {
           Optional<Volume> now = read(seen).map(ZooKeeperVolumeCatalog::decode);
           if (now.isPresent()) {
-            requireSameStay(seen, now.get());
+            requireSameTrashState(seen, now.get());
             new VolumeDeletion(zookeeper, now.get()).commit(guard);
           }
           return now;
@@ -178,12 +178,12 @@ public final class VolumeTransitions {
   /**
    * The operation that ends a volume's time in the trash, while its snapshots stay.
    *
-   * @throws VolumeRefusal if it was restored or purged since the caller saw it
+   * @throws VolumeRefusedException if it was restored or purged since the caller saw it
    */
-  public CuratorOp releasing(Volume seen) throws Exception {
+  public CuratorOp releaseOperation(Volume seen) throws Exception {
     ChildData znode = read(seen).orElseThrow(() -> leftTheTrash(seen));
     Volume now = ZooKeeperVolumeCatalog.decode(znode);
-    requireSameStay(seen, now);
+    requireSameTrashState(seen, now);
     Deletion was = now.deletion();
     return write(
         znode,
@@ -193,7 +193,7 @@ public final class VolumeTransitions {
                 .withDeletion(new Deletion(was.at(), was.name(), was.target(), null, true))));
   }
 
-  private static void requireSameStay(Volume seen, Volume now) {
+  private static void requireSameTrashState(Volume seen, Volume now) {
     if (now.isDeleted() != seen.isDeleted()
         || now.status().restores() != seen.status().restores()) {
       throw seen.isDeleted() ? leftTheTrash(seen) : gone(seen);
@@ -212,7 +212,7 @@ public final class VolumeTransitions {
           if (after.equals(before)) {
             return before;
           }
-          operations.addAll(index.changing(before, after));
+          operations.addAll(index.changeOperations(before, after));
           operations.add(write(znode, after));
           Znodes.commit(zookeeper, operations);
           return after.written();
@@ -237,8 +237,8 @@ public final class VolumeTransitions {
         .holder(NameIndex.Claim.NAME, name)
         .filter(other -> !other.id().equals(asking.id()))
         .isPresent()) {
-      throw new VolumeRefusal(
-          VolumeRefusal.Reason.NAME_TAKEN, "there is a volume '" + name + "' already; " + advice);
+      throw new VolumeRefusedException(
+          VolumeRefusedException.Reason.NAME_TAKEN, "there is a volume '" + name + "' already; " + advice);
     }
   }
 
@@ -274,13 +274,13 @@ public final class VolumeTransitions {
     return ZooKeeperVolumeCatalog.SCHEDULES + "/" + volume.id();
   }
 
-  private static VolumeRefusal gone(Volume seen) {
-    return new VolumeRefusal(VolumeRefusal.Reason.GONE, "there is no volume '" + seen.name() + "'");
+  private static VolumeRefusedException gone(Volume seen) {
+    return new VolumeRefusedException(VolumeRefusedException.Reason.GONE, "there is no volume '" + seen.name() + "'");
   }
 
-  private static VolumeRefusal leftTheTrash(Volume seen) {
-    return new VolumeRefusal(
-        VolumeRefusal.Reason.GONE,
+  private static VolumeRefusedException leftTheTrash(Volume seen) {
+    return new VolumeRefusedException(
+        VolumeRefusedException.Reason.GONE,
         "volume '" + seen.name() + "' is no longer in the trash; see 'sandrift trash list'");
   }
 }

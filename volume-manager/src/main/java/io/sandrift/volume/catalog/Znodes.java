@@ -142,7 +142,7 @@ public final class Znodes {
    * @param action completes "could not", for the message
    * @throws CatalogException if ZooKeeper fails
    */
-  public static <T> T asking(String action, Callable<T> requests) {
+  public static <T> T withZooKeeper(String action, Callable<T> requests) {
     try {
       return requests.call();
     } catch (RuntimeException e) {

@@ -100,7 +100,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
   }
 
   @Override
-  public Creation create(VolumeSpec spec, SideRecords records) {
+  public Creation create(VolumeSpec spec, CompanionZnodes records) {
     VolumeId id = newIds.get();
     spec.name().requireUnreserved();
     return retrying(
@@ -131,7 +131,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
     Volume volume =
         new Volume(id, spec, clock.instant().truncatedTo(ChronoUnit.MILLIS), 0, id, status);
     Znodes.makeParent(zookeeper, VOLUMES);
-    operations.addAll(index.changing(null, volume));
+    operations.addAll(index.changeOperations(null, volume));
     operations.add(
         zookeeper.transactionOp().create().forPath(path(volume.key()), VolumeJson.encode(volume)));
     return volume;
@@ -236,7 +236,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
       return List.of();
     }
     Optional<LineageMembers> members = LineageMembers.of(zookeeper, after);
-    return members.isPresent() ? members.get().replicatingLike(after) : List.of();
+    return members.isPresent() ? members.get().copyReplicationSettings(after) : List.of();
   }
 
   @Override

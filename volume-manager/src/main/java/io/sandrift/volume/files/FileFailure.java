@@ -13,7 +13,7 @@ public final class FileFailure {
   private FileFailure() {}
 
   /** A sentence without a full stop that names the file, if the failure does. */
-  public static String told(IOException failure) {
+  public static String describe(IOException failure) {
     if (!(failure instanceof FileSystemException of) || of.getFile() == null) {
       return failure.getMessage() == null ? failure.toString() : failure.getMessage();
     }

@@ -13,7 +13,7 @@ import java.io.IOException;
 public record LocalServer(String address, String authorityFile, String tokenFile) {
 
   public static final String FILE = "admin.json";
-  public static final String USUAL_DIRECTORY = "/var/lib/sandrift-cluster";
+  public static final String DEFAULT_DIRECTORY = "/var/lib/sandrift-cluster";
 
   private static final int FORMAT = 1;
 

@@ -45,7 +45,7 @@ public final class SecretFile {
    *
    * @throws IOException as {@link #token}
    */
-  public static String fresh(Path file) throws IOException {
+  public static String newSecret(Path file) throws IOException {
     String line = line(file);
     if (isUnseen(line.codePointAt(0)) || isUnseen(line.codePointBefore(line.length()))) {
       throw new IOException(
@@ -75,7 +75,7 @@ public final class SecretFile {
     try {
       permissions = Files.getPosixFilePermissions(file);
     } catch (IOException e) {
-      throw new IOException(FileFailure.told(e), e);
+      throw new IOException(FileFailure.describe(e), e);
     }
     if (permissions.contains(PosixFilePermission.OTHERS_READ)
         || (permissions.contains(PosixFilePermission.GROUP_READ) && !isMountedByKubernetes(file))) {

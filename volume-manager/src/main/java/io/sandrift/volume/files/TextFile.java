@@ -17,7 +17,7 @@ import java.util.Arrays;
 public final class TextFile {
 
   /** Size limit: enough for any hand-written file, but rejects a disk image. */
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private static final Path STANDARD_INPUT = Path.of("-");
 
@@ -78,17 +78,17 @@ public final class TextFile {
   static byte[] bytes(Path path) throws IOException {
     byte[] bytes;
     if (isStandard(path)) {
-      bytes = System.in.readNBytes(MOST_BYTES + 1);
+      bytes = System.in.readNBytes(MAX_BYTES + 1);
     } else if (Files.isDirectory(path)) {
       throw new IOException(path + " is a directory; expected a file");
     } else {
       try (InputStream stream = Files.newInputStream(path)) {
-        bytes = stream.readNBytes(MOST_BYTES + 1);
+        bytes = stream.readNBytes(MAX_BYTES + 1);
       } catch (IOException e) {
-        throw new IOException(FileFailure.told(e), e);
+        throw new IOException(FileFailure.describe(e), e);
       }
     }
-    if (bytes.length > MOST_BYTES) {
+    if (bytes.length > MAX_BYTES) {
       throw new IOException(name(path) + " is larger than 1MiB; is it the right file?");
     }
     return bytes;

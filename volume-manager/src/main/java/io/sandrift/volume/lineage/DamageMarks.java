@@ -13,14 +13,14 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Stores which volumes and snapshots may have lost data: each lineage's {@link Damage}, in {@code /sandrift/damage/<lineage id>}. This is a separate znode, because older servers drop unknown fields when they rewrite a lineage's znode. Safe for all
+ * Stores which volumes and snapshots may have lost data: each lineage's {@link LineageDamage}, in {@code /sandrift/damage/<lineage id>}. This is a separate znode, because older servers drop unknown fields when they rewrite a lineage's znode. Safe for all
  * threads; all but {@link #cached} block on ZooKeeper, and throw {@link CatalogException}.
  */
 public final class DamageMarks implements AutoCloseable {
   private static final int FORMAT = 1;
-  private static final Duration LOAD_LIMIT = Duration.ofSeconds(60);
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
 
-  private final ZnodeTable<Damage> table;
+  private final ZnodeTable<LineageDamage> table;
 
   public DamageMarks(CuratorFramework zookeeper) {
     this.table =
@@ -34,20 +34,20 @@ public final class DamageMarks implements AutoCloseable {
   /** Loads the copy in memory, which only {@link #cached} needs. */
   public void start() {
     table.start();
-    table.awaitLoaded(LOAD_LIMIT);
+    table.awaitLoaded(LOAD_TIMEOUT);
   }
 
-  public Damage cached(VolumeId lineage) {
-    return table.cached(lineage.toString()).orElse(Damage.NONE);
+  public LineageDamage cached(VolumeId lineage) {
+    return table.cached(lineage.toString()).orElse(LineageDamage.NONE);
   }
 
-  public Damage read(VolumeId lineage) {
-    return table.read(lineage.toString()).orElse(Damage.NONE);
+  public LineageDamage read(VolumeId lineage) {
+    return table.read(lineage.toString()).orElse(LineageDamage.NONE);
   }
 
   /** Marks all volumes and snapshots of a lineage. Call it before the data are declared lost. */
   public void markAll(VolumeId lineage) {
-    table.put(lineage.toString(), Damage.ALL);
+    table.put(lineage.toString(), LineageDamage.ALL);
   }
 
   /** Sets or clears a volume's damage mark. Existing snapshots keep their state. */
@@ -55,34 +55,34 @@ public final class DamageMarks implements AutoCloseable {
     change(lineage.id(), damage -> damage.with(lineage, volume, isDamaged));
   }
 
-  void change(VolumeId lineage, UnaryOperator<Damage> change) {
+  void change(VolumeId lineage, UnaryOperator<LineageDamage> change) {
     table.update(
         lineage.toString(),
         stored ->
-            Optional.of(change.apply(stored.orElse(Damage.NONE)))
-                .filter(damage -> !damage.equals(Damage.NONE)));
+            Optional.of(change.apply(stored.orElse(LineageDamage.NONE)))
+                .filter(damage -> !damage.equals(LineageDamage.NONE)));
   }
 
   public static String path(VolumeId lineage) {
     return ZnodeTree.DAMAGE.path() + "/" + lineage;
   }
 
-  public static byte[] encode(Damage damage) {
+  public static byte[] encode(LineageDamage damage) {
     return Json.stored(FORMAT, damage);
   }
 
   /** An unreadable record counts as damage everywhere, so that nothing wrongly appears intact. */
-  private static Damage decode(ChildData znode) {
+  private static LineageDamage decode(ChildData znode) {
     try {
-      return Json.readStored(znode.getData(), FORMAT, Damage.class);
+      return Json.readStored(znode.getData(), FORMAT, LineageDamage.class);
     } catch (IOException | RuntimeException e) {
-      return Damage.ALL;
+      return LineageDamage.ALL;
     }
   }
 
   /** The refusal to use a damaged volume or snapshot without consent. */
   public static LineageException refusal(Object name) {
-    return new LineageException(LineageException.Reason.REFUSED, Damage.refusal(name));
+    return new LineageException(LineageException.Reason.REFUSED, LineageDamage.refusal(name));
   }
 
   @Override

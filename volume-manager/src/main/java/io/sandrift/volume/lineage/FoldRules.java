@@ -39,18 +39,18 @@ public final class FoldRules {
     Map<Long, Long> children =
         lineage.branches().stream()
             .collect(Collectors.groupingBy(Branch::origin, Collectors.counting()));
-    Map<Long, List<Point>> points =
-        lineage.points().stream().collect(Collectors.groupingBy(Point::branch));
+    Map<Long, List<SnapshotPoint>> points =
+        lineage.points().stream().collect(Collectors.groupingBy(SnapshotPoint::branch));
     Set<Long> deadEnds = new HashSet<>();
     Set<Long> foldable = new HashSet<>();
     // By number, so an origin is judged before the branches that begin from it.
     for (Branch branch : lineage.branches()) {
-      List<Point> own = points.getOrDefault(branch.number(), List.of());
+      List<SnapshotPoint> own = points.getOrDefault(branch.number(), List.of());
       if (branch.volume() != null || own.isEmpty()) {
         continue;
       }
-      Point last = own.get(own.size() - 1);
-      if (last.state() == Point.State.NAMELESS) {
+      SnapshotPoint last = own.get(own.size() - 1);
+      if (last.state() == SnapshotPoint.State.NAMELESS) {
         if (own.size() == 1 && deadEnds.contains(branch.origin())) {
           foldable.add(branch.number());
         }
@@ -89,7 +89,7 @@ public final class FoldRules {
     Map<Long, Long> originOfBranch = new HashMap<>();
     lineage.branches().forEach(branch -> originOfBranch.put(branch.number(), branch.origin()));
     Map<Long, Long> replacements = new HashMap<>();
-    for (Point point : lineage.points()) {
+    for (SnapshotPoint point : lineage.points()) {
       if (folded.contains(point.branch())) {
         long origin = originOfBranch.getOrDefault(point.branch(), 0L);
         replacements.put(point.number(), replacements.getOrDefault(origin, origin));
@@ -121,8 +121,8 @@ public final class FoldRules {
     Set<Long> present = lineage.branches().stream().map(Branch::number).collect(Collectors.toSet());
     Set<Long> nameless =
         lineage.points().stream()
-            .filter(point -> point.state() == Point.State.NAMELESS)
-            .map(Point::number)
+            .filter(point -> point.state() == SnapshotPoint.State.NAMELESS)
+            .map(SnapshotPoint::number)
             .collect(Collectors.toSet());
     List<Branch> heirs =
         lineage.branches().stream().filter(branch -> nameless.contains(branch.origin())).toList();

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param points by number
  */
 public record Lineage(
-    VolumeId id, int version, long number, long made, List<Branch> branches, List<Point> points) {
+    VolumeId id, int version, long number, long made, List<Branch> branches, List<SnapshotPoint> points) {
 
   public Lineage {
     branches = List.copyOf(branches);
@@ -26,7 +26,7 @@ public record Lineage(
   }
 
   /** Creates a lineage whose numbers have no gaps. */
-  public Lineage(VolumeId id, int version, long number, List<Branch> branches, List<Point> points) {
+  public Lineage(VolumeId id, int version, long number, List<Branch> branches, List<SnapshotPoint> points) {
     this(id, version, number, number + 1, branches, points);
   }
 
@@ -40,25 +40,25 @@ public record Lineage(
     return branches.stream().filter(branch -> volume.equals(branch.volume())).findAny();
   }
 
-  public Optional<Point> point(long pointNumber) {
+  public Optional<SnapshotPoint> point(long pointNumber) {
     return points.stream().filter(point -> point.number() == pointNumber).findAny();
   }
 
   /** A volume's snapshots that are ready, the oldest first. */
-  public List<Point> snapshotsOf(VolumeId volume) {
+  public List<SnapshotPoint> snapshotsOf(VolumeId volume) {
     return points.stream()
-        .filter(point -> point.state() == Point.State.READY && point.volume().equals(volume))
+        .filter(point -> point.state() == SnapshotPoint.State.READY && point.volume().equals(volume))
         .toList();
   }
 
   /** A volume's snapshot of that name, if it is ready. */
-  public Optional<Point> snapshot(VolumeId volume, String name) {
+  public Optional<SnapshotPoint> snapshot(VolumeId volume, String name) {
     return snapshotsOf(volume).stream().filter(point -> point.name().equals(name)).findAny();
   }
 
   /** The points of the snapshots that are being taken now, if any. */
-  public List<Point> beingTaken() {
-    return points.stream().filter(point -> point.state() == Point.State.TAKING).toList();
+  public List<SnapshotPoint> beingTaken() {
+    return points.stream().filter(point -> point.state() == SnapshotPoint.State.TAKING).toList();
   }
 
   /**
@@ -72,19 +72,19 @@ public record Lineage(
    * @param cutUpTo points with higher numbers that are still being taken don't affect writes yet
    */
   public Map<Long, View> views(long cutUpTo) {
-    Map<Long, List<Point>> byBranch = points.stream().collect(Collectors.groupingBy(Point::branch));
+    Map<Long, List<SnapshotPoint>> byBranch = points.stream().collect(Collectors.groupingBy(SnapshotPoint::branch));
     Map<Long, View> origins = new HashMap<>();
     Map<Long, View> views = new HashMap<>();
     for (Branch branch : branches) {
       View parent = origins.get(branch.origin());
       long frozen = branch.number();
-      for (Point point : byBranch.getOrDefault(branch.number(), List.of())) {
+      for (SnapshotPoint point : byBranch.getOrDefault(branch.number(), List.of())) {
         View view = new View(branch.number(), point.number(), point.number(), parent);
         origins.put(point.number(), view);
-        if (point.state() != Point.State.NAMELESS) {
+        if (point.state() != SnapshotPoint.State.NAMELESS) {
           views.put(point.number(), view);
         }
-        if (point.state() != Point.State.TAKING || point.number() <= cutUpTo) {
+        if (point.state() != SnapshotPoint.State.TAKING || point.number() <= cutUpTo) {
           frozen = point.number();
         }
       }

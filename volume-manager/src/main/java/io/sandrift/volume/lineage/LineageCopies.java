@@ -83,7 +83,7 @@ public final class LineageCopies {
     added.forEach(beforeReturn);
     // Add no new transaction id, because another server may bring a copy that is newer
     // still.
-    LineageZnodes.asking(
+    LineageZnodes.withZooKeeper(
         () ->
             commit(
                 present,
@@ -119,10 +119,10 @@ public final class LineageCopies {
       Znodes.makeParent(zookeeper, LineageMembers.LINEAGES);
       operations.add(zookeeper.transactionOp().create().forPath(path, wanted.encode()));
       if (!removed.contains(relative)) {
-        operations.addAll(LineageMembers.founding(zookeeper, relative));
+        operations.addAll(LineageMembers.foundingOperations(zookeeper, relative));
       }
     }
-    operations.addAll(MemberRecords.exchanging(zookeeper, relative, removed, added));
+    operations.addAll(MemberRecords.exchangeOperations(zookeeper, relative, removed, added));
     Znodes.commit(zookeeper, operations);
     return wanted;
   }

@@ -51,7 +51,7 @@ public final class LineageCopy {
     long madeSince =
         Stream.concat(
                 lineage().branches().stream().map(Branch::number),
-                lineage().points().stream().map(Point::number))
+                lineage().points().stream().map(SnapshotPoint::number))
             .filter(number -> number > its.number())
             .count();
     return lineage().number() < its.number()

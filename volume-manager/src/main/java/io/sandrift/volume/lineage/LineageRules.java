@@ -58,11 +58,11 @@ public final class LineageRules {
   static Lineage begin(
       Lineage lineage, Volume volume, String name, Instant now, String schedule, long coordinator) {
     Branch branch = lineage.branchOf(volume.id()).orElseThrow(() -> noVolume(volume.name()));
-    List<Point> own =
+    List<SnapshotPoint> own =
         lineage.points().stream()
             .filter(
                 point ->
-                    point.volume().equals(volume.id()) && point.state() != Point.State.NAMELESS)
+                    point.volume().equals(volume.id()) && point.state() != SnapshotPoint.State.NAMELESS)
             .toList();
     if (own.stream().anyMatch(point -> point.name().equals(name))) {
       throw new LineageException(
@@ -79,16 +79,16 @@ public final class LineageRules {
               + " snapshots, which is the limit; delete some first");
     }
     long number = nextNumber(lineage, now);
-    List<Point> points = new ArrayList<>(lineage.points());
+    List<SnapshotPoint> points = new ArrayList<>(lineage.points());
     points.add(
-        new Point(
+        new SnapshotPoint(
             number,
             branch.number(),
             volume.id(),
             name,
             now,
             volume.sizeBytes(),
-            Point.State.TAKING,
+            SnapshotPoint.State.TAKING,
             false,
             schedule,
             coordinator));
@@ -103,37 +103,37 @@ public final class LineageRules {
         volume);
   }
 
-  static Lineage finish(Lineage lineage, List<Point> cut) {
+  static Lineage finish(Lineage lineage, List<SnapshotPoint> cut) {
     if (cut.stream().anyMatch(point -> lineage.point(point.number()).isEmpty())) {
       throw new LineageException(
           Reason.BUSY,
           "the snapshot was abandoned: its volume was deleted, or this server was out of touch"
               + " with ZooKeeper for too long; repeat");
     }
-    return replace(lineage, cut::contains, point -> point.with(Point.State.READY, false));
+    return replace(lineage, cut::contains, point -> point.with(SnapshotPoint.State.READY, false));
   }
 
   /** Abandons the matching points, but only those that are still being taken. */
-  static Lineage abandon(Lineage lineage, Predicate<Point> which) {
+  static Lineage abandon(Lineage lineage, Predicate<SnapshotPoint> which) {
     return replace(
-        lineage, which.and(point -> point.state() == Point.State.TAKING), Point::nameless);
+        lineage, which.and(point -> point.state() == SnapshotPoint.State.TAKING), SnapshotPoint::nameless);
   }
 
   static Lineage delete(Lineage lineage, Volume volume, String name) {
-    Point snapshot = snapshot(lineage, volume, name);
+    SnapshotPoint snapshot = snapshot(lineage, volume, name);
     if (snapshot.isPublished()) {
       throw new LineageException(
           Reason.REFUSED,
           describe(volume, name) + " is published, and may be mounted; unpublish it first");
     }
-    return replace(lineage, snapshot::equals, Point::nameless);
+    return replace(lineage, snapshot::equals, SnapshotPoint::nameless);
   }
 
   static Lineage publish(Lineage lineage, Volume volume, String name, boolean isPublished) {
     return replace(
         lineage,
         snapshot(lineage, volume, name)::equals,
-        point -> point.with(Point.State.READY, isPublished));
+        point -> point.with(SnapshotPoint.State.READY, isPublished));
   }
 
   static Lineage rollBack(Lineage lineage, Volume volume, String name, Instant now) {
@@ -148,7 +148,7 @@ public final class LineageRules {
    */
   static Lineage reducedToSnapshots(Lineage lineage, Volume volume, Instant now) {
     Map<Long, View> views = lineage.views();
-    Optional<Point> base =
+    Optional<SnapshotPoint> base =
         lineage.snapshotsOf(volume.id()).stream()
             .min(
                 Comparator.comparingInt(
@@ -170,7 +170,7 @@ public final class LineageRules {
 
   /** Gives {@code owner} a new branch, from a snapshot of {@code parent}. */
   static Lineage branch(Lineage lineage, Volume parent, String name, VolumeId owner, Instant now) {
-    Point origin = snapshot(lineage, parent, name);
+    SnapshotPoint origin = snapshot(lineage, parent, name);
     if (Objects.requireNonNull(lineage.views().get(origin.number())).depth() >= View.MAX_DEPTH) {
       throw LineageException.atLimit(
           describe(parent, name)
@@ -195,7 +195,7 @@ public final class LineageRules {
   }
 
   /** A clone's properties: as requested, but with its parent's layout and replicas. */
-  static VolumeSpec cloneSpec(VolumeSpec asked, Volume parent, Point origin) {
+  static VolumeSpec cloneSpec(VolumeSpec asked, Volume parent, SnapshotPoint origin) {
     long size = asked.live().sizeBytes();
     FixedProperties layout = parent.fixed();
     if (size < origin.sizeBytes() || size % layout.blockBytes() != 0) {
@@ -220,10 +220,10 @@ public final class LineageRules {
   /** Removes deleted volumes from the lineage, together with their snapshots. */
   static Lineage without(Lineage lineage, Set<VolumeId> deleted) {
     return replace(
-        endBranches(lineage, deleted), point -> deleted.contains(point.volume()), Point::nameless);
+        endBranches(lineage, deleted), point -> deleted.contains(point.volume()), SnapshotPoint::nameless);
   }
 
-  static Point snapshot(Lineage lineage, Volume volume, String name) {
+  static SnapshotPoint snapshot(Lineage lineage, Volume volume, String name) {
     return lineage
         .snapshot(volume.id(), name)
         .orElseThrow(
@@ -251,8 +251,8 @@ public final class LineageRules {
   }
 
   private static Lineage replace(
-      Lineage lineage, Predicate<Point> which, UnaryOperator<Point> change) {
-    List<Point> points =
+      Lineage lineage, Predicate<SnapshotPoint> which, UnaryOperator<SnapshotPoint> change) {
+    List<SnapshotPoint> points =
         lineage.points().stream()
             .map(point -> which.test(point) ? change.apply(point) : point)
             .toList();
@@ -269,9 +269,9 @@ public final class LineageRules {
         toVisit.add(branch.number());
       }
     }
-    for (Point point : lineage.points()) {
+    for (SnapshotPoint point : lineage.points()) {
       restsOn.put(point.number(), point.branch());
-      if (point.state() != Point.State.NAMELESS) {
+      if (point.state() != SnapshotPoint.State.NAMELESS) {
         toVisit.add(point.number());
       }
     }
@@ -304,7 +304,7 @@ public final class LineageRules {
     return lineage;
   }
 
-  private static Lineage with(Lineage lineage, List<Branch> branches, List<Point> points) {
+  private static Lineage with(Lineage lineage, List<Branch> branches, List<SnapshotPoint> points) {
     return new Lineage(
         lineage.id(), lineage.version(), lineage.number(), lineage.made(), branches, points);
   }

@@ -75,13 +75,13 @@ final class LineageTransaction {
 
   void addFirst(Volume first) throws Exception {
     if (newMembers.add(first)) {
-      operations.addAll(LineageMembers.founding(zookeeper, first));
+      operations.addAll(LineageMembers.foundingOperations(zookeeper, first));
     }
   }
 
   void addClone(Volume clone, Volume parent) throws Exception {
     newMembers.add(clone);
-    operations.addAll(LineageMembers.joining(zookeeper, clone, parent));
+    operations.addAll(LineageMembers.joinOperations(zookeeper, clone, parent));
   }
 
   /** Deletes a znode, if there is one. */

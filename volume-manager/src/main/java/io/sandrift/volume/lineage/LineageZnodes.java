@@ -34,7 +34,7 @@ final class LineageZnodes {
 
   private static final int PAUSE_STEP_MILLIS = 5;
 
-  private static final long ANSWER_LIMIT_SECONDS = 10;
+  private static final long RESPONSE_TIMEOUT_SECONDS = 10;
 
   private static final Logger log = LoggerFactory.getLogger(LineageZnodes.class);
 
@@ -69,7 +69,7 @@ final class LineageZnodes {
   /** Commits a change that is prepared from the ensemble's current state. */
   <T> T change(Change<T> change) {
     catchUp();
-    return asking(
+    return withZooKeeper(
         () -> {
           for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             LineageTransaction transaction = new LineageTransaction(zookeeper);
@@ -91,16 +91,16 @@ final class LineageZnodes {
 
   /** Syncs with the ensemble, so that the next read sees its current state. */
   void catchUp() {
-    asking(() -> sync().get());
+    withZooKeeper(() -> sync().get());
   }
 
   /** Turns ZooKeeper's failures into {@link CatalogException}. */
-  static <T> T asking(Callable<T> requests) {
-    return Znodes.asking(ACTION, requests);
+  static <T> T withZooKeeper(Callable<T> requests) {
+    return Znodes.withZooKeeper(ACTION, requests);
   }
 
   private CompletableFuture<Void> sync() {
-    return inTime(QuorumSync.sendOnce(zookeeper));
+    return withTimeout(QuorumSync.sendOnce(zookeeper));
   }
 
   private CompletableFuture<Optional<ChildData>> get(String znode) {
@@ -130,12 +130,12 @@ final class LineageZnodes {
     } catch (Exception e) {
       answer.completeExceptionally(e);
     }
-    return inTime(answer);
+    return withTimeout(answer);
   }
 
-  private static <T> CompletableFuture<T> inTime(CompletableFuture<T> answer) {
+  private static <T> CompletableFuture<T> withTimeout(CompletableFuture<T> answer) {
     return answer
-        .orTimeout(ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS)
+        .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(unavailable(failure)));
   }
 

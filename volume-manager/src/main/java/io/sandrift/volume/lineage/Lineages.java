@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.PendingCopy;
-import io.sandrift.volume.catalog.SideRecords;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -43,16 +43,16 @@ public final class Lineages {
   /**
    * Timeout for a cut. After a lost response, its coordinator may be alive but unaware of the cut.
    */
-  static final Duration CUT_LIMIT = Duration.ofMinutes(5);
+  static final Duration CUT_TIMEOUT = Duration.ofMinutes(5);
 
   /** How long a new volume's partition map may take to get a znode of its own. */
-  private static final Duration MIGRATION_LIMIT = Duration.ofSeconds(8);
+  private static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(8);
 
   private static final Duration MIGRATION_PAUSE = Duration.ofMillis(50);
 
   private final CuratorFramework zookeeper;
   private final InstantSource clock;
-  private final Duration migrationLimit;
+  private final Duration migrationTimeout;
   private final ZooKeeperVolumeCatalog catalog;
   private final LineageZnodes znodes;
   private final SnapshotLabels labels;
@@ -62,13 +62,13 @@ public final class Lineages {
    * @param zookeeper started and closed by the caller
    */
   public Lineages(CuratorFramework zookeeper, InstantSource clock) {
-    this(zookeeper, clock, MIGRATION_LIMIT);
+    this(zookeeper, clock, MIGRATION_TIMEOUT);
   }
 
-  Lineages(CuratorFramework zookeeper, InstantSource clock, Duration migrationLimit) {
+  Lineages(CuratorFramework zookeeper, InstantSource clock, Duration migrationTimeout) {
     this.zookeeper = zookeeper;
     this.clock = clock;
-    this.migrationLimit = migrationLimit;
+    this.migrationTimeout = migrationTimeout;
     this.catalog = new ZooKeeperVolumeCatalog(zookeeper, clock);
     this.znodes = new LineageZnodes(zookeeper);
     this.labels = new SnapshotLabels(zookeeper);
@@ -77,7 +77,7 @@ public final class Lineages {
 
   /** A lineage, no older than this call; {@linkplain Lineage#plain plain} if it has no znode. */
   public Lineage read(VolumeId id) {
-    return LineageZnodes.asking(() -> fresh(id).get());
+    return LineageZnodes.withZooKeeper(() -> fresh(id).get());
   }
 
   /** The same without blocking; completes on ZooKeeper's event thread. */
@@ -105,7 +105,7 @@ public final class Lineages {
    * @param schedule the schedule that requests the snapshots; empty if a user does
    * @param guard throws to refuse a volume; runs again if its lineage changes before the commit
    */
-  public PendingCut begin(List<SnapshotName> names, String schedule, Consumer<Volume> guard) {
+  public PendingSnapshots begin(List<SnapshotName> names, String schedule, Consumer<Volume> guard) {
     if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
       throw new LineageException(Reason.REFUSED, "name at least one snapshot, and each once");
     }
@@ -130,7 +130,7 @@ public final class Lineages {
             transaction.put(
                 LineageRules.begin(lineage, volume, names.get(i).name(), now, schedule, session));
           }
-          return new PendingCut(transaction.changed());
+          return new PendingSnapshots(transaction.changed());
         });
   }
 
@@ -140,7 +140,7 @@ public final class Lineages {
    * @param given labels for the cut's snapshots of these names
    * @return their lineages
    */
-  public List<Lineage> finish(PendingCut taking, List<SnapshotName> names, Labels given) {
+  public List<Lineage> finish(PendingSnapshots taking, List<SnapshotName> names, Labels given) {
     return znodes.change(
         transaction -> {
           List<Lineage> finished = endCut(transaction, taking, LineageRules::finish);
@@ -158,13 +158,13 @@ public final class Lineages {
   /** Whether the volume may lack data, as of this call. */
   public boolean isDamaged(Volume volume) {
     Lineage lineage = read(volume.lineage());
-    return damage.read(lineage.id()).touches(lineage, volume.id());
+    return damage.read(lineage.id()).affects(lineage, volume.id());
   }
 
   /** The same for a snapshot. */
-  public boolean isDamaged(VolumeId lineage, Point snapshot) {
+  public boolean isDamaged(VolumeId lineage, SnapshotPoint snapshot) {
     Lineage now = read(lineage);
-    return damage.read(lineage).touches(now, snapshot);
+    return damage.read(lineage).affects(now, snapshot);
   }
 
   /** Sets or clears the damage mark of a volume's current state. */
@@ -188,12 +188,12 @@ public final class Lineages {
   private Labels label(LineageTransaction transaction, SnapshotName name, JsonNode changes)
       throws Exception {
     Volume volume = volumeOf(name);
-    Point snapshot = LineageRules.snapshot(transaction.get(volume.lineage()), volume, name.name());
+    SnapshotPoint snapshot = LineageRules.snapshot(transaction.get(volume.lineage()), volume, name.name());
     return labels.change(transaction, volume, snapshot, changes);
   }
 
   /** Removes what is left of a cut's points, unless it was finished. */
-  public void abandon(PendingCut taking) {
+  public void abandon(PendingSnapshots taking) {
     znodes.change(
         transaction ->
             endCut(
@@ -208,12 +208,12 @@ public final class Lineages {
    * @param liveSessions the ZooKeeper sessions of the servers that run
    */
   public void removeOrphans(Set<Long> liveSessions) {
-    Instant overdue = now().minus(CUT_LIMIT);
-    Predicate<Point> isOrphan =
+    Instant overdue = now().minus(CUT_TIMEOUT);
+    Predicate<SnapshotPoint> isOrphan =
         point -> !liveSessions.contains(point.coordinator()) || point.taken().isBefore(overdue);
     for (Lineage lineage : all()) {
       if (lineage.beingTaken().stream().anyMatch(isOrphan)) {
-        abandon(new PendingCut(List.of(lineage)));
+        abandon(new PendingSnapshots(List.of(lineage)));
       }
     }
   }
@@ -223,12 +223,12 @@ public final class Lineages {
    *
    * @param guard throws to refuse it; runs again if the lineage changes before the deletion
    */
-  public Lineage delete(SnapshotName name, BiConsumer<Volume, Point> guard) {
+  public Lineage delete(SnapshotName name, BiConsumer<Volume, SnapshotPoint> guard) {
     return znodes.change(
         transaction -> {
           Volume volume = volumeOf(name);
           Lineage lineage = transaction.get(volume.lineage());
-          Point point = LineageRules.snapshot(lineage, volume, name.name());
+          SnapshotPoint point = LineageRules.snapshot(lineage, volume, name.name());
           guard.accept(volume, point);
           transaction.remove(ZooKeeperVolumeCatalog.unitPath(volume.key(), point.number()));
           transaction.remove(SnapshotLabels.path(volume, point));
@@ -271,7 +271,7 @@ public final class Lineages {
     znodes.change(
         transaction -> {
           Lineage lineage = transaction.get(trashed.lineage());
-          transaction.add(new VolumeTransitions(zookeeper, clock).releasing(trashed));
+          transaction.add(new VolumeTransitions(zookeeper, clock).releaseOperation(trashed));
           transaction.touch(lineage.id());
           return transaction.put(LineageRules.reducedToSnapshots(lineage, trashed, now()));
         });
@@ -292,7 +292,7 @@ public final class Lineages {
         transaction -> {
           Lineage before = transaction.get(id);
           Lineage after = FoldRules.fold(before, emptied);
-          damage.change(id, marks -> marks.despiteFold(before, after));
+          damage.change(id, marks -> marks.preservedAcrossFold(before, after));
           return transaction.put(after);
         });
   }
@@ -304,7 +304,7 @@ public final class Lineages {
    *     partitions, replicas and min-in-sync are the parent's
    */
   public VolumeCatalog.Creation clone(SnapshotName from, VolumeSpec spec) {
-    return clone(from, new NewClone(spec, VolumeId.randomOfSecondKind(), SideRecords.NONE));
+    return clone(from, new NewClone(spec, VolumeId.randomOfSecondKind(), CompanionZnodes.NONE));
   }
 
   public VolumeCatalog.Creation clone(SnapshotName from, NewClone wanted) {
@@ -322,7 +322,7 @@ public final class Lineages {
    * deleted in the same transaction, so it can't be left behind.
    */
   public VolumeCatalog.Creation finishAsClone(
-      PendingCut taking, SnapshotName cut, NewClone wanted) {
+      PendingSnapshots taking, SnapshotName cut, NewClone wanted) {
     return znodes.change(
         transaction -> {
           Optional<VolumeCatalog.Creation> found = existing(wanted);
@@ -349,7 +349,7 @@ public final class Lineages {
    * @param taking the cut that takes the snapshot for this clone alone; null if the snapshot exists
    */
   public VolumeCatalog.Creation copy(
-      @Nullable PendingCut taking, SnapshotName from, NewClone wanted) {
+      @Nullable PendingSnapshots taking, SnapshotName from, NewClone wanted) {
     return znodes.change(
         transaction -> {
           Optional<VolumeCatalog.Creation> found = existing(wanted);
@@ -365,7 +365,7 @@ public final class Lineages {
             return found.get();
           }
           Volume parent = volumeOf(from);
-          Point point =
+          SnapshotPoint point =
               LineageRules.snapshot(transaction.get(parent.lineage()), parent, from.name());
           if (point.sizeBytes() > wanted.spec().live().sizeBytes()) {
             throw new LineageException(
@@ -380,12 +380,12 @@ public final class Lineages {
                   PendingCopy.of(
                       parent.lineage(), point.number(), point.sizeBytes(), taking != null),
                   operations);
-          if (damage.read(parent.lineage()).touches(transaction.get(parent.lineage()), point)) {
+          if (damage.read(parent.lineage()).affects(transaction.get(parent.lineage()), point)) {
             operations.add(
                 zookeeper
                     .transactionOp()
                     .create()
-                    .forPath(DamageMarks.path(wanted.id()), DamageMarks.encode(Damage.ALL)));
+                    .forPath(DamageMarks.path(wanted.id()), DamageMarks.encode(LineageDamage.ALL)));
           }
           operations.forEach(transaction::add);
           transaction.touch(parent.lineage());
@@ -404,7 +404,7 @@ public final class Lineages {
       throws Exception {
     Volume parent = volumeOf(from);
     Lineage lineage = transaction.get(parent.lineage());
-    Point point = LineageRules.snapshot(lineage, parent, from.name());
+    SnapshotPoint point = LineageRules.snapshot(lineage, parent, from.name());
     VolumeStatus status =
         new NameIndex(zookeeper).statusOfNew(wanted.id(), wanted.spec().name()).withOrigin(origin);
     Volume clone =
@@ -431,8 +431,8 @@ public final class Lineages {
 
   private static List<Lineage> endCut(
       LineageTransaction transaction,
-      PendingCut taking,
-      BiFunction<Lineage, List<Point>, Lineage> rule) {
+      PendingSnapshots taking,
+      BiFunction<Lineage, List<SnapshotPoint>, Lineage> rule) {
     List<Lineage> ended = new ArrayList<>();
     for (Lineage begun : taking.lineages()) {
       ended.add(transaction.put(rule.apply(transaction.get(begun.id()), begun.beingTaken())));
@@ -442,7 +442,7 @@ public final class Lineages {
 
   /** A map gets a znode of its own soon after it is placed. */
   private void awaitOwnMap(Volume volume) throws Exception {
-    long deadline = System.nanoTime() + migrationLimit.toNanos();
+    long deadline = System.nanoTime() + migrationTimeout.toNanos();
     while (zookeeper.checkExists().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id())) == null) {
       if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.key(), volume.id())) {
         throw LineageRules.noVolume(volume.name());

@@ -34,7 +34,7 @@ public final class SnapshotLabels {
 
   /** Reads the labels of many snapshots with few requests. */
   public <S> Function<S, Labels> readAll(
-      Collection<S> snapshots, Function<S, Volume> volume, Function<S, Point> point) {
+      Collection<S> snapshots, Function<S, Volume> volume, Function<S, SnapshotPoint> point) {
     Function<S, String> path = snapshot -> path(volume.apply(snapshot), point.apply(snapshot));
     Map<String, Labels> found = new HashMap<>();
     Znodes.forEach(
@@ -45,7 +45,7 @@ public final class SnapshotLabels {
   }
 
   /** Adds a change of a snapshot's labels to the transaction; see {@link Labels#with}. */
-  Labels change(LineageTransaction transaction, Volume volume, Point snapshot, JsonNode changes)
+  Labels change(LineageTransaction transaction, Volume volume, SnapshotPoint snapshot, JsonNode changes)
       throws Exception {
     String path = path(volume, snapshot);
     Optional<ChildData> znode = Znodes.find(zookeeper, path);
@@ -66,7 +66,7 @@ public final class SnapshotLabels {
     return after;
   }
 
-  static String path(Volume volume, Point snapshot) {
+  static String path(Volume volume, SnapshotPoint snapshot) {
     return ZooKeeperVolumeCatalog.path(volume.key()) + "/labels-" + snapshot.number();
   }
 

@@ -41,8 +41,8 @@ record StoredLineage(Lineage lineage, Map<VolumeId, VolumeName> names, List<Long
   private static final int TRANSACTIONS_KEPT = 32;
 
   /** Indexed by their stored numbers. */
-  private static final List<Point.State> STATES =
-      List.of(Point.State.TAKING, Point.State.READY, Point.State.NAMELESS);
+  private static final List<SnapshotPoint.State> STATES =
+      List.of(SnapshotPoint.State.TAKING, SnapshotPoint.State.READY, SnapshotPoint.State.NAMELESS);
 
   static StoredLineage plain(VolumeId id) {
     return new StoredLineage(Lineage.plain(id), Map.of(), List.of());
@@ -83,7 +83,7 @@ record StoredLineage(Lineage lineage, Map<VolumeId, VolumeName> names, List<Long
           .add(branch.volume() == null ? -1 : place.applyAsInt(branch.volume()));
     }
     ArrayNode points = record.putArray("points");
-    for (Point point : lineage.points()) {
+    for (SnapshotPoint point : lineage.points()) {
       points
           .addArray()
           .add(point.number())
@@ -151,8 +151,8 @@ record StoredLineage(Lineage lineage, Map<VolumeId, VolumeName> names, List<Long
         row.required(0).asLong(), row.required(1).asLong(), place < 0 ? null : volumes.get(place));
   }
 
-  private static Point point(JsonNode row, List<VolumeId> volumes) {
-    return new Point(
+  private static SnapshotPoint point(JsonNode row, List<VolumeId> volumes) {
+    return new SnapshotPoint(
         row.required(0).asLong(),
         row.required(1).asLong(),
         volumes.get(row.required(2).asInt()),

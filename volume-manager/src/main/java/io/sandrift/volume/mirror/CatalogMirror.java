@@ -26,10 +26,10 @@ import org.apache.curator.framework.CuratorFramework;
  */
 public final class CatalogMirror implements AutoCloseable {
 
-  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
-  private final Contents contents = new Contents();
-  private final Listeners listeners = new Listeners();
+  private final MirrorContents contents = new MirrorContents();
+  private final MirrorListeners listeners = new MirrorListeners();
   private final ZnodeWatch watch;
 
   /**
@@ -62,12 +62,12 @@ public final class CatalogMirror implements AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public void catchUp() {
-    catchUp(CATCH_UP_LIMIT);
+    catchUp(CATCH_UP_TIMEOUT);
   }
 
   /** Catches up, within a time limit. */
-  public void catchUp(Duration limit) {
-    watch.catchUp(limit);
+  public void catchUp(Duration timeout) {
+    watch.catchUp(timeout);
   }
 
   public Optional<Volume> volume(VolumeName name) {
@@ -157,7 +157,7 @@ public final class CatalogMirror implements AutoCloseable {
           if (!listeners.ofVolumes.add(listener) && !watch.reloadNow()) {
             return;
           }
-          Listeners.tellEach(volumes(), listener::added);
+          MirrorListeners.notifyEach(volumes(), listener::added);
           listener.listed(volumes().stream().map(Volume::id).collect(Collectors.toSet()));
         });
   }
@@ -175,7 +175,7 @@ public final class CatalogMirror implements AutoCloseable {
     watch.execute(
         () -> {
           listeners.ofLineages.add(listener);
-          Listeners.tellEach(lineages(), listener);
+          MirrorListeners.notifyEach(lineages(), listener);
         });
   }
 

@@ -13,7 +13,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.partition.BulkMaps;
+import io.sandrift.volume.partition.BulkMapReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -44,16 +44,16 @@ final class CatalogReader implements ZnodeWatch.Reader {
   private static final Logger log = LoggerFactory.getLogger(CatalogReader.class);
 
   private final CuratorFramework zookeeper;
-  private final Contents contents;
-  private final Listeners listeners;
-  private final BulkMaps maps;
+  private final MirrorContents contents;
+  private final MirrorListeners listeners;
+  private final BulkMapReader maps;
   private volatile Duration pause = MAP_INTERVAL;
 
-  CatalogReader(CuratorFramework zookeeper, Contents contents, Listeners listeners) {
+  CatalogReader(CuratorFramework zookeeper, MirrorContents contents, MirrorListeners listeners) {
     this.zookeeper = zookeeper;
     this.contents = contents;
     this.listeners = listeners;
-    this.maps = new BulkMaps(zookeeper, CatalogReader::report);
+    this.maps = new BulkMapReader(zookeeper, CatalogReader::report);
   }
 
   @Override
@@ -62,7 +62,7 @@ final class CatalogReader implements ZnodeWatch.Reader {
     contents.volumes().forEach(volume -> names.add(volume.key()));
     Znodes.children(zookeeper, VOLUMES)
         .forEach(child -> parse(child, VolumeName::new).ifPresent(names::add));
-    Batch batch = readVolumes(names);
+    CatalogReadBatch batch = readVolumes(names);
     Set<VolumeId> lineages = new HashSet<>();
     Znodes.children(zookeeper, LINEAGES)
         .forEach(child -> parse(child, VolumeId::parse).ifPresent(lineages::add));
@@ -84,7 +84,7 @@ final class CatalogReader implements ZnodeWatch.Reader {
           .flatMap(id -> contents.volumesOf(id).stream().findAny())
           .ifPresent(withChangedMap::add);
     }
-    Batch batch = readVolumes(names);
+    CatalogReadBatch batch = readVolumes(names);
     withChangedMap.addAll(batch.volumes);
     batch.volumes.forEach(volume -> lineages.add(volume.lineage()));
     finish(batch, withChangedMap, lineages);
@@ -100,8 +100,8 @@ final class CatalogReader implements ZnodeWatch.Reader {
     return pause;
   }
 
-  private Batch readVolumes(Set<VolumeName> names) {
-    Batch batch = new Batch();
+  private CatalogReadBatch readVolumes(Set<VolumeName> names) {
+    CatalogReadBatch batch = new CatalogReadBatch();
     batch.gone.addAll(names);
     Znodes.forEach(
         zookeeper,
@@ -119,7 +119,7 @@ final class CatalogReader implements ZnodeWatch.Reader {
     return batch;
   }
 
-  private void finish(Batch batch, Collection<Volume> withChangedMap, Set<VolumeId> lineages) {
+  private void finish(CatalogReadBatch batch, Collection<Volume> withChangedMap, Set<VolumeId> lineages) {
     batch.maps.addAll(maps.read(withChangedMap).values());
     Znodes.forEach(
         zookeeper,
@@ -133,7 +133,7 @@ final class CatalogReader implements ZnodeWatch.Reader {
                 VolumeId.parse(lastPart(znode)), String.valueOf(e.getMessage()));
           }
         });
-    listeners.tell(contents.apply(batch));
+    listeners.notifyOf(contents.apply(batch));
     pause = MAP_INTERVAL.multipliedBy(contents.replicaCounts().size());
   }
 

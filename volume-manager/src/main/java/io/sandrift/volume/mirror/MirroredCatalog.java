@@ -2,7 +2,7 @@ package io.sandrift.volume.mirror;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.DamagedCatalogException;
-import io.sandrift.volume.catalog.SideRecords;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.TransactionalCatalog;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
@@ -44,7 +44,7 @@ public final class MirroredCatalog implements TransactionalCatalog {
   }
 
   @Override
-  public Creation create(VolumeSpec spec, SideRecords records) {
+  public Creation create(VolumeSpec spec, CompanionZnodes records) {
     return stored.create(spec, records);
   }
 

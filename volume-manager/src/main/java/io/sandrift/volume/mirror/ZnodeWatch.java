@@ -37,9 +37,9 @@ public final class ZnodeWatch implements AutoCloseable {
   /** The first load is retried, so that a start survives a ZooKeeper leader election, which drops all connections. */
   private static final int LOAD_ATTEMPTS = 5;
 
-  private static final Duration LOAD_LIMIT = Duration.ofSeconds(20);
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RETRY_AFTER = Duration.ofMillis(250);
-  private static final Duration SYNC_LIMIT = Duration.ofSeconds(10);
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
 
   /** Reads znodes on the watch's thread, and throws {@link CatalogException} if ZooKeeper doesn't answer. */
   public interface Reader {
@@ -93,8 +93,8 @@ public final class ZnodeWatch implements AutoCloseable {
    *
    * @throws CatalogException if ZooKeeper doesn't answer within the limit
    */
-  public void catchUp(Duration limit) {
-    await(() -> sync().thenRunAsync(() -> read(take(Integer.MAX_VALUE)), thread), limit);
+  public void catchUp(Duration timeout) {
+    await(() -> sync().thenRunAsync(() -> read(take(Integer.MAX_VALUE)), thread), timeout);
   }
 
   /**
@@ -102,13 +102,13 @@ public final class ZnodeWatch implements AutoCloseable {
    *
    * @throws CatalogException if ZooKeeper doesn't answer within the limit
    */
-  public void reread(String path, Duration limit) {
-    await(() -> CompletableFuture.runAsync(() -> read(List.of(path)), thread), limit);
+  public void reread(String path, Duration timeout) {
+    await(() -> CompletableFuture.runAsync(() -> read(List.of(path)), thread), timeout);
   }
 
-  private void await(Callable<CompletableFuture<Void>> reading, Duration limit) {
+  private void await(Callable<CompletableFuture<Void>> reading, Duration timeout) {
     try {
-      reading.call().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      reading.call().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof CatalogException explained ? explained : unavailable(e);
     } catch (Exception e) {
@@ -121,13 +121,13 @@ public final class ZnodeWatch implements AutoCloseable {
    */
   public CompletableFuture<Void> catchUpWith(String pacedPath) {
     try {
-      return sync().thenRun(() -> hasten(pacedPath)).thenRunAsync(() -> read(take(0)), thread);
+      return sync().thenRun(() -> makeUrgent(pacedPath)).thenRunAsync(() -> read(take(0)), thread);
     } catch (Exception e) {
       return CompletableFuture.failedFuture(unavailable(e));
     }
   }
 
-  private synchronized void hasten(String path) {
+  private synchronized void makeUrgent(String path) {
     if (paced.remove(path)) {
       urgent.add(path);
     }
@@ -141,7 +141,7 @@ public final class ZnodeWatch implements AutoCloseable {
   public void load() {
     for (int attempt = 1; ; attempt++) {
       try {
-        catchUp(LOAD_LIMIT);
+        catchUp(LOAD_TIMEOUT);
         return;
       } catch (CatalogException e) {
         if (attempt == LOAD_ATTEMPTS) {
@@ -200,20 +200,20 @@ public final class ZnodeWatch implements AutoCloseable {
   }
 
   /** All urgent paths, and the paced ones that have waited longest. */
-  private synchronized List<String> take(int mostPaced) {
-    List<String> paths = new ArrayList<>(paced.stream().limit(mostPaced).toList());
+  private synchronized List<String> take(int maxPaced) {
+    List<String> paths = new ArrayList<>(paced.stream().limit(maxPaced).toList());
     paths.addAll(urgent);
     urgent.clear();
     paths.forEach(paced::remove);
-    if (mostPaced > 0 && !paced.isEmpty()) {
+    if (maxPaced > 0 && !paced.isEmpty()) {
       schedulePaced();
     }
     return paths;
   }
 
-  private void readInBackground(int mostPaced) {
+  private void readInBackground(int maxPaced) {
     try {
-      read(take(mostPaced));
+      read(take(maxPaced));
     } catch (CatalogException e) {
       log.debug("The catalog will be read again: {}", e.getMessage());
     }
@@ -247,7 +247,7 @@ public final class ZnodeWatch implements AutoCloseable {
     }
     watching = session;
     // A new session may have reached a member of the ensemble that lags behind the copy.
-    sync().get(SYNC_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    sync().get(SYNC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void retryLater() {

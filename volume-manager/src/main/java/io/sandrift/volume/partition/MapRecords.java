@@ -22,7 +22,7 @@ public final class MapRecords {
   }
 
   /** The contents of a map's znode with each entry replaced. */
-  public static byte[] changed(byte[] znode, UnaryOperator<PartitionEntry> change) {
+  public static byte[] changed(byte[] znode, UnaryOperator<PartitionState> change) {
     StoredMap stored = PartitionMapJson.decode(znode, 0);
     PartitionMap map = stored.map();
     return PartitionMapJson.encode(

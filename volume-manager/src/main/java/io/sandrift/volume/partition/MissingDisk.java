@@ -26,7 +26,7 @@ public final class MissingDisk {
                 : name));
   }
 
-  public static boolean isOne(ServerId server) {
+  public static boolean isPlaceholder(ServerId server) {
     return server.value().startsWith(PREFIX);
   }
 
@@ -38,7 +38,7 @@ public final class MissingDisk {
   /** The real servers among these. */
   public static Set<ServerId> without(Collection<ServerId> servers) {
     return servers.stream()
-        .filter(server -> !isOne(server))
+        .filter(server -> !isPlaceholder(server))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 }

@@ -46,13 +46,13 @@ public final class PackedMap {
     volume = map.volume();
     version = map.version();
     isMigrated = stored.isById();
-    Map<PartitionEntry, Integer> distinct = new LinkedHashMap<>();
+    Map<PartitionState, Integer> distinct = new LinkedHashMap<>();
     entryIndexes = new char[map.size()];
     // Equal entries of a decoded map are one object, which is quicker to look up.
-    IdentityHashMap<PartitionEntry, Character> seen = new IdentityHashMap<>();
+    IdentityHashMap<PartitionState, Character> seen = new IdentityHashMap<>();
 
     for (int partition = 0; partition < map.size(); partition++) {
-      PartitionEntry entry = map.entry(partition);
+      PartitionState entry = map.entry(partition);
       Character index = seen.get(entry);
       if (index == null) {
         index = indexIn(distinct, entry);
@@ -73,7 +73,7 @@ public final class PackedMap {
             replicaCounts[indexIn(named, server)] += (char) uses[index];
           }
         });
-    isReplicated = distinct.keySet().stream().anyMatch(PartitionEntry::isReplicated);
+    isReplicated = distinct.keySet().stream().anyMatch(PartitionState::isReplicated);
   }
 
   public static PackedMap of(PartitionMap map) {
@@ -110,8 +110,8 @@ public final class PackedMap {
   }
 
   public PartitionMap unpack() {
-    List<PartitionEntry> distinct = distinctEntries();
-    List<PartitionEntry> entries = new ArrayList<>(entryIndexes.length);
+    List<PartitionState> distinct = distinctEntries();
+    List<PartitionState> entries = new ArrayList<>(entryIndexes.length);
     for (char index : entryIndexes) {
       entries.add(distinct.get(index));
     }
@@ -119,11 +119,11 @@ public final class PackedMap {
   }
 
   /** Each entry once, however many partitions have it. */
-  public List<PartitionEntry> distinctEntries() {
+  public List<PartitionState> distinctEntries() {
     CharBuffer packed = CharBuffer.wrap(lists);
-    List<PartitionEntry> entries = new ArrayList<>(epochs.length);
+    List<PartitionState> entries = new ArrayList<>(epochs.length);
     for (long epoch : epochs) {
-      entries.add(new PartitionEntry(epoch, nextList(packed), nextList(packed), packed.get() == 1));
+      entries.add(new PartitionState(epoch, nextList(packed), nextList(packed), packed.get() == 1));
     }
     return entries;
   }
@@ -161,9 +161,9 @@ public final class PackedMap {
     return List.of(list);
   }
 
-  private static char[] pack(Set<PartitionEntry> entries, Map<ServerId, Integer> named) {
+  private static char[] pack(Set<PartitionState> entries, Map<ServerId, Integer> named) {
     StringBuilder packed = new StringBuilder();
-    for (PartitionEntry entry : entries) {
+    for (PartitionState entry : entries) {
       for (List<ServerId> list : List.of(entry.replicas(), entry.inSync())) {
         packed.append((char) list.size());
         list.forEach(server -> packed.append(indexIn(named, server)));

@@ -15,7 +15,7 @@ import java.util.Set;
  * @param version 0 when it is placed; each write of changed entries adds one
  * @param entries one for each partition, by its number
  */
-public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> entries) {
+public record PartitionMap(VolumeId volume, int version, List<PartitionState> entries) {
 
   public PartitionMap {
     Objects.requireNonNull(volume, "volume");
@@ -26,7 +26,7 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> en
   }
 
   /** The entry of partition {@code partition}, 0 to {@code size() - 1}. */
-  public PartitionEntry entry(int partition) {
+  public PartitionState entry(int partition) {
     return entries.get(partition);
   }
 
@@ -48,16 +48,16 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> en
    * @param inSync a part of {@code replicas}
    */
   public PartitionMap moved(int partition, List<ServerId> replicas, List<ServerId> inSync) {
-    List<PartitionEntry> changed = new ArrayList<>(entries);
+    List<PartitionState> changed = new ArrayList<>(entries);
     changed.set(
-        partition, new PartitionEntry(entries.get(partition).epoch() + 1, replicas, inSync));
+        partition, new PartitionState(entries.get(partition).epoch() + 1, replicas, inSync));
     return new PartitionMap(volume, version, changed);
   }
 
   /** Whether some partition has more than one replica. */
   public boolean isReplicated() {
     // A plain loop, since this is called for each flush.
-    for (PartitionEntry entry : entries) {
+    for (PartitionState entry : entries) {
       if (entry.isReplicated()) {
         return true;
       }
@@ -65,15 +65,15 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> en
     return false;
   }
 
-  /** Whether some partition is {@linkplain PartitionEntry#isBlank blank}. */
+  /** Whether some partition is {@linkplain PartitionState#isBlank blank}. */
   public boolean hasBlankEntries() {
-    return entries.stream().anyMatch(PartitionEntry::isBlank);
+    return entries.stream().anyMatch(PartitionState::isBlank);
   }
 
-  /** The sum of its entries' {@linkplain PartitionEntry#losses() losses}; it never falls. */
+  /** The sum of its entries' {@linkplain PartitionState#losses() losses}; it never falls. */
   public long losses() {
     long losses = 0;
-    for (PartitionEntry entry : entries) {
+    for (PartitionState entry : entries) {
       losses += entry.losses();
     }
     return losses;

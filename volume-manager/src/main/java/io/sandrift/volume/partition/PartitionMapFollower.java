@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps an up-to-date copy of one volume's partition map from ZooKeeper. It watches for changes, and reads the map when a caller knows
  * that there must be a change. It never goes back to an older map. While many maps change it may be
- * ten seconds behind ({@link WatchPace}); a caller that can't wait calls {@link #refresh} or {@link
+ * ten seconds behind ({@link MapReadThrottle}); a caller that can't wait calls {@link #refresh} or {@link
  * #expectChange}. Safe for all threads; never blocks.
  *
  * <p>The watch is a one-time watch that is set again after it fires. ZooKeeper drops such a watch
@@ -34,13 +34,13 @@ public final class PartitionMapFollower implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionMapFollower.class);
 
-  private static final Duration LOOK_LIMIT = Duration.ofSeconds(4);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
   private final CuratorFramework zookeeper;
   private final VolumeName name;
   private final MapZnodes znodes;
-  private final WatchPace pace;
+  private final MapReadThrottle pace;
   private final Watcher watcher = this::changed;
   private final ConnectionStateListener onConnectionState = this::connectionChanged;
   private final Consumer<PartitionMap> onNewer;
@@ -54,10 +54,10 @@ public final class PartitionMapFollower implements AutoCloseable {
    * Guards the two fields below. Separate from this object's lock, which is held while listeners
    * are notified.
    */
-  private final Object looks = new Object();
+  private final Object readLock = new Object();
 
-  private CompletableFuture<Boolean> lastLook = CompletableFuture.completedFuture(true);
-  private boolean hasLastLookBegun = true;
+  private CompletableFuture<Boolean> lastRead = CompletableFuture.completedFuture(true);
+  private boolean hasLastReadBegun = true;
 
   /**
    * @param known the map that is already known
@@ -69,7 +69,7 @@ public final class PartitionMapFollower implements AutoCloseable {
       VolumeName name,
       PartitionMap known,
       Consumer<PartitionMap> onNewer,
-      WatchPace pace) {
+      MapReadThrottle pace) {
     this.zookeeper = zookeeper;
     this.name = name;
     this.znodes = new MapZnodes(zookeeper, name, known.volume());
@@ -99,7 +99,7 @@ public final class PartitionMapFollower implements AutoCloseable {
   public CompletableFuture<PartitionMap> refresh(PartitionMap known) {
     return current().version() > known.version()
         ? CompletableFuture.completedFuture(current())
-        : look().thenApply(isOurs -> current());
+        : readLatest().thenApply(isOurs -> current());
   }
 
   /**
@@ -114,7 +114,7 @@ public final class PartitionMapFollower implements AutoCloseable {
     }
   }
 
-  /** The newest map, for another server's {@link #takeFromPeer}. */
+  /** The newest map, for another server's {@link #adoptFromPeer}. */
   public byte[] toPeer() {
     StoredMap known = stored;
     byte[] json = PartitionMapJson.encode(known);
@@ -125,8 +125,8 @@ public final class PartitionMapFollower implements AutoCloseable {
   }
 
   /** Adopts a map that another server has read from ZooKeeper, unless a newer map is known. */
-  public void takeFromPeer(byte[] bytes) {
-    take(
+  public void adoptFromPeer(byte[] bytes) {
+    adopt(
         PartitionMapJson.decode(
             Arrays.copyOfRange(bytes, Integer.BYTES, bytes.length),
             ByteBuffer.wrap(bytes).getInt()));
@@ -159,36 +159,36 @@ public final class PartitionMapFollower implements AutoCloseable {
    *
    * @return false if the map belongs to another volume of the same name
    */
-  CompletableFuture<Boolean> look() {
+  CompletableFuture<Boolean> readLatest() {
     CompletableFuture<Boolean> before;
     CompletableFuture<Boolean> mine;
-    synchronized (looks) {
-      if (!hasLastLookBegun) {
-        return lastLook;
+    synchronized (readLock) {
+      if (!hasLastReadBegun) {
+        return lastRead;
       }
-      before = lastLook;
+      before = lastRead;
       mine = new CompletableFuture<>();
-      lastLook = mine;
-      hasLastLookBegun = false;
+      lastRead = mine;
+      hasLastReadBegun = false;
     }
     before.whenComplete((found, failure) -> begin(mine)).exceptionally(FaultHandler::endOfChain);
     return mine;
   }
 
-  private void begin(CompletableFuture<Boolean> look) {
-    synchronized (looks) {
-      hasLastLookBegun = true;
+  private void begin(CompletableFuture<Boolean> readLatest) {
+    synchronized (readLock) {
+      hasLastReadBegun = true;
     }
     CompletableFuture<?> synced = znodes.sync();
-    CompletableFuture<Boolean> taken = znodes.read(stored, null).thenApply(this::take);
+    CompletableFuture<Boolean> taken = znodes.read(stored, null).thenApply(this::adopt);
     znodes
-        .within(LOOK_LIMIT, synced.thenCompose(done -> taken))
+        .within(READ_TIMEOUT, synced.thenCompose(done -> taken))
         .whenComplete(
             (isOurs, failure) -> {
               if (failure == null) {
-                look.complete(isOurs);
+                readLatest.complete(isOurs);
               } else {
-                look.completeExceptionally(failure);
+                readLatest.completeExceptionally(failure);
               }
             })
         .exceptionally(FaultHandler::endOfChain);
@@ -200,7 +200,7 @@ public final class PartitionMapFollower implements AutoCloseable {
    * @return false if the map belongs to another volume of the same name, created after this
    *     volume's deletion
    */
-  synchronized boolean take(StoredMap found) {
+  synchronized boolean adopt(StoredMap found) {
     PartitionMap map = found.map();
     if (!map.volume().equals(current().volume())) {
       return false;
@@ -220,7 +220,7 @@ public final class PartitionMapFollower implements AutoCloseable {
     if (!isClosed && zookeeper.getState() != CuratorFrameworkState.STOPPED) {
       znodes
           .read(stored, watcher)
-          .thenApply(found -> !isClosed && take(found))
+          .thenApply(found -> !isClosed && adopt(found))
           .whenComplete((isOurs, failure) -> listened(failure))
           .exceptionally(FaultHandler::endOfChain);
     }

@@ -56,7 +56,7 @@ final class PartitionMapJson {
     }
     ArrayNode servers = node.putArray("servers");
     ArrayNode entries = node.putArray("entries");
-    for (PartitionEntry entry : map.entries()) {
+    for (PartitionState entry : map.entries()) {
       ArrayNode encoded = entries.addArray().add(entry.epoch());
       for (List<ServerId> list : List.of(entry.replicas(), entry.inSync())) {
         ArrayNode references = encoded.addArray();
@@ -128,8 +128,8 @@ final class PartitionMapJson {
   static StoredMap decode(byte[] bytes, int znodeVersion) {
     try (JsonParser parser = Json.MAPPER.createParser(bytes)) {
       ObjectNode node = Json.MAPPER.createObjectNode();
-      EntryRows rows = new EntryRows();
-      EntryRows.expect(JsonToken.START_OBJECT, parser.nextToken());
+      PartitionStateParser rows = new PartitionStateParser();
+      PartitionStateParser.expect(JsonToken.START_OBJECT, parser.nextToken());
       for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
         JsonToken value = parser.nextToken();
         if (field.equals("entries")

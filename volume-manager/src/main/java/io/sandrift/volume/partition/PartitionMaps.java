@@ -44,10 +44,10 @@ public final class PartitionMaps {
   private static final int ATTEMPTS = 20;
 
   private static final int RESIGN_ATTEMPTS = 20;
-  private static final long CATCH_UP_LIMIT_SECONDS = 10;
+  private static final long CATCH_UP_TIMEOUT_SECONDS = 10;
 
   private final CuratorFramework zookeeper;
-  private final WatchPace pace = new WatchPace();
+  private final MapReadThrottle pace = new MapReadThrottle();
 
   public PartitionMaps(CuratorFramework zookeeper) {
     this.zookeeper = Objects.requireNonNull(zookeeper);
@@ -62,7 +62,7 @@ public final class PartitionMaps {
    * @param placement the first entry of each partition, as many as the volume has partitions
    * @throws CatalogException if ZooKeeper doesn't answer, or the volume doesn't exist any more
    */
-  public PartitionMap findOrPlace(LineageSpec volume, Supplier<List<PartitionEntry>> placement) {
+  public PartitionMap findOrPlace(LineageSpec volume, Supplier<List<PartitionState>> placement) {
     String path = path(volume.key());
     catchUp(volume.key());
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -78,7 +78,7 @@ public final class PartitionMaps {
       if (shared.isPresent()) {
         return shared.get().map();
       }
-      requireThere(volume);
+      requireExists(volume);
       int version = found.isPresent() ? found.get().version() + 1 : 0;
       PartitionMap placed = new PartitionMap(volume.id(), version, placement.get());
       if (placed.size() != volume.partitions()) {
@@ -153,7 +153,7 @@ public final class PartitionMaps {
   /** Syncs with the ensemble, so that the next read sees its current state. */
   private void catchUp(VolumeName name) {
     try {
-      QuorumSync.send(zookeeper).get(CATCH_UP_LIMIT_SECONDS, TimeUnit.SECONDS);
+      QuorumSync.send(zookeeper).get(CATCH_UP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (Exception e) {
       throw unavailable(name, e);
     }
@@ -163,7 +163,7 @@ public final class PartitionMaps {
    * Checks that the volume exists by reading its record, because the mark of a deletion may be gone
    * already.
    */
-  private void requireThere(LineageSpec volume) {
+  private void requireExists(LineageSpec volume) {
     try {
       if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.key(), volume.id())) {
         throw new CatalogRefusedException("volume '" + volume.name() + "' doesn't exist any more");
@@ -195,7 +195,7 @@ public final class PartitionMaps {
    */
   public Map<VolumeId, PartitionMap> findAll(Collection<Volume> volumes) {
     Map<VolumeId, PackedMap> found =
-        new BulkMaps(
+        new BulkMapReader(
                 zookeeper,
                 (path, failure) -> {
                   throw failure;
@@ -236,13 +236,13 @@ public final class PartitionMaps {
    *
    * @param partitions the entries on which the caller based its safety check; an entry that has changed since is left alone
    */
-  public void resign(LineageSpec volume, ServerId server, Map<Integer, PartitionEntry> partitions) {
+  public void resign(LineageSpec volume, ServerId server, Map<Integer, PartitionState> partitions) {
     for (int attempt = 0; attempt < RESIGN_ATTEMPTS; attempt++) {
       PartitionMap map = find(volume.key(), volume.id()).orElse(null);
       if (map == null) {
         return;
       }
-      List<PartitionEntry> entries = new ArrayList<>(map.entries());
+      List<PartitionState> entries = new ArrayList<>(map.entries());
       partitions.forEach(
           (number, judged) -> {
             if (entries.get(number).equals(judged)) {

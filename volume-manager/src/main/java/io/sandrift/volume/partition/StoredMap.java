@@ -27,7 +27,7 @@ record StoredMap(PartitionMap map, boolean isById, int firstVersion) {
    * Returns the next version. A map migrates when it gets its first replica, because older servers
    * can't use it any more.
    */
-  StoredMap next(List<PartitionEntry> entries) {
+  StoredMap next(List<PartitionState> entries) {
     PartitionMap changed = new PartitionMap(map.volume(), map.version() + 1, entries);
     StoredMap next = new StoredMap(changed, isById, firstVersion);
     return !isById && changed.isReplicated() ? next.migrated() : next;

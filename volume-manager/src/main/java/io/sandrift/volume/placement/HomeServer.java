@@ -2,7 +2,7 @@ package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Locality;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ public final class HomeServer {
   }
 
   /** Empty for a striped volume. */
-  public static Optional<ServerId> of(List<PartitionEntry> partitions) {
+  public static Optional<ServerId> of(List<PartitionState> partitions) {
     return of(primaryCounts(partitions), partitions.size());
   }
 
@@ -66,7 +66,7 @@ public final class HomeServer {
   }
 
   /** Of how many partitions each server is the preferred primary. */
-  public static Map<ServerId, Integer> primaryCounts(List<PartitionEntry> partitions) {
+  public static Map<ServerId, Integer> primaryCounts(List<PartitionState> partitions) {
     Map<ServerId, Integer> counts = new HashMap<>();
     partitions.forEach(entry -> counts.merge(entry.preferredPrimary(), 1, Integer::sum));
     return counts;

@@ -2,9 +2,9 @@ package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ public final class InitialPlacement {
 
   private final LineageSpec volume;
   private final PlacementTopology servers;
-  private final Ranking ranking;
+  private final ServerRanking ranking;
 
   /** The servers that the volume has drawn, with their weights within it. */
   private final Map<ServerId, Double> drawn;
@@ -60,7 +60,7 @@ public final class InitialPlacement {
    * @param copies how many each partition gets, if there are that many servers
    * @param sites the servers to choose from, at least one
    */
-  public static List<PartitionEntry> of(
+  public static List<PartitionState> of(
       LineageSpec volume, int copies, Map<ServerId, PlacementTopology.Site> sites, ClusterSpace space) {
     return new InitialPlacement(volume, sites, space, true).place(Math.min(copies, sites.size()));
   }
@@ -70,11 +70,11 @@ public final class InitialPlacement {
    * if they are few, since the luck of the draw would fill a small one early. It also does if a
    * drawn server has no space for its share.
    */
-  public static List<PartitionEntry> byFreeSpace(
+  public static List<PartitionState> byFreeSpace(
       LineageSpec volume, int copies, Map<ServerId, PlacementTopology.Site> sites, ClusterSpace space) {
     int placed = Math.min(copies, sites.size());
     if (sites.size() > FEW_SERVERS) {
-      List<PartitionEntry> narrow = of(volume, copies, sites, space);
+      List<PartitionState> narrow = of(volume, copies, sites, space);
       if (fits(narrow, volume, sites)) {
         return narrow;
       }
@@ -83,7 +83,7 @@ public final class InitialPlacement {
   }
 
   /** Puts all primaries at one server, and stripes the other copies over the rest. */
-  static List<PartitionEntry> at(
+  static List<PartitionState> at(
       ServerId home,
       LineageSpec volume,
       int copies,
@@ -101,7 +101,7 @@ public final class InitialPlacement {
 
   /** Whether each server, whose weight is its free bytes, has space for its full copies. */
   static boolean fits(
-      List<PartitionEntry> entries, LineageSpec volume, Map<ServerId, PlacementTopology.Site> sites) {
+      List<PartitionState> entries, LineageSpec volume, Map<ServerId, PlacementTopology.Site> sites) {
     double partitionBytes = (double) volume.sizeBytes() / volume.partitions();
     Map<ServerId, Double> bytes = new HashMap<>();
     entries.forEach(
@@ -129,7 +129,7 @@ public final class InitialPlacement {
     return drawn;
   }
 
-  private List<PartitionEntry> place(int copies) {
+  private List<PartitionState> place(int copies) {
     share(copies, drawn);
     return follow(
         new RendezvousPlacement(drawn).place(volume.id(), volume.partitions()),
@@ -138,7 +138,7 @@ public final class InitialPlacement {
   }
 
   /** Adds the other copies to each partition's primary. */
-  private List<PartitionEntry> follow(
+  private List<PartitionState> follow(
       List<ServerId> primaries, int copies, Map<ServerId, List<ServerId>> groups) {
     List<List<ServerId>> partitions = new ArrayList<>();
     for (ServerId primary : primaries) {
@@ -156,7 +156,7 @@ public final class InitialPlacement {
       }
     }
     return partitions.stream()
-        .map(PartitionEntry::first)
+        .map(PartitionState::first)
         .map(entry -> entry.isReplicated() ? entry.blank() : entry)
         .toList();
   }

@@ -3,12 +3,12 @@ package io.sandrift.volume.placement;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ public final class LossForecast {
 
   private final PlacementTopology servers;
   private final ClusterSpace space;
-  private final Ranking ranking;
+  private final ServerRanking ranking;
 
   /**
    * @param servers after the loss
@@ -66,7 +66,7 @@ public final class LossForecast {
 
   /** A volume gets no new copies unless all of them fit. */
   private void rebuild(Stored volume) {
-    List<PartitionEntry> entries = new ArrayList<>(volume.map.entries());
+    List<PartitionState> entries = new ArrayList<>(volume.map.entries());
     List<Arrival> arrivals = new ArrayList<>();
     boolean fits = true;
     boolean staysAtServer = fitsOnOtherDisks(volume, arrivals);
@@ -83,7 +83,7 @@ public final class LossForecast {
       if (left.size() < volume.spec.minInSync()) {
         waiting.add(volume.spec.id());
       }
-      PartitionEntry entry = entries.get(partition).next(left);
+      PartitionState entry = entries.get(partition).next(left);
       if (diskless != null) {
         entry = staysAtServer ? entry.with(diskless) : entry.resignedBy(diskless);
       }
@@ -115,7 +115,7 @@ public final class LossForecast {
             .filter(partition -> !volume.map.entry(partition).inSync().equals(List.of(server)))
             .map(partition -> volume.spec.copyOf(volume.bytes.get(partition)))
             .reduce(CopySize.EMPTY, CopySize::plus);
-    if (space.servers().containsKey(server) && ranking.admits(server, lost, Admission.REBUILD)) {
+    if (space.servers().containsKey(server) && ranking.admits(server, lost, SpaceAdmission.REBUILD)) {
       arrive(new Arrival(server, new CopySize(lost.bytes(), 0)), arrivals);
       return true;
     }
@@ -123,17 +123,17 @@ public final class LossForecast {
     return false;
   }
 
-  private boolean lacksCopies(PartitionEntry entry, Stored volume) {
+  private boolean lacksCopies(PartitionState entry, Stored volume) {
     long copies = entry.inSync().stream().filter(servers::isPresent).count();
     return copies > 0 && copies < volume.spec.replicas();
   }
 
   /** Returns false if servers could take a copy, but none has enough free space. */
   private boolean rebuild(
-      Stored volume, int partition, List<PartitionEntry> entries, List<Arrival> arrivals) {
+      Stored volume, int partition, List<PartitionState> entries, List<Arrival> arrivals) {
     int wanted = volume.spec.replicas();
     CopySize copy = volume.spec.copyOf(volume.bytes.get(partition));
-    PartitionEntry entry = entries.get(partition);
+    PartitionState entry = entries.get(partition);
     for (ServerId server : entry.replicas()) {
       if (servers.isPresent(server) && !entry.inSync().contains(server)) {
         entry = entry.with(server); // it is catching up
@@ -152,7 +152,7 @@ public final class LossForecast {
         break;
       }
       ServerId to = build.get().candidates().get(0);
-      if (!ranking.admits(to, copy, Admission.REBUILD)) {
+      if (!ranking.admits(to, copy, SpaceAdmission.REBUILD)) {
         return false;
       }
       arrive(new Arrival(to, copy), arrivals);

@@ -1,7 +1,7 @@
 package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.CopySize;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.Set;
  */
 public record PartitionPlacementState(
     int partition,
-    PartitionEntry entry,
+    PartitionState entry,
     int wanted,
     Set<ServerId> overdue,
     boolean isSteady,
@@ -31,7 +31,7 @@ public record PartitionPlacementState(
   /** Creates the situation of an empty partition, without slow disks or classes of disk. */
   public PartitionPlacementState(
       int partition,
-      PartitionEntry entry,
+      PartitionState entry,
       int wanted,
       Set<ServerId> overdue,
       boolean isSteady,

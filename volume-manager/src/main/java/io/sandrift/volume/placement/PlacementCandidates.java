@@ -4,11 +4,11 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
-import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.partition.PartitionState;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +56,7 @@ public record PlacementCandidates(
    * Leaves out nearly full servers, unless that would cost a copy. Leaves out slow ones, and those
    * without the volume's class of disk, unless that would cost a zone too, or the others lack free space.
    */
-  public List<PartitionEntry> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
+  public List<PartitionState> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
     Predicate<Set<ServerId>> areEnough =
         some ->
             some.size() >= Math.min(copies, weights.size())
@@ -79,9 +79,9 @@ public record PlacementCandidates(
       chosen.keySet().retainAll(fast);
     }
     ClusterSpace expected = servers.expecting(volume.sizeBytes() * copies);
-    Ranking ranking = new Ranking(expected, server -> "");
+    ServerRanking ranking = new ServerRanking(expected, server -> "");
     Set<ServerId> withFreeSpace = new HashSet<>(chosen.keySet());
-    withFreeSpace.removeIf(server -> !ranking.admits(server, CopySize.EMPTY, Admission.REBUILD));
+    withFreeSpace.removeIf(server -> !ranking.admits(server, CopySize.EMPTY, SpaceAdmission.REBUILD));
     if (withFreeSpace.size() >= copies) {
       chosen.keySet().retainAll(withFreeSpace);
     }
@@ -93,7 +93,7 @@ public record PlacementCandidates(
     Optional<ServerId> home =
         orOnlyClass(diskClass).flatMap(its -> homeServer(volume, its, chosen));
     if (home.isPresent()) {
-      List<PartitionEntry> local = InitialPlacement.at(home.get(), volume, copies, sites, expected);
+      List<PartitionState> local = InitialPlacement.at(home.get(), volume, copies, sites, expected);
       if (!areFreeBytes || InitialPlacement.fits(local, volume, sites)) {
         return local;
       }

@@ -1,7 +1,7 @@
 package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,7 +31,7 @@ public sealed interface PlacementStep {
   record Build(Cause cause, List<ServerId> candidates, int place) implements PlacementStep {
 
     /** Returns the replicas, including the new replica. */
-    public List<ServerId> replicas(PartitionEntry entry, ServerId chosen) {
+    public List<ServerId> replicas(PartitionState entry, ServerId chosen) {
       List<ServerId> replicas = new ArrayList<>(entry.replicas());
       replicas.add(chosen);
       Collections.swap(replicas, place, replicas.size() - 1);

@@ -2,7 +2,7 @@ package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.space.ClusterSpace;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -101,8 +101,8 @@ public record PlacementTopology(
     return new PlacementTopology(present, away, others, away);
   }
 
-  public Ranking ranking(ClusterSpace space) {
-    return new Ranking(space, this::zone);
+  public ServerRanking ranking(ClusterSpace space) {
+    return new ServerRanking(space, this::zone);
   }
 
   /** Empty if it isn't known. */

@@ -1,10 +1,10 @@
 package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementStep.Cause;
 import io.sandrift.volume.repartition.Move;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaPolicy {
 
   private final PartitionPlacementState situation;
-  private final PartitionEntry entry;
+  private final PartitionState entry;
   private final PlacementTopology servers;
   private final ReplicaShares shares;
-  private final Ranking ranking;
+  private final ServerRanking ranking;
 
   /** The plan's current move. */
   private final Optional<Move> move;
@@ -44,7 +44,7 @@ public final class ReplicaPolicy {
 
   private final List<ServerId> target;
 
-  private ReplicaPolicy(PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, Ranking ranking) {
+  private ReplicaPolicy(PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, ServerRanking ranking) {
     this.situation = situation;
     this.entry = situation.entry();
     this.servers = servers;
@@ -57,7 +57,7 @@ public final class ReplicaPolicy {
 
   /** Returns the primary's next action. */
   public static PlacementStep next(
-      PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, Ranking ranking) {
+      PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, ServerRanking ranking) {
     ReplicaPolicy policy = new ReplicaPolicy(situation, servers, shares, ranking);
     return policy
         .arrange()
@@ -70,7 +70,7 @@ public final class ReplicaPolicy {
 
   /** Returns the replica that the primary makes next for one that is missing. */
   static Optional<PlacementStep.Build> repair(
-      PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, Ranking ranking) {
+      PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, ServerRanking ranking) {
     return new ReplicaPolicy(situation, servers, shares, ranking).repair();
   }
 

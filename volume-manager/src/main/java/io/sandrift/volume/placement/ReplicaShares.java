@@ -2,7 +2,7 @@ package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class ReplicaShares {
   public ReplicaShares(PartitionMap map, int wanted, PlacementTopology servers, ClusterSpace space) {
     this.volume = map.volume();
     Map<ServerId, Integer> held = new HashMap<>();
-    for (PartitionEntry entry : map.entries()) {
+    for (PartitionState entry : map.entries()) {
       entry.replicas().stream().limit(wanted).forEach(id -> held.merge(id, 1, Integer::sum));
     }
     Map<ServerId, Double> settings = new HashMap<>();

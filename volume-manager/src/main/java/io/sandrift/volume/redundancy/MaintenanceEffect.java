@@ -31,7 +31,7 @@ public record MaintenanceEffect(Set<ServerId> servers) {
         : Optional.empty();
   }
 
-  private long missingHere(PartitionCopies partition) {
+  private long missingHere(PartitionHealth partition) {
     return partition.entry().replicas().stream()
         .filter(server -> servers.contains(server) && partition.at(server) != CopyState.IN_SYNC)
         .count();

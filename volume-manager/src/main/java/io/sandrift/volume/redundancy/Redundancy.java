@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -82,7 +82,7 @@ public final class Redundancy {
   }
 
   private final Volume volume;
-  private final Map<ServerId, Report> reports;
+  private final Map<ServerId, VolumeReplicaReport> reports;
   private final Map<ServerId, String> zones;
   private final PackedMap map;
   private final boolean isClosed;
@@ -107,7 +107,7 @@ public final class Redundancy {
   public Redundancy(
       Volume volume,
       PackedMap map,
-      Map<ServerId, Report> reports,
+      Map<ServerId, VolumeReplicaReport> reports,
       Map<ServerId, String> zones,
       boolean isClosed) {
     this.volume = volume;
@@ -120,7 +120,7 @@ public final class Redundancy {
             .anyMatch(report -> !report.replicas().isEmpty() || !report.lost().isEmpty());
     this.away =
         List.copyOf(map.servers().stream().filter(server -> !reports.containsKey(server)).toList());
-    List<PartitionCopies> cases = cases();
+    List<PartitionHealth> cases = cases();
     this.sharingAZone = zones.isEmpty() ? 0 : sum(cases, each -> sharesAZone(each) ? 1 : 0);
     this.held =
         sum(
@@ -128,7 +128,7 @@ public final class Redundancy {
             each ->
                 Math.max(
                     1, each.copies() + each.count(CopyState.STALE) + each.count(CopyState.FAILED)));
-    this.copies = cases.stream().mapToInt(PartitionCopies::copies).min().orElseThrow();
+    this.copies = cases.stream().mapToInt(PartitionHealth::copies).min().orElseThrow();
     this.state = judge(cases);
   }
 
@@ -136,7 +136,7 @@ public final class Redundancy {
   boolean isFrom(
       Volume volume,
       PackedMap map,
-      Map<ServerId, Report> reports,
+      Map<ServerId, VolumeReplicaReport> reports,
       Map<ServerId, String> zones,
       boolean isClosed) {
     return this.map == map
@@ -147,47 +147,47 @@ public final class Redundancy {
   }
 
   /** One representative for each group of partitions that have the same state. Their numbers need not be partition numbers. */
-  private List<PartitionCopies> cases() {
+  private List<PartitionHealth> cases() {
     return hasDetails ? partitions() : numbered(map.distinctEntries());
   }
 
   /** Sums a value over all partitions. */
-  private long sum(List<PartitionCopies> cases, ToLongFunction<PartitionCopies> value) {
+  private long sum(List<PartitionHealth> cases, ToLongFunction<PartitionHealth> value) {
     int[] uses = map.uses();
     long sum = 0;
-    for (PartitionCopies each : cases) {
+    for (PartitionHealth each : cases) {
       sum += value.applyAsLong(each) * (hasDetails ? 1 : uses[each.number()]);
     }
     return sum;
   }
 
-  private List<PartitionCopies> numbered(List<PartitionEntry> entries) {
+  private List<PartitionHealth> numbered(List<PartitionState> entries) {
     return IntStream.range(0, entries.size())
-        .mapToObj(number -> new PartitionCopies(number, entries.get(number), reports))
+        .mapToObj(number -> new PartitionHealth(number, entries.get(number), reports))
         .toList();
   }
 
-  private List<PartitionCopies> lackingAmong(Supplier<List<PartitionCopies>> partitions) {
+  private List<PartitionHealth> lackingAmong(Supplier<List<PartitionHealth>> partitions) {
     return copies >= wanted()
         ? List.of()
         : partitions.get().stream().filter(each -> each.copies() < wanted()).toList();
   }
 
-  private State judge(List<PartitionCopies> cases) {
-    List<PartitionCopies> lacking = lackingAmong(() -> cases);
-    if (!lacking.stream().allMatch(PartitionCopies::canBeLed)) {
+  private State judge(List<PartitionHealth> cases) {
+    List<PartitionHealth> lacking = lackingAmong(() -> cases);
+    if (!lacking.stream().allMatch(PartitionHealth::canHavePrimary)) {
       return State.UNREACHABLE;
     }
     boolean needsPrimaries = hasDetails || !isClosed;
     if (needsPrimaries
-        && !cases.stream().allMatch(each -> each.isLed() || each.isChangingHands(wanted()))) {
+        && !cases.stream().allMatch(each -> each.hasPrimary() || each.isHandingOver(wanted()))) {
       return State.FAILING_OVER;
     }
     if (copies < volume.live().minInSync()) {
       return State.WRITES_WAITING;
     }
     if (!lacking.isEmpty()) {
-      return servers(lacking, PartitionCopies::joining).isEmpty()
+      return servers(lacking, PartitionHealth::joining).isEmpty()
           ? State.DEGRADED
           : State.REBUILDING;
     }
@@ -227,7 +227,7 @@ public final class Redundancy {
     return copies;
   }
 
-  public List<PartitionCopies> partitions() {
+  public List<PartitionHealth> partitions() {
     return numbered(map.unpack().entries());
   }
 
@@ -237,13 +237,13 @@ public final class Redundancy {
   }
 
   /** The partitions with fewer copies than they should have. */
-  public List<PartitionCopies> lacking() {
+  public List<PartitionHealth> lacking() {
     return lackingAmong(this::partitions);
   }
 
   /** The partitions that can't get a primary. */
-  public List<PartitionCopies> unreachable() {
-    return lacking().stream().filter(each -> !each.canBeLed()).toList();
+  public List<PartitionHealth> unreachable() {
+    return lacking().stream().filter(each -> !each.canHavePrimary()).toList();
   }
 
   /** How many partitions have a replica that is yet to be dropped. */
@@ -259,7 +259,7 @@ public final class Redundancy {
   /** The zones that could take a copy of those partitions. */
   public Set<String> unusedZones() {
     Set<String> unused = new HashSet<>();
-    for (PartitionCopies partition : cases()) {
+    for (PartitionHealth partition : cases()) {
       List<String> used = zonesOf(partition);
       if (sharesAZone(partition)) {
         zones.values().stream().filter(zone -> !used.contains(zone)).forEach(unused::add);
@@ -268,12 +268,12 @@ public final class Redundancy {
     return unused;
   }
 
-  private boolean sharesAZone(PartitionCopies partition) {
+  private boolean sharesAZone(PartitionHealth partition) {
     List<String> used = zonesOf(partition);
     return Set.copyOf(used).size() < used.size();
   }
 
-  private List<String> zonesOf(PartitionCopies partition) {
+  private List<String> zonesOf(PartitionHealth partition) {
     return partition.entry().replicas().stream()
         .limit(wanted())
         .map(zones::get)
@@ -299,10 +299,10 @@ public final class Redundancy {
   }
 
   /** Null for a server that is healthy, or doesn't answer. */
-  Report.@Nullable Fault faultOf(ServerId server) {
-    Report report = reports.getOrDefault(server, Report.NOTHING);
+  VolumeReplicaReport.@Nullable Fault faultOf(ServerId server) {
+    VolumeReplicaReport report = reports.getOrDefault(server, VolumeReplicaReport.NOTHING);
     return report.fault() == null && !report.lost().isEmpty()
-        ? Report.Fault.DISK_FAILED
+        ? VolumeReplicaReport.Fault.DISK_FAILED
         : report.fault();
   }
 
@@ -322,11 +322,11 @@ public final class Redundancy {
 
   /** The servers for which the unreachable partitions wait. */
   public Set<ServerId> awaited() {
-    return servers(unreachable(), PartitionCopies::absentMembers);
+    return servers(unreachable(), PartitionHealth::absentMembers);
   }
 
   /** The servers at which missing copies aren't made, for lack of free space. */
-  public Set<ServerId> withoutRoom() {
+  public Set<ServerId> serversWithoutSpace() {
     return reports.values().stream()
         .flatMap(report -> report.withoutRoom().stream())
         .map(ServerId::new)
@@ -340,7 +340,7 @@ public final class Redundancy {
 
   /** Empty unless missing copies are being made. */
   public Optional<Rebuild> rebuild() {
-    Set<ServerId> joining = servers(lackingAmong(this::cases), PartitionCopies::joining);
+    Set<ServerId> joining = servers(lackingAmong(this::cases), PartitionHealth::joining);
     if (joining.isEmpty()) {
       return Optional.empty();
     }
@@ -348,7 +348,7 @@ public final class Redundancy {
         new Rebuild(
             joining,
             sum(cases(), each -> each.copies() < wanted() ? each.bytesToCopy(wanted()) : 0),
-            reports.values().stream().mapToLong(Report::bytesPerSecond).sum()));
+            reports.values().stream().mapToLong(VolumeReplicaReport::bytesPerSecond).sum()));
   }
 
   /** The worst that the loss of one more server would mean. */
@@ -411,7 +411,7 @@ public final class Redundancy {
   }
 
   static Set<ServerId> servers(
-      List<PartitionCopies> partitions, Function<PartitionCopies, List<ServerId>> ofOne) {
+      List<PartitionHealth> partitions, Function<PartitionHealth, List<ServerId>> ofOne) {
     Set<ServerId> servers = new TreeSet<>();
     partitions.forEach(each -> servers.addAll(ofOne.apply(each)));
     return servers;

@@ -3,7 +3,7 @@ package io.sandrift.volume.repartition;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 
 /**
  * One step of a repartition plan: a partition's replica moves from one server to another.
@@ -34,7 +34,7 @@ public record Move(
   }
 
   /** Whether the copy is still on the source server. */
-  public boolean isPending(PartitionEntry entry) {
+  public boolean isPending(PartitionState entry) {
     return entry.replicas().contains(from);
   }
 
@@ -42,13 +42,13 @@ public record Move(
    * Whether the move can be undone: the destination has taken the copy's place, whether or not the
    * old copy is dropped yet. False if the copy was instead dropped, or rebuilt elsewhere.
    */
-  public boolean isReversible(PartitionEntry entry) {
+  public boolean isReversible(PartitionState entry) {
     int place = entry.replicas().indexOf(to);
     return place >= 0 && (!isPending(entry) || place < entry.replicas().indexOf(from));
   }
 
   /** Whether the destination has the complete copy, whether or not the old copy is dropped yet. */
-  public boolean hasArrived(PartitionEntry entry) {
+  public boolean hasArrived(PartitionState entry) {
     return isReversible(entry) && (!isPending(entry) || entry.inSync().contains(to));
   }
 

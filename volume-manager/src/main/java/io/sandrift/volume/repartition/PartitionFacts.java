@@ -1,7 +1,7 @@
 package io.sandrift.volume.repartition;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Objects;
 
@@ -33,7 +33,7 @@ public record PartitionFacts(
 
   /** Creates a partition of a volume that asks for {@code wanted} replicas. */
   public static PartitionFacts of(
-      PartitionEntry entry, int wanted, long usedBytes, double operationsPerSecond) {
+      PartitionState entry, int wanted, long usedBytes, double operationsPerSecond) {
     List<ServerId> all = entry.replicas();
     int kept = Math.min(wanted, all.size());
     return new PartitionFacts(

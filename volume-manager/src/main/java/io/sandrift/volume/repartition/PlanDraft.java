@@ -3,7 +3,7 @@ package io.sandrift.volume.repartition;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ final class PlanDraft {
 
   private final Map<ServerId, ServerFacts> servers = new TreeMap<>();
 
-  private final Ranking ranking;
+  private final ServerRanking ranking;
 
   /** The share of each server that stays; the shares add up to 1. */
   private final Map<ServerId, Double> shares;
@@ -82,7 +82,7 @@ final class PlanDraft {
               });
     }
     ClusterSpace space = cluster.spaceOf(staying());
-    ranking = new Ranking(space, this::zone);
+    ranking = new ServerRanking(space, this::zone);
     shares =
         space.shares(
             staying().stream().collect(Collectors.toMap(ServerFacts::id, ServerFacts::weight)));
@@ -94,7 +94,7 @@ final class PlanDraft {
     return shares.getOrDefault(server, 0.0);
   }
 
-  /** Orders servers for a copy that has to leave its own; see {@link Ranking#rank}. */
+  /** Orders servers for a copy that has to leave its own; see {@link ServerRanking#rank}. */
   List<ServerId> rank(Place place, List<ServerId> candidates, Comparator<ServerId> preference) {
     return ranking.rank(candidates, size(place), others(place), preference);
   }
@@ -223,7 +223,7 @@ final class PlanDraft {
 
   /**
    * Whether an optional move of the copy is allowed: the copy fits without purging the trash and
-   * keeps its class of disk, {@link Ranking#allowsMove} agrees, and the copy isn't still being
+   * keeps its class of disk, {@link ServerRanking#allowsMove} agrees, and the copy isn't still being
    * built.
    */
   boolean suits(Place place, ServerId server) {

@@ -12,12 +12,12 @@ public record Interval(long minutes) {
   private static final long HOUR = 60;
   private static final long DAY = 24 * HOUR;
   private static final long WEEK = 7 * DAY;
-  private static final long MOST_DAYS = 366;
+  private static final long MAX_DAYS = 366;
 
   public Interval {
-    if (minutes < 1 || minutes > MOST_DAYS * DAY) {
+    if (minutes < 1 || minutes > MAX_DAYS * DAY) {
       throw new IllegalArgumentException(
-          "an interval is from 1m to " + MOST_DAYS + "d, not " + minutes + " minutes");
+          "an interval is from 1m to " + MAX_DAYS + "d, not " + minutes + " minutes");
     }
   }
 

@@ -1,6 +1,6 @@
 package io.sandrift.volume.schedule;
 
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -43,7 +43,7 @@ public record Schedule(Interval every, TimeOfDay start, int keep, Instant next, 
   }
 
   /** Describes the schedule's problem, if it has one. */
-  public Optional<String> trouble(Instant now) {
+  public Optional<String> problem(Instant now) {
     if (!lastError.isEmpty()) {
       return Optional.of(lastError);
     }
@@ -71,7 +71,7 @@ public record Schedule(Interval every, TimeOfDay start, int keep, Instant next, 
   }
 
   /** Whether the snapshot is this period's, from an earlier day. */
-  boolean hasTakenEarlier(Point snapshot, Instant now) {
+  boolean hasTakenEarlier(SnapshotPoint snapshot, Instant now) {
     return hasTaken(snapshot)
         && snapshot.name().compareTo(nameAt(start.periodOf(every, now).begin())) >= 0
         && snapshot.name().compareTo(snapshotName(now)) < 0;
@@ -86,7 +86,7 @@ public record Schedule(Interval every, TimeOfDay start, int keep, Instant next, 
     return every.equals(other.every) && start.equals(other.start);
   }
 
-  boolean hasTaken(Point snapshot) {
+  boolean hasTaken(SnapshotPoint snapshot) {
     return snapshot.schedule().equals(every.toString());
   }
 
@@ -97,8 +97,8 @@ public record Schedule(Interval every, TimeOfDay start, int keep, Instant next, 
    * @param isClockInDoubt keeps twice as many, since a wrong clock begins periods that push the
    *     real ones out. Keeping all would reach the limit of snapshots
    */
-  List<Point> expired(List<Point> snapshots, boolean isClockInDoubt) {
-    List<Point> own = snapshots.stream().filter(this::hasTaken).toList();
+  List<SnapshotPoint> expired(List<SnapshotPoint> snapshots, boolean isClockInDoubt) {
+    List<SnapshotPoint> own = snapshots.stream().filter(this::hasTaken).toList();
     return own.stream()
         .limit(Math.max(0, own.size() - (isClockInDoubt ? 2L * keep : keep)))
         .filter(snapshot -> !snapshot.isPublished())

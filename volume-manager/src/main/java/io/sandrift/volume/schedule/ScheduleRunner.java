@@ -8,7 +8,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Instant;
 import java.util.List;
@@ -64,10 +64,10 @@ public final class ScheduleRunner {
   /** Gives the workers a task for each lineage in which something is due. Doesn't block. */
   public void dispatch(Executor workers) {
     Instant now = clock.instant();
-    Map<VolumeId, List<Timetable>> due =
+    Map<VolumeId, List<VolumeSchedules>> due =
         schedules.known().stream()
             .filter(timetable -> timetable.schedules().stream().anyMatch(each -> each.isDue(now)))
-            .collect(Collectors.groupingBy(Timetable::lineage));
+            .collect(Collectors.groupingBy(VolumeSchedules::lineage));
     due.forEach(
         (lineage, timetables) -> {
           if (busyLineages.add(lineage)) {
@@ -76,7 +76,7 @@ public final class ScheduleRunner {
         });
   }
 
-  private void runLineage(VolumeId lineage, List<Timetable> timetables) {
+  private void runLineage(VolumeId lineage, List<VolumeSchedules> timetables) {
     try {
       timetables.forEach(this::runVolume);
     } catch (CatalogException e) {
@@ -86,7 +86,7 @@ public final class ScheduleRunner {
     }
   }
 
-  private void runVolume(Timetable known) {
+  private void runVolume(VolumeSchedules known) {
     Volume volume = catalog.findByKey(known.name()).orElse(null);
     if (volume == null || !volume.id().equals(known.volume())) {
       schedules.forget(known.volume());
@@ -134,7 +134,7 @@ public final class ScheduleRunner {
     try {
       actions.take(new SnapshotName(volume.name(), name), schedule.every().toString());
     } catch (LineageException e) {
-      Optional<Point> there = lineages.read(volume.lineage()).snapshot(volume.id(), name);
+      Optional<SnapshotPoint> there = lineages.read(volume.lineage()).snapshot(volume.id(), name);
       if (there.filter(schedule::hasTaken).isEmpty()) {
         throw e;
       }
@@ -143,15 +143,15 @@ public final class ScheduleRunner {
 
   /** Prunes by the schedule's current settings, because a user may have asked to keep more. */
   private void prune(Volume volume, Interval every) {
-    List<Point> snapshots = lineages.read(volume.lineage()).snapshotsOf(volume.id());
+    List<SnapshotPoint> snapshots = lineages.read(volume.lineage()).snapshotsOf(volume.id());
     boolean isClockInDoubt = clock.doubt().isPresent();
-    List<Point> expired =
+    List<SnapshotPoint> expired =
         schedules
             .of(volume)
             .find(every)
             .map(now -> now.expired(snapshots, isClockInDoubt))
             .orElse(List.of());
-    for (Point snapshot : expired) {
+    for (SnapshotPoint snapshot : expired) {
       try {
         // A snapshot may have taken long, and another volume may have this one's name by now.
         catalog

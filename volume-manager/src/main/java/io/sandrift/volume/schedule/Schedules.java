@@ -24,7 +24,7 @@ public final class Schedules implements AutoCloseable {
   private static final String ROOT = ZooKeeperVolumeCatalog.SCHEDULES;
 
   private final CuratorFramework zookeeper;
-  private final ZnodeTable<Timetable> table;
+  private final ZnodeTable<VolumeSchedules> table;
 
   /**
    * @param zookeeper the caller starts it, and closes it after this object
@@ -36,7 +36,7 @@ public final class Schedules implements AutoCloseable {
             zookeeper,
             ROOT,
             new ZnodeTable.Format<>(
-                TimetableJson::encode, TimetableJson::decode, CatalogException::ofTable));
+                VolumeSchedulesJson::encode, VolumeSchedulesJson::decode, CatalogException::ofTable));
   }
 
   /** Begins to keep the copy in memory. Doesn't block. */
@@ -45,7 +45,7 @@ public final class Schedules implements AutoCloseable {
   }
 
   /** The copy in memory, which may be a moment behind. Doesn't block. */
-  public List<Timetable> known() {
+  public List<VolumeSchedules> known() {
     return List.copyOf(table.cached().values());
   }
 
@@ -60,11 +60,11 @@ public final class Schedules implements AutoCloseable {
   /** Checks the {@link #known} schedules, except those of deleted volumes. Doesn't block. */
   public List<Failure> failing(Instant now, Function<VolumeId, Optional<Volume>> volumes) {
     List<Failure> failures = new ArrayList<>();
-    for (Timetable timetable : known()) {
+    for (VolumeSchedules timetable : known()) {
       Volume volume = volumes.apply(timetable.volume()).orElse(null);
       if (volume != null && !volume.isDeleted()) {
         timetable.schedules().stream()
-            .flatMap(schedule -> schedule.trouble(now).stream())
+            .flatMap(schedule -> schedule.problem(now).stream())
             .forEach(reason -> failures.add(new Failure(volume.name(), reason)));
       }
     }
@@ -72,24 +72,24 @@ public final class Schedules implements AutoCloseable {
   }
 
   /** Returns the timetables of all volumes that have schedules, by name. */
-  public List<Timetable> all() {
+  public List<VolumeSchedules> all() {
     List<String> paths =
         Znodes.children(zookeeper, ROOT).stream().map(id -> ROOT + "/" + id).toList();
     return Znodes.read(zookeeper, paths).stream()
-        .map(TimetableJson::decode)
-        .sorted(Comparator.comparing(Timetable::name))
+        .map(VolumeSchedulesJson::decode)
+        .sorted(Comparator.comparing(VolumeSchedules::name))
         .toList();
   }
 
-  public Timetable of(Volume volume) {
-    return table.read(volume.id().toString()).orElseGet(() -> Timetable.empty(volume));
+  public VolumeSchedules of(Volume volume) {
+    return table.read(volume.id().toString()).orElseGet(() -> VolumeSchedules.empty(volume));
   }
 
   /**
    * @param change may be called more than once, also with its own result
    */
-  public Timetable change(Volume volume, UnaryOperator<Timetable> change) {
-    Timetable empty = Timetable.empty(volume);
+  public VolumeSchedules change(Volume volume, UnaryOperator<VolumeSchedules> change) {
+    VolumeSchedules empty = VolumeSchedules.empty(volume);
     return table
         .update(
             volume.id().toString(),

@@ -44,7 +44,7 @@ public record ClusterSpace(Map<ServerId, Server> servers, long promisedBytes) {
   }
 
   /** Estimates a replica's size by assuming that it is as full as the cluster's average. */
-  public CopySize usual(long fullBytes) {
+  public CopySize estimatedSize(long fullBytes) {
     double used = servers.values().stream().mapToLong(its -> its.fullness.usedBytes()).sum();
     return new CopySize((long) (fullBytes * (used / Math.max(1, promisedBytes))), fullBytes);
   }

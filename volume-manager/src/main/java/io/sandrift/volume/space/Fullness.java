@@ -60,16 +60,16 @@ public record Fullness(long capacityBytes, long storedBytes, long trashBytes) {
   }
 
   public boolean isAbove(Level level) {
-    return capacityBytes > 0 && roomBelow(level) < 0;
+    return capacityBytes > 0 && bytesBelow(level) < 0;
   }
 
   /** The bytes that still fit below a level; negative above it. */
-  public long roomBelow(Level level) {
+  public long bytesBelow(Level level) {
     return capacityBytes - level.headroom(capacityBytes) - usedBytes();
   }
 
   /** The bytes that may still be stored before the trash is purged; negative once it is. */
-  public long roomBeforePurge() {
+  public long bytesBeforePurge() {
     return capacityBytes - Level.NEARLY_FULL.headroom(capacityBytes) - storedBytes;
   }
 

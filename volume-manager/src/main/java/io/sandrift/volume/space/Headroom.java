@@ -30,11 +30,11 @@ public record Headroom(int copies, long bytes, long anyZoneBytes, OptionalLong s
         .servers()
         .forEach(
             (id, server) -> {
-              long room = Admission.REBUILD.room(server.fullness());
-              byServer.put(id, room);
-              byZone.merge(zones.apply(id).isEmpty() ? id : zones.apply(id), room, Long::sum);
+              long available = SpaceAdmission.REBUILD.availableBytes(server.fullness());
+              byServer.put(id, available);
+              byZone.merge(zones.apply(id).isEmpty() ? id : zones.apply(id), available, Long::sum);
             });
-    long anyZone = most(copies, byServer.values(), Map.of());
+    long anyZone = maxBytes(copies, byServer.values(), Map.of());
     List<Long> withoutLargest =
         space.servers().values().stream()
             .map(server -> server.fullness().capacityBytes())
@@ -44,10 +44,10 @@ public record Headroom(int copies, long bytes, long anyZoneBytes, OptionalLong s
             .toList();
     return new Headroom(
         copies,
-        byZone.size() < copies ? anyZone : most(copies, byZone.values(), Map.of()),
+        byZone.size() < copies ? anyZone : maxBytes(copies, byZone.values(), Map.of()),
         anyZone,
         copies > 1 && withoutLargest.size() >= copies
-            ? OptionalLong.of(most(copies, withoutLargest, data))
+            ? OptionalLong.of(maxBytes(copies, withoutLargest, data))
             : OptionalLong.empty());
   }
 
@@ -55,10 +55,10 @@ public record Headroom(int copies, long bytes, long anyZoneBytes, OptionalLong s
    * Returns the maximum of new data that fit into some places (servers or zones) beside the existing data. No place takes two copies of a
    * block, so for each k, the copies that the k largest places can't take must fit into the rest.
    */
-  private static long most(int copies, Collection<Long> sizes, Map<Integer, Long> data) {
+  private static long maxBytes(int copies, Collection<Long> sizes, Map<Integer, Long> data) {
     List<Long> places = sizes.stream().sorted(Comparator.reverseOrder()).toList();
     int placed = Math.min(copies, places.size());
-    long most = places.isEmpty() ? 0 : Long.MAX_VALUE;
+    long maxBytes = places.isEmpty() ? 0 : Long.MAX_VALUE;
     long rest = places.stream().mapToLong(Long::longValue).sum();
     for (int k = 0; k < places.size(); rest -= places.get(k++)) {
       long free = rest;
@@ -66,9 +66,9 @@ public record Headroom(int copies, long bytes, long anyZoneBytes, OptionalLong s
         free -= old.getValue() * Math.max(0, Math.min(old.getKey(), places.size()) - k);
       }
       if (k < placed || free < 0) {
-        most = Math.min(most, free / Math.max(1, placed - k));
+        maxBytes = Math.min(maxBytes, free / Math.max(1, placed - k));
       }
     }
-    return most;
+    return maxBytes;
   }
 }

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** Parses whole numbers as users type them: {@code 5000}, {@code 5,000}, {@code 5k}, {@code 1.5M}. */
 public final class Counts {
 
-  private static final int MOST_CHARACTERS = 40;
+  private static final int MAX_CHARACTERS = 40;
   private static final Pattern PLAIN =
       Pattern.compile("[+-]?([0-9]{1,18}|[1-9][0-9]{0,2}([,_\\h][0-9]{3}){1,5})");
   private static final Pattern SCALED =
@@ -33,6 +33,6 @@ public final class Counts {
     }
     throw new IllegalArgumentException(
         "'%s' is not a whole number, such as 5000 or 5k"
-            .formatted(Visible.line(Words.shortened(typed, MOST_CHARACTERS))));
+            .formatted(ControlCharacters.escapeLine(Words.shortened(typed, MAX_CHARACTERS))));
   }
 }

@@ -14,10 +14,10 @@ public final class Durations {
   /** The time that stands for the word "forever". */
   public static final Duration FOREVER = Duration.ofDays(36_500);
 
-  private static final int MOST_CHARACTERS = 40;
+  private static final int MAX_CHARACTERS = 40;
 
   /** Four parts of so many milliseconds fit a long. */
-  private static final int MOST_BITS = 60;
+  private static final int MAX_BITS = 60;
 
   private static final String AMOUNT = "([0-9]{1,9}(?:\\.[0-9]{1,3})?)\\h*([a-z]+)\\h*";
   private static final Pattern PART = Pattern.compile(AMOUNT);
@@ -54,7 +54,7 @@ public final class Durations {
       if (millis.stripTrailingZeros().scale() > 0) {
         throw refusal(typed, "is no whole number of milliseconds");
       }
-      if (millis.toBigInteger().bitLength() > MOST_BITS) {
+      if (millis.toBigInteger().bitLength() > MAX_BITS) {
         throw refusal(typed, "is too long");
       }
       sum = sum.plusMillis(millis.longValueExact());
@@ -90,6 +90,6 @@ public final class Durations {
 
   private static IllegalArgumentException refusal(String typed, String why) {
     return new IllegalArgumentException(
-        "'" + Visible.line(Words.shortened(typed, MOST_CHARACTERS)) + "' " + why);
+        "'" + ControlCharacters.escapeLine(Words.shortened(typed, MAX_CHARACTERS)) + "' " + why);
   }
 }

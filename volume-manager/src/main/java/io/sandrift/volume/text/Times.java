@@ -25,7 +25,7 @@ public final class Times {
   public static final String EXAMPLES =
       "2h, '3 days ago', yesterday, 'monday 9am', 14:30, '2026-11-27 04:00' or 2026-11-27T04:00:00Z";
 
-  private static final int MOST_CHARACTERS = 60;
+  private static final int MAX_CHARACTERS = 60;
   private static final String AMOUNT = "(\\d{1,6}(?:\\.\\d{1,3})?) ?([a-z]+) ?";
   private static final Pattern PART = Pattern.compile(AMOUNT);
   private static final Pattern AGO =
@@ -44,7 +44,7 @@ public final class Times {
    * @throws IllegalArgumentException with examples, if the text is no time
    */
   public static Instant parse(String typed, ZonedDateTime now) {
-    String shown = Words.shortened(typed.strip(), MOST_CHARACTERS);
+    String shown = Words.shortened(typed.strip(), MAX_CHARACTERS);
     Durations.refuseCapitalM(shown);
     String text = shown.toLowerCase(Locale.ROOT).replaceAll("\\s+", " ");
     if (text.equals("now")) {
@@ -57,7 +57,7 @@ public final class Times {
       return ago(text).map(now::minus).orElseGet(() -> onTheCalendar(text, now)).toInstant();
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
-          "'" + Visible.line(shown) + "' is not a time; expected one such as " + EXAMPLES, e);
+          "'" + ControlCharacters.escapeLine(shown) + "' is not a time; expected one such as " + EXAMPLES, e);
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /** Formats counts, lists and durations for messages, and trims or shortens text. */
 public final class Words {
 
-  private static final int MOST_LISTED = 8;
+  private static final int MAX_LISTED = 8;
 
   private static final String BLANK = "[\\h\\v\\p{Cf}]";
   private static final Pattern BLANK_ENDS =
@@ -39,10 +39,10 @@ public final class Words {
         names.stream()
             .map(Object::toString)
             .sorted()
-            .limit(MOST_LISTED)
+            .limit(MAX_LISTED)
             .collect(Collectors.joining(", "));
-    return names.size() > MOST_LISTED
-        ? first + " and " + (names.size() - MOST_LISTED) + " more"
+    return names.size() > MAX_LISTED
+        ? first + " and " + (names.size() - MAX_LISTED) + " more"
         : first;
   }
 
@@ -77,7 +77,7 @@ public final class Words {
   }
 
   /** The text, cut to that many characters and three dots if it is longer. */
-  public static String shortened(String text, int most) {
-    return text.length() > most ? text.substring(0, most) + "..." : text;
+  public static String shortened(String text, int maxLength) {
+    return text.length() > maxLength ? text.substring(0, maxLength) + "..." : text;
   }
 }

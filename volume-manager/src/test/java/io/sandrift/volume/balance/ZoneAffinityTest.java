@@ -13,7 +13,7 @@ import io.sandrift.volume.balance.ServerReport.VolumeLoad;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,8 +49,8 @@ class ZoneAffinityTest {
       this.partitions = new ArrayList<>(List.of(partitions));
     }
 
-    List<PartitionEntry> entries() {
-      return partitions.stream().map(its -> PartitionEntry.first(ids(its))).toList();
+    List<PartitionState> entries() {
+      return partitions.stream().map(its -> PartitionState.first(ids(its))).toList();
     }
   }
 

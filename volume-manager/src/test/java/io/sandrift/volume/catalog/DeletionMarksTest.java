@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,7 +74,7 @@ class DeletionMarksTest {
 
     marks.renew(Set.of(gone, unknown), BETA);
 
-    assertThat(marks.among(Set.of(gone, unknown))).containsExactly(gone);
+    assertThat(marks.deletedAmong(Set.of(gone, unknown))).containsExactly(gone);
   }
 
   @Test
@@ -101,9 +101,9 @@ class DeletionMarksTest {
   void anAbsentServerWithoutPartitionsIsWaitedForAMonth() {
     deleted("a", ALPHA);
     marks.confirm(ALPHA, marks.latest());
-    later = DeletionMarks.LEFTOVERS_LIMIT.minusHours(1);
+    later = DeletionMarks.ORPHAN_RETENTION.minusHours(1);
     assertThat(sweep(Set.of(ALPHA))).isOne();
-    later = DeletionMarks.LEFTOVERS_LIMIT.plusHours(1);
+    later = DeletionMarks.ORPHAN_RETENTION.plusHours(1);
     assertThat(sweep(Set.of(ALPHA))).isZero();
   }
 
@@ -150,7 +150,7 @@ class DeletionMarksTest {
       }
       zookeeper.transaction().forOperations(some);
     }
-    assertThat(marks.among(Set.of(one, VolumeId.random()))).containsExactly(one);
+    assertThat(marks.deletedAmong(Set.of(one, VolumeId.random()))).containsExactly(one);
     confirmAll();
     assertThat(sweep(BOTH)).isZero();
     assertThat(zookeeper.getChildren().forPath(DeletionMarks.MARKS)).isEmpty();
@@ -173,7 +173,7 @@ class DeletionMarksTest {
             LineageSpec.of(volume),
             () ->
                 Collections.nCopies(
-                    volume.fixed().partitions(), PartitionEntry.first(List.of(owner))));
+                    volume.fixed().partitions(), PartitionState.first(List.of(owner))));
     catalog.delete(volume.name());
     return volume.id();
   }

@@ -113,7 +113,7 @@ class VolumePropertiesTest {
     ObjectNode asked = VolumeProperties.write(SPEC).putNull(property.field());
     assertThatThrownBy(() -> VolumeProperties.read(NAME, asked))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(property.words());
+        .hasMessageContaining(property.description());
   }
 
   @Test

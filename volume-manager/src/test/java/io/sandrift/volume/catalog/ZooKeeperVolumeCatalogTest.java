@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.nio.charset.StandardCharsets;
@@ -281,7 +281,7 @@ class ZooKeeperVolumeCatalogTest {
         .hasMessageContaining("doesn't exist any more");
   }
 
-  private static List<PartitionEntry> entries(ServerId owner) {
-    return Collections.nCopies(SPEC.fixed().partitions(), PartitionEntry.first(List.of(owner)));
+  private static List<PartitionState> entries(ServerId owner) {
+    return Collections.nCopies(SPEC.fixed().partitions(), PartitionState.first(List.of(owner)));
   }
 }

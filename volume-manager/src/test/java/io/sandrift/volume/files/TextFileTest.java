@@ -75,7 +75,7 @@ class TextFileTest {
     InputStream usual = System.in;
     try {
       System.setIn(new ByteArrayInputStream("typed-secret\r\n".getBytes(UTF_8)));
-      assertThat(SecretFile.fresh(Path.of("-"))).isEqualTo("typed-secret");
+      assertThat(SecretFile.newSecret(Path.of("-"))).isEqualTo("typed-secret");
     } finally {
       System.setIn(usual);
     }
@@ -91,7 +91,7 @@ class TextFileTest {
   @ValueSource(strings = {"a-secret \n", "\ta-secret\n", "a-secret\u00a0\n", "a-secret\u200b\n"})
   void aNewSecretMayNotBeginOrEndWithAnInvisibleCharacter(String content) throws Exception {
     Path file = secret(content);
-    assertThatThrownBy(() -> SecretFile.fresh(file))
+    assertThatThrownBy(() -> SecretFile.newSecret(file))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file.toString())
         .hasMessageContaining("white space")

@@ -14,7 +14,7 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.LineageException.Reason;
-import io.sandrift.volume.partition.MeddledClient;
+import io.sandrift.volume.partition.FaultInjectingZooKeeper;
 import io.sandrift.volume.partition.PartitionMap;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -174,7 +174,7 @@ class ClonesTest extends WithLineages {
   }
 
   private void overtaken(Consumer<VolumeCatalog> change, Runnable by) {
-    try (MeddledClient client = meddled()) {
+    try (FaultInjectingZooKeeper client = meddled()) {
       change.accept(new ZooKeeperVolumeCatalog(client.overtakenBy(by), () -> now));
     }
   }

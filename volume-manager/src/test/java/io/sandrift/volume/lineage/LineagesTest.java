@@ -8,7 +8,7 @@ import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.LineageException.Reason;
-import io.sandrift.volume.partition.MeddledClient;
+import io.sandrift.volume.partition.FaultInjectingZooKeeper;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +22,12 @@ class LineagesTest extends WithLineages {
 
   @Test
   void aCutIsReadAsItWasWritten() throws Exception {
-    PendingCut taking = lineages.begin(List.of(MONDAY), "1h", any -> {});
+    PendingSnapshots taking = lineages.begin(List.of(MONDAY), "1h", any -> {});
     assertThat(lineages.all()).isEqualTo(taking.lineages());
     assertThat(lineage().points())
         .containsExactly(
-            new Point(
-                1, 0, db.id(), "monday", now, 1 << 20, Point.State.TAKING, false, "1h", session()));
+            new SnapshotPoint(
+                1, 0, db.id(), "monday", now, 1 << 20, SnapshotPoint.State.TAKING, false, "1h", session()));
   }
 
   @Test
@@ -58,7 +58,7 @@ class LineagesTest extends WithLineages {
   @Test
   void aCutThatHasLostAVolumeIsFinishedNowhere() {
     Volume log = migrated("log");
-    PendingCut taking = begin("db:x", "log:x");
+    PendingSnapshots taking = begin("db:x", "log:x");
     catalog.delete(log.name());
     assertRefused(Reason.BUSY, "abandoned", () -> lineages.finish(taking, List.of(), Labels.NONE));
     lineages.abandon(taking);
@@ -67,7 +67,7 @@ class LineagesTest extends WithLineages {
 
   @Test
   void abandoningLeavesAFinishedCutAndTheNextOneAlone() {
-    PendingCut first = begin("db:x");
+    PendingSnapshots first = begin("db:x");
     lineages.finish(first, List.of(), Labels.NONE);
     begin("db:y");
     lineages.abandon(first);
@@ -79,13 +79,13 @@ class LineagesTest extends WithLineages {
     begin("db:x");
     lineages.removeOrphans(Set.of());
     take("db:x");
-    assertThat(lineage().points()).extracting(Point::number).containsExactly(2L);
+    assertThat(lineage().points()).extracting(SnapshotPoint::number).containsExactly(2L);
   }
 
   @Test
   void aLivingCoordinatorsPointStaysUntilTheLimit() throws Exception {
     begin("db:x");
-    now = now.plus(Lineages.CUT_LIMIT);
+    now = now.plus(Lineages.CUT_TIMEOUT);
     lineages.removeOrphans(Set.of(session()));
     assertThat(lineage().points()).hasSize(1);
     now = now.plusSeconds(1);
@@ -120,8 +120,8 @@ class LineagesTest extends WithLineages {
 
   @Test
   void changesWhoseAnswersAreLostHappenOnceAndSucceed() {
-    try (MeddledClient client = meddled()) {
-      PendingCut taking = at(client.losingAnAnswer()).begin(List.of(MONDAY), "", any -> {});
+    try (FaultInjectingZooKeeper client = meddled()) {
+      PendingSnapshots taking = at(client.losingAnAnswer()).begin(List.of(MONDAY), "", any -> {});
       at(client.losingAnAnswer()).finish(taking, List.of(), Labels.NONE);
       at(client.losingAnAnswer()).rollback(MONDAY, any -> {});
       assertThat(at(client.losingAnAnswer()).clone(MONDAY, spec("test")).created()).isTrue();
@@ -133,7 +133,7 @@ class LineagesTest extends WithLineages {
   @Test
   void anEqualChangeByAnotherClientIsNotMistakenForOurOwn() {
     take("db:monday");
-    try (MeddledClient client = meddled()) {
+    try (FaultInjectingZooKeeper client = meddled()) {
       Lineages late = at(client.overtakenBy(() -> lineages.delete(MONDAY, (any, point) -> {})));
       assertRefused(Reason.NOT_FOUND, "db:monday", () -> late.delete(MONDAY, (any, point) -> {}));
     }

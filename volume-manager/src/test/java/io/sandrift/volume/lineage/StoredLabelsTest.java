@@ -34,7 +34,7 @@ class StoredLabelsTest extends WithLineages {
   void aSnapshotGetsLabelsWithItsCutAndLater() {
     lineages.finish(begin("db:monday"), List.of(MONDAY), GOLD);
     lineages.label(MONDAY, Json.MAPPER.createObjectNode().put("zone", "a"));
-    Point monday = lineage().points().get(0);
+    SnapshotPoint monday = lineage().points().get(0);
     assertThat(
             lineages.labels().readAll(List.of(monday), point -> db, point -> point).apply(monday))
         .hasToString("tier=gold,zone=a");

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.NameIndex;
-import io.sandrift.volume.catalog.SideRecords;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.catalog.VolumeRefusal;
+import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.Znodes;
@@ -19,7 +19,7 @@ import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.Schedule;
 import io.sandrift.volume.schedule.Schedules;
 import io.sandrift.volume.schedule.TimeOfDay;
-import io.sandrift.volume.schedule.Timetable;
+import io.sandrift.volume.schedule.VolumeSchedules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +80,7 @@ class VolumeLifeTest extends WithLineages {
   @Test
   void aRenameToATakenNameIsRefused() {
     catalog.create(spec("old"));
-    assertRefusal(VolumeRefusal.Reason.NAME_TAKEN, () -> transitions.rename(db, OLD));
+    assertRefusal(VolumeRefusedException.Reason.NAME_TAKEN, () -> transitions.rename(db, OLD));
   }
 
   @Test
@@ -108,7 +108,7 @@ class VolumeLifeTest extends WithLineages {
     take("db:monday");
     String unit = reserve(db);
     Schedules schedules = new Schedules(zookeeper);
-    Timetable hourly =
+    VolumeSchedules hourly =
         schedules.change(
             db,
             none ->
@@ -128,9 +128,9 @@ class VolumeLifeTest extends WithLineages {
   void aPurgeThatWasDecidedBeforeARestoreIsRefused() {
     Volume trashed = transitions.trash(db, DAY, false, 0);
     Volume restored = transitions.restore(trashed, DB);
-    assertRefusal(VolumeRefusal.Reason.GONE, () -> transitions.purge(trashed, () -> {}));
+    assertRefusal(VolumeRefusedException.Reason.GONE, () -> transitions.purge(trashed, () -> {}));
     transitions.trash(restored, DAY, false, 0);
-    assertRefusal(VolumeRefusal.Reason.GONE, () -> transitions.purge(trashed, () -> {}));
+    assertRefusal(VolumeRefusedException.Reason.GONE, () -> transitions.purge(trashed, () -> {}));
     assertThat(catalog.isDeleted(db.id())).isFalse();
   }
 
@@ -149,10 +149,10 @@ class VolumeLifeTest extends WithLineages {
   void aProtectedVolumeIsNeitherDeletedNorRolledBackByACallerThatSawItUnprotected() {
     take("db:monday");
     transitions.protect(db, true);
-    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> transitions.trash(db, DAY, false, 0));
-    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> transitions.purge(db, () -> {}));
-    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> catalog.delete(DB));
-    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> lineages.rollback(MONDAY, any -> {}));
+    assertRefusal(VolumeRefusedException.Reason.PROTECTED, () -> transitions.trash(db, DAY, false, 0));
+    assertRefusal(VolumeRefusedException.Reason.PROTECTED, () -> transitions.purge(db, () -> {}));
+    assertRefusal(VolumeRefusedException.Reason.PROTECTED, () -> catalog.delete(DB));
+    assertRefusal(VolumeRefusedException.Reason.PROTECTED, () -> lineages.rollback(MONDAY, any -> {}));
   }
 
   @Test
@@ -173,8 +173,8 @@ class VolumeLifeTest extends WithLineages {
     long tuesday = lineage().snapshot(db.id(), "tuesday").orElseThrow().number();
     assertThat(lineage().views().values()).noneMatch(view -> view.includes(0, tuesday));
     lineages.delete(new SnapshotName(trashed.name(), "monday"), (any, point) -> {});
-    assertThat(lineage().points()).extracting(Point::name).containsExactly("tuesday");
-    assertRefusal(VolumeRefusal.Reason.GONE, () -> transitions.restore(trashed, DB));
+    assertThat(lineage().points()).extracting(SnapshotPoint::name).containsExactly("tuesday");
+    assertRefusal(VolumeRefusedException.Reason.GONE, () -> transitions.restore(trashed, DB));
   }
 
   @Test
@@ -183,7 +183,7 @@ class VolumeLifeTest extends WithLineages {
     Volume trashed = transitions.trash(db, DAY, true, 0);
     transitions.restore(trashed, DB);
     Lineage before = lineage();
-    assertRefusal(VolumeRefusal.Reason.GONE, () -> lineages.release(trashed));
+    assertRefusal(VolumeRefusedException.Reason.GONE, () -> lineages.release(trashed));
     assertThat(lineage()).isEqualTo(before);
   }
 
@@ -194,11 +194,11 @@ class VolumeLifeTest extends WithLineages {
             .finishAsClone(
                 begin("db:monday"),
                 MONDAY,
-                new NewClone(spec("test"), VolumeId.random(), SideRecords.NONE))
+                new NewClone(spec("test"), VolumeId.random(), CompanionZnodes.NONE))
             .volume();
     assertThat(catalog.find(clone.name()).orElseThrow().status().origin()).isEqualTo("db");
     assertThat(lineage().branchOf(clone.id())).isPresent();
-    assertThat(lineage().points()).extracting(Point::state).containsExactly(Point.State.NAMELESS);
+    assertThat(lineage().points()).extracting(SnapshotPoint::state).containsExactly(SnapshotPoint.State.NAMELESS);
   }
 
   @Test
@@ -229,8 +229,8 @@ class VolumeLifeTest extends WithLineages {
         .asInt();
   }
 
-  private static void assertRefusal(VolumeRefusal.Reason reason, Runnable change) {
+  private static void assertRefusal(VolumeRefusedException.Reason reason, Runnable change) {
     assertThatThrownBy(change::run)
-        .isInstanceOfSatisfying(VolumeRefusal.class, e -> assertThat(e.reason()).isEqualTo(reason));
+        .isInstanceOfSatisfying(VolumeRefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
   }
 }

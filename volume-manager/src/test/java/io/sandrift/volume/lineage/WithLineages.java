@@ -39,7 +39,7 @@ abstract class WithLineages extends WithZooKeeper {
     return new Lineages(client, () -> now, Duration.ZERO);
   }
 
-  PendingCut begin(String... names) {
+  PendingSnapshots begin(String... names) {
     return lineages.begin(Stream.of(names).map(SnapshotName::parse).toList(), "", any -> {});
   }
 

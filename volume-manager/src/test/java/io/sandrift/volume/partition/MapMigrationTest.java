@@ -39,7 +39,7 @@ class MapMigrationTest extends WithZooKeeper {
 
   @Test
   void untilItsMigrationAMapStaysInFormatOne() throws Exception {
-    new EntryChanges(zookeeper, Runnable::run).change(followerOf(volume), 0, at(2, B)).get();
+    new PartitionStateWriter(zookeeper, Runnable::run).change(followerOf(volume), 0, at(2, B)).get();
     assertThat(beneathName()).startsWith("{\"format\":1,").contains("entries");
     assertThat(migrated()).isEmpty();
   }
@@ -79,9 +79,9 @@ class MapMigrationTest extends WithZooKeeper {
 
   @Test
   void theFirstReplicaMigratesTheMap() throws Exception {
-    PartitionEntry grown = at(1, A).placedAt(List.of(A, B));
+    PartitionState grown = at(1, A).placedAt(List.of(A, B));
     PartitionMap written =
-        new EntryChanges(zookeeper, Runnable::run).change(followerOf(volume), 0, grown).get();
+        new PartitionStateWriter(zookeeper, Runnable::run).change(followerOf(volume), 0, grown).get();
     assertThat(migrated()).containsExactly(volume.id());
     assertThat(mapOf(volume)).isEqualTo(written);
   }
@@ -125,8 +125,8 @@ class MapMigrationTest extends WithZooKeeper {
         Stream.generate(() -> followerOf(volume)).limit(8).toList();
     List<CompletableFuture<PartitionMap>> all = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
-      PartitionEntry to = at(1, A).placedAt(i == 3 ? List.of(A, B) : List.of(A));
-      all.add(new EntryChanges(zookeeper, Runnable::run).change(servers.get(i), i, to));
+      PartitionState to = at(1, A).placedAt(i == 3 ? List.of(A, B) : List.of(A));
+      all.add(new PartitionStateWriter(zookeeper, Runnable::run).change(servers.get(i), i, to));
     }
     migrate();
     all.forEach(CompletableFuture::join);

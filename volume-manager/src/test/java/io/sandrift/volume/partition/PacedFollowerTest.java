@@ -19,7 +19,7 @@ class PacedFollowerTest extends WithZooKeeper {
   void start() throws Exception {
     volume = placed("demo");
     maps.migrate(volume.name());
-    WatchPace slow = new WatchPace();
+    MapReadThrottle slow = new MapReadThrottle();
     slow.shareAmong(10_000);
     follower = new PartitionMapFollower(zookeeper, volume.name(), mapOf(volume), map -> {}, slow);
     follower.start();

@@ -22,7 +22,7 @@ class PackedMapTest {
   @ValueSource(ints = {3, 300})
   void theLargestMapIsStoredAndPackedWithoutLoss(int serverCount) {
     Random random = new Random(serverCount);
-    List<PartitionEntry> entries = new ArrayList<>();
+    List<PartitionState> entries = new ArrayList<>();
     while (entries.size() < FixedProperties.MAX_PARTITIONS) {
       List<ServerId> replicas =
           random
@@ -31,7 +31,7 @@ class PackedMapTest {
               .mapToObj(number -> new ServerId("s" + number))
               .toList();
       entries.add(
-          new PartitionEntry(
+          new PartitionState(
               Long.MAX_VALUE - random.nextInt(2),
               replicas,
               replicas.subList(random.nextInt(replicas.size()), replicas.size())));
@@ -53,7 +53,7 @@ class PackedMapTest {
 
   @Test
   void aStoredMapThatIsCutOffAnywhereIsRefused() {
-    PartitionEntry entry = PartitionEntry.first(List.of(new ServerId("a"), new ServerId("b")));
+    PartitionState entry = PartitionState.first(List.of(new ServerId("a"), new ServerId("b")));
     byte[] whole =
         PartitionMapJson.encode(
             StoredMap.beneathName(new PartitionMap(VolumeId.random(), 0, List.of(entry, entry))));

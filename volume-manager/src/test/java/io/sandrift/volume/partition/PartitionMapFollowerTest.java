@@ -209,7 +209,7 @@ class PartitionMapFollowerTest {
       Volume gone = catalog.create(VolumeSpec.of(new VolumeName("gone-" + i), 1 << 20)).volume();
       PartitionMap map = maps.findOrPlace(LineageSpec.of(gone), () -> allAt(A));
       try (PartitionMapFollower follower =
-          new PartitionMapFollower(zookeeper, gone.name(), map, newer -> {}, new WatchPace())) {
+          new PartitionMapFollower(zookeeper, gone.name(), map, newer -> {}, new MapReadThrottle())) {
         follower.start();
         PartitionMap moved = map.moved(0, List.of(B), List.of(B));
         if (i % 2 == 0) {
@@ -278,7 +278,7 @@ class PartitionMapFollowerTest {
 
   private PartitionMapFollower follower() {
     return new PartitionMapFollower(
-        zookeeper, volume.name(), first, map -> heard.add(map.version()), new WatchPace());
+        zookeeper, volume.name(), first, map -> heard.add(map.version()), new MapReadThrottle());
   }
 
   private void awaitVersion(PartitionMapFollower follower, int version) throws Exception {
@@ -293,7 +293,7 @@ class PartitionMapFollowerTest {
     return future.get(60, TimeUnit.SECONDS);
   }
 
-  private static List<PartitionEntry> allAt(ServerId server) {
-    return Collections.nCopies(SPEC.fixed().partitions(), PartitionEntry.first(List.of(server)));
+  private static List<PartitionState> allAt(ServerId server) {
+    return Collections.nCopies(SPEC.fixed().partitions(), PartitionState.first(List.of(server)));
   }
 }

@@ -38,7 +38,7 @@ class PartitionMapTest {
 
   @Test
   void aMapHasFormatThreeOnlyWhileAnEntryIsBlank() {
-    PartitionEntry used = PartitionEntry.first(List.of(A, B));
+    PartitionState used = PartitionState.first(List.of(A, B));
     PartitionMap map = new PartitionMap(VolumeId.random(), 0, List.of(used, used.blank()));
     StoredMap stored = StoredMap.beneathName(map).migrated();
 
@@ -52,27 +52,27 @@ class PartitionMapTest {
 
   @Test
   void aServerThatReturnsToTheSetDoesNotBecomePrimaryAgain() {
-    PartitionEntry entry = PartitionEntry.first(List.of(A, B)).without(Set.of(A)).with(A);
-    assertThat(entry).isEqualTo(new PartitionEntry(3, List.of(A, B), List.of(B, A)));
+    PartitionState entry = PartitionState.first(List.of(A, B)).without(Set.of(A)).with(A);
+    assertThat(entry).isEqualTo(new PartitionState(3, List.of(A, B), List.of(B, A)));
     assertThat(entry.primary()).isEqualTo(B);
   }
 
   @Test
   void aServerThatIsNoReplicaAnyMoreLeavesTheSet() {
-    assertThat(PartitionEntry.first(List.of(A, B)).placedAt(List.of(B)))
-        .isEqualTo(new PartitionEntry(2, List.of(B), List.of(B)));
+    assertThat(PartitionState.first(List.of(A, B)).placedAt(List.of(B)))
+        .isEqualTo(new PartitionState(2, List.of(B), List.of(B)));
   }
 
   @Test
   void theLargestMapOfAThousandServersFitsAZnodeManyTimes() {
-    List<PartitionEntry> entries = new ArrayList<>();
+    List<PartitionState> entries = new ArrayList<>();
     for (int p = 0; p < FixedProperties.MAX_PARTITIONS; p++) {
       int first = p;
       List<ServerId> replicas =
           IntStream.range(0, 3)
               .mapToObj(r -> new ServerId("s".repeat(58) + "-" + (first + r) % 1000))
               .toList();
-      entries.add(new PartitionEntry(1L << 40, replicas, replicas));
+      entries.add(new PartitionState(1L << 40, replicas, replicas));
     }
     byte[] bytes =
         PartitionMapJson.encode(
@@ -82,29 +82,29 @@ class PartitionMapTest {
 
   @Test
   void anEntryWithoutAReplicaInSyncIsRefused() {
-    assertThatThrownBy(() -> new PartitionEntry(1, List.of(A), List.of()))
+    assertThatThrownBy(() -> new PartitionState(1, List.of(A), List.of()))
         .hasMessageContaining("lost");
   }
 
   @Test
   void anEntryWithANonReplicaInSyncIsRefused() {
-    assertThatThrownBy(() -> new PartitionEntry(1, List.of(A), List.of(B)))
+    assertThatThrownBy(() -> new PartitionState(1, List.of(A), List.of(B)))
         .hasMessageContaining("not a part");
   }
 
   @Test
   void anEntryWithOneServerTwiceIsRefused() {
-    assertThatThrownBy(() -> PartitionEntry.first(List.of(A, A))).hasMessageContaining("twice");
+    assertThatThrownBy(() -> PartitionState.first(List.of(A, A))).hasMessageContaining("twice");
   }
 
   @Test
   void aMovedPartitionHasTheNextEpochAndTheOthersKeepTheirs() {
-    PartitionEntry entry = PartitionEntry.first(List.of(A));
+    PartitionState entry = PartitionState.first(List.of(A));
     PartitionMap moved =
         new PartitionMap(VolumeId.random(), 7, List.of(entry, entry))
             .moved(1, List.of(B, A), List.of(B));
     assertThat(moved.entry(0)).isEqualTo(entry);
-    assertThat(moved.entry(1)).isEqualTo(new PartitionEntry(2, List.of(B, A), List.of(B)));
+    assertThat(moved.entry(1)).isEqualTo(new PartitionState(2, List.of(B, A), List.of(B)));
     assertThat(moved.entry(1).primary()).isEqualTo(B);
   }
 
@@ -138,14 +138,14 @@ class PartitionMapTest {
   private static PartitionMap map(Draws draw) {
     List<ServerId> servers =
         IntStream.rangeClosed(0, 40).mapToObj(n -> new ServerId("s" + n)).toList();
-    List<PartitionEntry> entries = draw.list(1, 70, () -> entry(servers, draw));
+    List<PartitionState> entries = draw.list(1, 70, () -> entry(servers, draw));
     return new PartitionMap(
         new VolumeId(new UUID(draw.aLong(), draw.aLong())), entries.size(), entries);
   }
 
-  private static PartitionEntry entry(List<ServerId> servers, Draws draw) {
+  private static PartitionState entry(List<ServerId> servers, Draws draw) {
     List<ServerId> replicas = draw.distinct(1, 4, () -> draw.oneOf(servers));
     List<ServerId> inSync = draw.distinct(1, replicas.size(), () -> draw.oneOf(replicas));
-    return new PartitionEntry(draw.aLong(1, Long.MAX_VALUE), replicas, inSync);
+    return new PartitionState(draw.aLong(1, Long.MAX_VALUE), replicas, inSync);
   }
 }

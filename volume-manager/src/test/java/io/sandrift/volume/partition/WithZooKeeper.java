@@ -73,8 +73,8 @@ public abstract class WithZooKeeper {
   }
 
   /** Another client, whose next transaction can be meddled with; the caller closes it. */
-  protected MeddledClient meddled() {
-    return new MeddledClient(server.getConnectString());
+  protected FaultInjectingZooKeeper meddled() {
+    return new FaultInjectingZooKeeper(server.getConnectString());
   }
 
   protected PartitionMap mapOf(Volume volume) {
@@ -90,7 +90,7 @@ public abstract class WithZooKeeper {
   /** A follower that has read the map once, and has no watch. */
   PartitionMapFollower followerOf(Volume volume) {
     PartitionMapFollower follower = maps.follower(volume.name(), mapOf(volume), map -> {});
-    follower.look().join();
+    follower.readLatest().join();
     return follower;
   }
 
@@ -115,7 +115,7 @@ public abstract class WithZooKeeper {
     return (Long) ManagementFactory.getPlatformMBeanServer().getAttribute(bean, "PacketsReceived");
   }
 
-  static PartitionEntry at(long epoch, ServerId server) {
-    return new PartitionEntry(epoch, List.of(server), List.of(server));
+  static PartitionState at(long epoch, ServerId server) {
+    return new PartitionState(epoch, List.of(server), List.of(server));
   }
 }

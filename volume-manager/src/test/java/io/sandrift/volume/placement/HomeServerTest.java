@@ -7,7 +7,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ class HomeServerTest {
 
   @Test
   void aLocalVolumeHasAllPrimariesAtOneServerAndTheRestEvenlyStriped() {
-    List<PartitionEntry> entries = place(1, 12, 100);
+    List<PartitionState> entries = place(1, 12, 100);
     assertThat(HomeServer.primaryCounts(entries)).hasSize(1);
     assertThat(
             entries.stream()
@@ -101,7 +101,7 @@ class HomeServerTest {
         .hasSizeGreaterThan(10);
   }
 
-  private List<PartitionEntry> place(int id, int servers, long bytes) {
+  private List<PartitionState> place(int id, int servers, long bytes) {
     Map<ServerId, Double> weights = new HashMap<>();
     Map<ServerId, Map<String, Long>> free = new HashMap<>();
     for (int s = 0; s < servers; s++) {

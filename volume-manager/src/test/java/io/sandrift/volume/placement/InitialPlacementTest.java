@@ -9,7 +9,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.ClusterSpace;
 import java.time.Instant;
@@ -29,7 +29,7 @@ class InitialPlacementTest {
 
   @Test
   void allCopiesAreBlankInSyncAndEvenlySpread() {
-    List<PartitionEntry> entries =
+    List<PartitionState> entries =
         InitialPlacement.of(volume(1, TIB), 2, equal(3), ClusterSpace.UNKNOWN);
 
     assertThat(entries).allMatch(entry -> entry.isBlank() && entry.inSync().size() == 2);
@@ -39,7 +39,7 @@ class InitialPlacementTest {
   @Test
   void aSingleServerGetsSingleCopiesThatAreNotBlank() {
     assertThat(InitialPlacement.of(volume(1, TIB), 3, equal(1), ClusterSpace.UNKNOWN))
-        .containsOnly(PartitionEntry.first(List.of(server(0))));
+        .containsOnly(PartitionState.first(List.of(server(0))));
   }
 
   @Test
@@ -56,7 +56,7 @@ class InitialPlacementTest {
   void copiesAreInDifferentZonesEvenIfOneZoneHasNearlyAllServers() {
     Map<ServerId, PlacementTopology.Site> sites = sites(30, i -> new PlacementTopology.Site(i < 2 ? "x" : "y", 1));
     for (int seed = 0; seed < 50; seed++) {
-      List<PartitionEntry> entries =
+      List<PartitionState> entries =
           InitialPlacement.of(volume(seed, TIB), 2, sites, ClusterSpace.UNKNOWN);
 
       assertThat(entries)
@@ -71,7 +71,7 @@ class InitialPlacementTest {
   void inALargeClusterEachServerHasOnePartnerInAnotherZone() {
     Map<ServerId, PlacementTopology.Site> sites = sites(100, i -> new PlacementTopology.Site("rack-" + i % 10, 1));
     for (int seed = 0; seed < 20; seed++) {
-      List<PartitionEntry> entries =
+      List<PartitionState> entries =
           InitialPlacement.of(volume(seed, TIB), 2, sites, ClusterSpace.UNKNOWN);
 
       assertThat(entries.stream().map(entry -> Set.copyOf(entry.replicas())).distinct())
@@ -139,7 +139,7 @@ class InitialPlacementTest {
     return new ServerId("server-" + number);
   }
 
-  private static Map<ServerId, Integer> copies(List<PartitionEntry> entries) {
+  private static Map<ServerId, Integer> copies(List<PartitionState> entries) {
     Map<ServerId, Integer> copies = new HashMap<>();
     entries.forEach(entry -> entry.replicas().forEach(id -> copies.merge(id, 1, Integer::sum)));
     return copies;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
@@ -33,7 +33,7 @@ class LossForecastTest {
             .with(id('a'), empty(leftAtA))
             .with(id('b'), empty(900))
             .with(id('c'), empty(atC));
-    PartitionMap map = new PartitionMap(SPEC.id(), 0, List.of(PartitionEntry.first(ids("ab"))));
+    PartitionMap map = new PartitionMap(SPEC.id(), 0, List.of(PartitionState.first(ids("ab"))));
 
     LossForecast forecast =
         new LossForecast(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
@@ -31,7 +31,7 @@ final class ModelPartition {
   final Set<ServerId> removed = new HashSet<>();
   final Set<ServerId> overdue = new HashSet<>();
   List<Move> moves = List.of();
-  PartitionEntry entry;
+  PartitionState entry;
   int wanted;
   boolean isSteady = true;
 
@@ -43,7 +43,7 @@ final class ModelPartition {
       sites.put(id('a' + i), new PlacementTopology.Site(zones.substring(i, i + 1), 1));
     }
     this.wanted = wanted;
-    this.entry = new PartitionEntry(1, ids(replicas), ids(inSync));
+    this.entry = new PartitionState(1, ids(replicas), ids(inSync));
   }
 
   static ServerId id(int letter) {

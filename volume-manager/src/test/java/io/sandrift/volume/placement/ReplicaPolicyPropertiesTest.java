@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ class ReplicaPolicyPropertiesTest {
           partition.moves = List.of();
           partition.settle();
 
-          PartitionEntry entry = partition.entry;
+          PartitionState entry = partition.entry;
           assertThat(entry.replicas())
               .hasSize(Math.min(partition.wanted, partition.sites.size()))
               .hasSameElementsAs(entry.inSync())
@@ -97,7 +97,7 @@ class ReplicaPolicyPropertiesTest {
               new ArrayList<>(new RendezvousPlacement(weights).place(volume, 2700));
           PartitionMap map =
               new PartitionMap(
-                  volume, 0, copies.stream().map(List::of).map(PartitionEntry::first).toList());
+                  volume, 0, copies.stream().map(List::of).map(PartitionState::first).toList());
           ReplicaShares shares = new ReplicaShares(map, 2, servers, ClusterSpace.UNKNOWN);
           for (int p = 0; p < map.size(); p++) {
             PartitionPlacementState situation = new PartitionPlacementState(p, map.entry(p), 2, Set.of(), true, List.of());
@@ -130,7 +130,7 @@ class ReplicaPolicyPropertiesTest {
 
   private static void disturb(ModelPartition partition, Random random) {
     ServerId any = id('a' + random.nextInt(partition.sites.size()));
-    PartitionEntry entry = partition.entry;
+    PartitionState entry = partition.entry;
     ServerId holder = entry.replicas().get(random.nextInt(entry.replicas().size()));
     switch (random.nextInt(14)) {
       case 0 -> partition.wanted = 1 + random.nextInt(3);
@@ -141,7 +141,7 @@ class ReplicaPolicyPropertiesTest {
       }
       case 2 -> partition.entry = entry.without(partition.away);
       case 3 -> {
-        PartitionEntry living = entry.without(partition.away);
+        PartitionState living = entry.without(partition.away);
         if (living.inSync().size() > 1) {
           partition.entry = living.without(Set.of(holder));
         }

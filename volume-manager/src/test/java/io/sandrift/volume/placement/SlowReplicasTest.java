@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class SlowReplicasTest {
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
-  private static final PartitionEntry ENTRY = PartitionEntry.first(List.of(A, B));
+  private static final PartitionState ENTRY = PartitionState.first(List.of(A, B));
 
   @Test
   void aSlowPrimaryHandsOver() {
@@ -32,13 +32,13 @@ class SlowReplicasTest {
 
   @Test
   void theLeadReturnsOnlyOnceThePreferredCopyIsWell() {
-    PartitionEntry handedOver = ENTRY.next(List.of(B, A));
+    PartitionState handedOver = ENTRY.next(List.of(B, A));
 
     assertThat(next(handedOver, Set.of(A))).isEqualTo(new PlacementStep.Rest());
     assertThat(next(handedOver, Set.of())).isEqualTo(new PlacementStep.HandOver(A));
   }
 
-  private static PlacementStep next(PartitionEntry entry, Set<ServerId> slow) {
+  private static PlacementStep next(PartitionState entry, Set<ServerId> slow) {
     PlacementTopology.Site site = new PlacementTopology.Site("", 1);
     PlacementTopology servers = new PlacementTopology(Map.of(A, site, B, site), Set.of(), Set.of(), Set.of());
     return ReplicaPolicy.next(

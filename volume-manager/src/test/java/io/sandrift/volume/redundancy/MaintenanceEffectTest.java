@@ -32,7 +32,7 @@ class MaintenanceEffectTest {
       String away,
       boolean isExplained) {
     Redundancy volume =
-        new Scene(wanted, minInSync).partition(replicas, inSync).away(away).judged();
+        new RedundancyFixture(wanted, minInSync).partition(replicas, inSync).away(away).judged();
     assertThat(ofB.explains(volume)).isEqualTo(isExplained);
   }
 }

@@ -1,7 +1,7 @@
 package io.sandrift.volume.redundancy;
 
-import static io.sandrift.volume.redundancy.Scene.id;
-import static io.sandrift.volume.redundancy.Scene.ids;
+import static io.sandrift.volume.redundancy.RedundancyFixture.id;
+import static io.sandrift.volume.redundancy.RedundancyFixture.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.volume.redundancy.Redundancy.Loss;
@@ -38,7 +38,7 @@ class RedundancyTest {
       State state,
       int copies,
       Loss next) {
-    assertThat(new Scene(wanted, minInSync).partition(replicas, inSync).away(away).judged())
+    assertThat(new RedundancyFixture(wanted, minInSync).partition(replicas, inSync).away(away).judged())
         .extracting(Redundancy::state, Redundancy::copies, Redundancy::nextLoss)
         .containsExactly(state, copies, next);
   }
@@ -52,7 +52,7 @@ class RedundancyTest {
   @CsvSource({"a, ''", "a, a", "ab, ab", "ba, ab"})
   void aSingleCopyThatMovesLacksNothing(String inSync, String notLeading) {
     assertThat(
-            new Scene(1, 1).partition("ba", inSync).waiting(notLeading, 9, false).judged().state())
+            new RedundancyFixture(1, 1).partition("ba", inSync).waiting(notLeading, 9, false).judged().state())
         .isEqualTo(State.SINGLE_COPY);
   }
 
@@ -79,26 +79,26 @@ class RedundancyTest {
 
   @Test
   void aTakeoverCountsBeforeTheMapShowsIt() {
-    Report leads = new Report(Map.of(0, new Report.Replica(true, 10, false, 0, Set.of())), 0, 0);
+    VolumeReplicaReport leads = new VolumeReplicaReport(Map.of(0, new VolumeReplicaReport.Replica(true, 10, false, 0, Set.of())), 0, 0);
     assertThat(pair().away("a").says("b", leads).judged().isServed()).isTrue();
   }
 
   @Test
   void aRebuildCountsTheCopiesThatAreNotBegunYet() {
-    Report copying =
-        new Report(
-            Map.of(0, new Report.Replica(true, 9, false, 10 << 20, Set.of())), 30 << 20, 1 << 20);
+    VolumeReplicaReport copying =
+        new VolumeReplicaReport(
+            Map.of(0, new VolumeReplicaReport.Replica(true, 9, false, 10 << 20, Set.of())), 30 << 20, 1 << 20);
     Redundancy volume =
-        new Scene(2, 1).partition("ab", "a").partition("a", "a").says("a", copying).judged();
-    assertThat(RedundancyWords.summary(volume))
+        new RedundancyFixture(2, 1).partition("ab", "a").partition("a", "a").says("a", copying).judged();
+    assertThat(RedundancyMessages.summary(volume))
         .endsWith("copying to b, 40MiB left at 1MiB/s, about 41 s");
   }
 
   @Test
   void aCopyThatIsAsideIsNotSaidToBeCopiedTo() {
-    Report leads = new Report(Map.of(0, new Report.Replica(true, 9, false, 0, Set.of("b"))), 0, 0);
-    Redundancy volume = new Scene(2, 1).partition("acb", "a").says("a", leads).judged();
-    assertThat(RedundancyWords.summary(volume))
+    VolumeReplicaReport leads = new VolumeReplicaReport(Map.of(0, new VolumeReplicaReport.Replica(true, 9, false, 0, Set.of("b"))), 0, 0);
+    Redundancy volume = new RedundancyFixture(2, 1).partition("acb", "a").says("a", leads).judged();
+    assertThat(RedundancyMessages.summary(volume))
         .endsWith("slow copies are set aside at b; waiting to copy to c");
   }
 
@@ -118,31 +118,31 @@ class RedundancyTest {
   @Test
   void anOnlyCopyOnAFailedDiskIsUnreachable() {
     Redundancy volume =
-        new Scene(1, 1).partition("a", "a").failed("a", Report.Fault.DISK_FAILED).judged();
+        new RedundancyFixture(1, 1).partition("a", "a").failed("a", VolumeReplicaReport.Fault.DISK_FAILED).judged();
     assertThat(volume.state()).isEqualTo(State.UNREACHABLE);
-    assertThat(RedundancyWords.summary(volume)).endsWith("a disk is missing or has failed at a");
+    assertThat(RedundancyMessages.summary(volume)).endsWith("a disk is missing or has failed at a");
   }
 
   @Test
   void anOnlyCopyThatItsServerCannotOpenIsUnreachable() {
     Redundancy volume =
-        new Scene(2, 1).partition("ab", "a").failed("a", Report.Fault.NOT_OPENED).judged();
+        new RedundancyFixture(2, 1).partition("ab", "a").failed("a", VolumeReplicaReport.Fault.NOT_OPENED).judged();
     assertThat(volume.state()).isEqualTo(State.UNREACHABLE);
-    assertThat(RedundancyWords.summary(volume)).endsWith("can't be opened at a");
+    assertThat(RedundancyMessages.summary(volume)).endsWith("can't be opened at a");
   }
 
   @Test
   void aFailedDiskBesideASoundCopyCostsOnlyThatCopy() {
-    assertThat(pair().failed("a", Report.Fault.DISK_FAILED).judged().state())
+    assertThat(pair().failed("a", VolumeReplicaReport.Fault.DISK_FAILED).judged().state())
         .isEqualTo(State.DEGRADED);
   }
 
   @Test
   void aFailedCopyIsNotGivenUpWhileItsServerRuns() {
     Redundancy volume =
-        new Scene(1, 1).partition("a", "a").failed("a", Report.Fault.DISK_FAILED).judged();
+        new RedundancyFixture(1, 1).partition("a", "a").failed("a", VolumeReplicaReport.Fault.DISK_FAILED).judged();
     assertThat(
-            Recovery.of(volume, Scene.id("b"))
+            ForcedRecovery.of(volume, RedundancyFixture.id("b"))
                 .obstacle(Set.of(), Set.copyOf(ids("abc")))
                 .orElseThrow())
         .startsWith("still registered");
@@ -155,11 +155,11 @@ class RedundancyTest {
 
   @Test
   void aCopyOnAFailedDiskDoesNotDoubleTheData() {
-    Redundancy volume = pair().failed("a", Report.Fault.DISK_FAILED).judged();
+    Redundancy volume = pair().failed("a", VolumeReplicaReport.Fault.DISK_FAILED).judged();
     assertThat(volume.dataBytes(8 << 20)).isEqualTo(4 << 20);
   }
 
-  private static Scene pair() {
-    return new Scene(2, 1).partition("ab", "ab");
+  private static RedundancyFixture pair() {
+    return new RedundancyFixture(2, 1).partition("ab", "ab");
   }
 }

@@ -1,7 +1,7 @@
 package io.sandrift.volume.redundancy;
 
-import static io.sandrift.volume.redundancy.Scene.id;
-import static io.sandrift.volume.redundancy.Scene.ids;
+import static io.sandrift.volume.redundancy.RedundancyFixture.id;
+import static io.sandrift.volume.redundancy.RedundancyFixture.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class SilentServersTest {
 
-  private final Redundancy unreachable = new Scene(2, 1).partition("ab", "ab").away("ab").judged();
+  private final Redundancy unreachable = new RedundancyFixture(2, 1).partition("ab", "ab").away("ab").judged();
 
   @Test
   void recoveryIsNotAdvisedWhileTheServersRun() {
@@ -33,35 +33,35 @@ class SilentServersTest {
 
   @Test
   void aRemovalDoesNotAdviseRecoveryWhileTheServersRun() {
-    RemovalWords removal = new RemovalWords(id("a"), List.of(unreachable));
+    ServerRemovalMessages removal = new ServerRemovalMessages(id("a"), List.of(unreachable));
     assertThat(removal.unreachableData(id("b")::equals).orElseThrow()).doesNotContain("recover");
   }
 
   @Test
   void aStarvedServerIsNamedAsTheCause() {
-    assertThat(RedundancyWords.forStarvedServers(unreachable, Set.of(id("a")), server -> true))
+    assertThat(RedundancyMessages.forStarvedServers(unreachable, Set.of(id("a")), server -> true))
         .hasValueSatisfying(words -> assertThat(words).startsWith("give a more processor time"));
   }
 
   @Test
   void aStarvedServerDoesNotHideOneThatIsDown() {
-    assertThat(RedundancyWords.forStarvedServers(unreachable, Set.of(id("a")), id("a")::equals))
+    assertThat(RedundancyMessages.forStarvedServers(unreachable, Set.of(id("a")), id("a")::equals))
         .isEmpty();
   }
 
   @Test
   @Tag("D7")
   void aStarvedServerThatHasLostItsRegistrationIsWaitedFor() {
-    assertThat(RedundancyWords.forLostStarvedServers(unreachable, Set.of(id("a"))).orElseThrow())
+    assertThat(RedundancyMessages.forLostStarvedServers(unreachable, Set.of(id("a"))).orElseThrow())
         .startsWith("a left the cluster while short of processor time")
         .doesNotContain("recover");
-    assertThat(RedundancyWords.forLostStarvedServers(unreachable, Set.of(id("c")))).isEmpty();
+    assertThat(RedundancyMessages.forLostStarvedServers(unreachable, Set.of(id("c")))).isEmpty();
   }
 
   private String advice(String running) {
-    return RedundancyWords.advice(
+    return RedundancyMessages.advice(
             unreachable,
-            new RedundancyWords.Rebuilds(
+            new RedundancyMessages.Rebuilds(
                 Duration.ofMinutes(15),
                 server -> false,
                 ids(running)::contains,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +94,7 @@ class ReplicaPlansTest {
             new VolumeName("v"),
             VolumeId.random(),
             Stream.of(partitions)
-                .map(at -> PartitionFacts.of(PartitionEntry.first(ids(at)), 2, GIB, 0))
+                .map(at -> PartitionFacts.of(PartitionState.first(ids(at)), 2, GIB, 0))
                 .toList(),
             "",
             Set.of(),

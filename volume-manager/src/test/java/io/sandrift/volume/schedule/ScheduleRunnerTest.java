@@ -9,7 +9,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.partition.WithZooKeeper;
 import java.time.Duration;
@@ -269,7 +269,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   }
 
   private List<String> snapshots() {
-    return lineages.read(db.id()).snapshotsOf(db.id()).stream().map(Point::name).toList();
+    return lineages.read(db.id()).snapshotsOf(db.id()).stream().map(SnapshotPoint::name).toList();
   }
 
   private SnapshotName name(String name) {

@@ -47,13 +47,13 @@ class ScheduleTest {
   @Test
   void aScheduleThatNoServerRunsIsInTrouble() {
     Instant limit = TUESDAY.plus(Schedule.LATE);
-    assertThat(schedule("1h", 1).trouble(limit)).isEmpty();
-    assertThat(schedule("1h", 1).trouble(limit.plusSeconds(1))).isPresent();
+    assertThat(schedule("1h", 1).problem(limit)).isEmpty();
+    assertThat(schedule("1h", 1).problem(limit.plusSeconds(1))).isPresent();
   }
 
   @Test
   void aVolumesSchedulesKeepAtMost500() {
-    Timetable full = timetable(schedule("1h", 499), schedule("1d", 1));
+    VolumeSchedules full = timetable(schedule("1h", 499), schedule("1d", 1));
     assertThatThrownBy(() -> full.replaced(List.of(schedule("1h", 499), schedule("1d", 2))))
         .hasMessageContaining("at most 500");
   }
@@ -76,8 +76,8 @@ class ScheduleTest {
     return Schedule.starting(Interval.parse(every), TimeOfDay.MIDNIGHT_UTC, keep, TUESDAY);
   }
 
-  private static Timetable timetable(Schedule... schedules) {
+  private static VolumeSchedules timetable(Schedule... schedules) {
     VolumeId id = VolumeId.random();
-    return new Timetable(id, new VolumeName("db"), id, List.of(schedules));
+    return new VolumeSchedules(id, new VolumeName("db"), id, List.of(schedules));
   }
 }

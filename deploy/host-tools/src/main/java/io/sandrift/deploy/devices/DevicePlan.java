@@ -3,7 +3,7 @@ package io.sandrift.deploy.devices;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,7 +78,7 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
         plan.toFormat.add(device);
       } else {
         throw new CommandFailure(
-            ExitCode.CONFLICT, Visible.line(device + " is refused: " + obstacle));
+            ExitCode.CONFLICT, ControlCharacters.escapeLine(device + " is refused: " + obstacle));
       }
     }
     return plan;

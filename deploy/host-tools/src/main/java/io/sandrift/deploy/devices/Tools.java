@@ -4,7 +4,7 @@ import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ public record Tools(Host host) {
     if (result.exitCode() != 0) {
       throw new IOException(
           "'%s' has failed: %s"
-              .formatted(String.join(" ", command), Visible.line(result.errors().strip())));
+              .formatted(String.join(" ", command), ControlCharacters.escapeLine(result.errors().strip())));
     }
     return result.output();
   }

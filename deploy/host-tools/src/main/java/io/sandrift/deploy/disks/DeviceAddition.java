@@ -11,7 +11,7 @@ import io.sandrift.server.settings.SettingsException;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.disk.ServerDisks;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -166,7 +166,7 @@ final class DeviceAddition {
     if (chosen().map(BootDisk::mount).noneMatch(server.mounts()::contains)) {
       throw new CommandFailure(ExitCode.CONFLICT, "no disk was added; the warnings say why");
     }
-    if (chosen().anyMatch(BootDisk::isEncrypted) && !server.spareDataDirectory()) {
+    if (chosen().anyMatch(BootDisk::isEncrypted) && !server.drainDataDirectoryIfPossible()) {
       tell(
           "Warning: the data directory still takes copies, and isn't encrypted; run 'sandrift disk drain %s:data-dir'."
               .formatted(server.server()));
@@ -222,6 +222,6 @@ final class DeviceAddition {
   }
 
   private void tell(String line) {
-    disks.machine.tell(Visible.line(line));
+    disks.machine.tell(ControlCharacters.escapeLine(line));
   }
 }

@@ -25,7 +25,7 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.disk.ServerDisks;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -211,7 +211,7 @@ final class LocalDisks {
   }
 
   private void leave(Device device, String why) {
-    machine.tell(Visible.line(device + " is left alone: " + why + "."));
+    machine.tell(ControlCharacters.escapeLine(device + " is left alone: " + why + "."));
   }
 
   /** Mounts those of the devices that are wanted, and says why it leaves the others. */
@@ -231,7 +231,7 @@ final class LocalDisks {
         BootDisk disk = mounts.adopt(device, keys(moreKeys), isWanted.and(fitsData()), isForced);
         handOver(disk);
         adopted.add(disk);
-        machine.tell(Visible.line(device + " is mounted at " + disk.mount() + "."));
+        machine.tell(ControlCharacters.escapeLine(device + " is mounted at " + disk.mount() + "."));
       } catch (IOException e) {
         leave(device, String.valueOf(e.getMessage()));
       }

@@ -11,7 +11,7 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.disk.DiskCalls;
 import io.sandrift.volume.cli.disk.ServerDisks;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,6 +179,6 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskDepe
   }
 
   private static CommandFailure refusal(Device device, String why) {
-    return new CommandFailure(ExitCode.CONFLICT, Visible.line(device + " is refused: " + why));
+    return new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(device + " is refused: " + why));
   }
 }

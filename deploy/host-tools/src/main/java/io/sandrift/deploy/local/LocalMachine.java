@@ -27,7 +27,7 @@ import io.sandrift.volume.cli.LocalServerLookup;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.files.FileFailure;
 import io.sandrift.volume.files.LocalServer;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -108,10 +108,10 @@ public final class LocalMachine {
     } catch (JoinRefusedException e) {
       throw new CommandFailure(
           e.isTokenBad() ? ExitCode.DENIED : ExitCode.CONFLICT,
-          Visible.line(String.valueOf(e.getMessage())),
+          ControlCharacters.escapeLine(String.valueOf(e.getMessage())),
           e);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILURE, FileFailure.told(e), e);
+      throw new CommandFailure(ExitCode.FAILURE, FileFailure.describe(e), e);
     } catch (GeneralSecurityException | SetupException | RosterException | CatalogException e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     }
@@ -365,7 +365,7 @@ public final class LocalMachine {
     services
         .advice(self.witness() ? List.of(Service.ZOOKEEPER) : List.of(Service.values()))
         .ifPresent(this::tell);
-    status.path("problems").forEach(problem -> tell("Note: " + Visible.line(problem.asText())));
+    status.path("problems").forEach(problem -> tell("Note: " + ControlCharacters.escapeLine(problem.asText())));
     if (format == OutputFormat.table) {
       out.println(headline + " " + ensemble.summary());
       out.flush();

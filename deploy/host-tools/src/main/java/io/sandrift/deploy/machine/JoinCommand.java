@@ -25,7 +25,7 @@ import io.sandrift.server.settings.SettingsException;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputOption;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.io.Closeable;
 import java.io.IOException;
@@ -315,7 +315,7 @@ final class JoinCommand implements Runnable {
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.UNREACHABLE,
-          Visible.line("no machine of the cluster admits this one: " + e.getMessage())
+          ControlCharacters.escapeLine("no machine of the cluster admits this one: " + e.getMessage())
               + (String.valueOf(e.getMessage()).matches(".*(timed out|No route|refused).*")
                   ? ". If a firewall runs there, " + Preflight.OPEN_PORTS
                   : "")

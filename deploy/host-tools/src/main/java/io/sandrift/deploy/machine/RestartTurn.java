@@ -6,7 +6,7 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -80,7 +80,7 @@ final class RestartTurn {
     long start = System.nanoTime();
     Set<String> told = new HashSet<>();
     for (List<String> found = look(obstacles); !found.isEmpty(); found = look(obstacles)) {
-      String words = Visible.line(String.join("; ", found));
+      String words = ControlCharacters.escapeLine(String.join("; ", found));
       if (Duration.ofNanos(System.nanoTime() - start).compareTo(limit) > 0) {
         throw new CommandFailure(
             ExitCode.CONFLICT,

@@ -11,7 +11,7 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.cluster.StopCheck;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,7 +114,7 @@ final class SafeRestart {
       }
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          Visible.line(String.join("; ", check.costs()))
+          ControlCharacters.escapeLine(String.join("; ", check.costs()))
               + ". Add a copy with 'sandrift volume replicas', or let hosts wait with --allow-pause");
     }
     before = check.server();

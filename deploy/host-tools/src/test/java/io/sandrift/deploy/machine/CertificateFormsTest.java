@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.server.node.setup.PemFiles;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,13 +43,13 @@ class CertificateFormsTest {
 
   @Test
   void derIsRead() throws Exception {
-    assertThat(Authorities.read(Files.write(directory.resolve("der"), root.getEncoded())))
+    assertThat(CertificateAuthorities.read(Files.write(directory.resolve("der"), root.getEncoded())))
         .containsExactly(root);
   }
 
   @Test
   void aStoredAuthorityHasNoKey() {
-    assertThatThrownBy(() -> Authorities.context(withKey(root)))
+    assertThatThrownBy(() -> CertificateAuthorities.context(withKey(root)))
         .hasMessageContaining("without a key");
   }
 

@@ -63,7 +63,7 @@ final class CopyJob {
       work.run(job);
       job.damage.report().forEach(job::tell);
     } catch (IOException e) {
-      job.fail(ExitCode.FAILURE, FileFailure.told(e), e);
+      job.fail(ExitCode.FAILURE, FileFailure.describe(e), e);
     } catch (CommandFailure e) {
       job.fail(e.exitCode(), String.valueOf(e.getMessage()), e);
     } catch (UncheckedIOException | IllegalArgumentException e) {

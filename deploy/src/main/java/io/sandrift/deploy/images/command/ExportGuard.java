@@ -5,7 +5,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeAddress;
 import io.sandrift.volume.cli.VolumeSnapshots.Changes;
 import io.sandrift.volume.cli.VolumeSnapshots.Snapshot;
-import io.sandrift.volume.lineage.Damage;
+import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +97,7 @@ final class ExportGuard {
             ? volume.snapshots().isDamaged(volume.name())
             : volume.snapshots().isDamaged(snapshot);
     if (isMarked && !acceptsLoss) {
-      throw new CommandFailure(ExitCode.CONFLICT, Damage.refusal(name()));
+      throw new CommandFailure(ExitCode.CONFLICT, LineageDamage.refusal(name()));
     }
     return isMarked;
   }

@@ -123,7 +123,7 @@ public final class VolumeImportCommand implements Runnable {
   }
 
   private void giveUp() {
-    volume.imports().giveUp();
+    volume.imports().abandon();
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         "Hosts may use volume '" + volume.name() + "' again. It holds what the import has left.");

@@ -6,7 +6,7 @@ import io.sandrift.deploy.images.Copy;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -74,7 +74,7 @@ public record ExportHeader(
           node.path("damaged").asBoolean());
     } catch (IOException | IllegalArgumentException | DateTimeParseException e) {
       throw new IOException(
-          "the export's header is invalid: " + Visible.line(String.valueOf(e.getMessage())), e);
+          "the export's header is invalid: " + ControlCharacters.escapeLine(String.valueOf(e.getMessage())), e);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.images.format;
 
 import io.sandrift.load.task.Daemons;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -52,6 +52,6 @@ final class ProgramErrors {
             .filter(line -> !line.isEmpty())
             .limit(KEPT_LINES)
             .collect(Collectors.joining("; "));
-    return said.isEmpty() ? "exit code " + process.exitValue() : Visible.line(said);
+    return said.isEmpty() ? "exit code " + process.exitValue() : ControlCharacters.escapeLine(said);
   }
 }

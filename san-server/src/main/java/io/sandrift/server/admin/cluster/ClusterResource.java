@@ -22,7 +22,7 @@ import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.redundancy.Redundancy;
-import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Fullness.Level;
 import io.sandrift.volume.text.Words;
@@ -218,11 +218,11 @@ public final class ClusterResource implements AdminResource {
   }
 
   private static Optional<String> fault(ServerId server, RedundancyQuery.Poll survey) {
-    if (survey.faults(server, Report.Fault.DISK_FAILED) > 0) {
+    if (survey.faults(server, VolumeReplicaReport.Fault.DISK_FAILED) > 0) {
       return Optional.of(
           "the disk of server " + server + " has failed or hangs; its log says which");
     }
-    long unopened = survey.faults(server, Report.Fault.NOT_OPENED);
+    long unopened = survey.faults(server, VolumeReplicaReport.Fault.NOT_OPENED);
     return unopened == 0
         ? Optional.empty()
         : Optional.of(
@@ -273,7 +273,7 @@ public final class ClusterResource implements AdminResource {
     members.forEach(member -> gone.remove(member.id()));
     gone.forEach(
         (server, names) -> {
-          if (MissingDisk.isOne(server)) {
+          if (MissingDisk.isPlaceholder(server)) {
             String loss = MissingDisk.inWords(server + " had the newest data");
             causes.add(loss);
             problems.add(loss + " of " + Words.listed(names));

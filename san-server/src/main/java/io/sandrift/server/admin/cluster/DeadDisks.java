@@ -5,7 +5,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
-import io.sandrift.volume.redundancy.RedundancyWords;
+import io.sandrift.volume.redundancy.RedundancyMessages;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ record DeadDisks(Map<String, List<String>> byServer) {
         byServer.entrySet().stream()
             .flatMap(each -> each.getValue().stream().map(disk -> each.getKey() + ":" + disk))
             .toList();
-    return names.isEmpty() || !advice.equals(RedundancyWords.FOR_AN_UNNAMED_DISK)
+    return names.isEmpty() || !advice.equals(RedundancyMessages.FOR_AN_UNNAMED_DISK)
         ? advice
         : "bring back or remove the "
             + (names.size() == 1 ? "disk " : "disks ")

@@ -8,7 +8,7 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.UnavailableException;
-import io.sandrift.volume.redundancy.RemovalWords;
+import io.sandrift.volume.redundancy.ServerRemovalMessages;
 import io.sandrift.volume.space.Fullness.Level;
 import java.time.Duration;
 import java.util.List;
@@ -95,9 +95,9 @@ public final class DownServers {
   }
 
   /** The state of a server's replicas for its removal. The server may be running. */
-  RemovalWords removalOf(ServerId server) {
+  ServerRemovalMessages removalOf(ServerId server) {
     redundancies.catchUp();
-    return new RemovalWords(server, redundancies.all());
+    return new ServerRemovalMessages(server, redundancies.all());
   }
 
   /** The servers that have little free space for copies. */

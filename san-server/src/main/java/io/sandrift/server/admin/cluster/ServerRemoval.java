@@ -10,7 +10,7 @@ import io.sandrift.server.distribution.Drain;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.redundancy.RemovalWords;
+import io.sandrift.volume.redundancy.ServerRemovalMessages;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanResult;
@@ -104,7 +104,7 @@ public final class ServerRemoval implements OperationSource {
     return gone.replicasAt(server) > 0 ? KIND + "-" + server : DrainOperations.id(server);
   }
 
-  private Optional<String> obstacle(RemovalWords removal) {
+  private Optional<String> obstacle(ServerRemovalMessages removal) {
     return removal.unreachableData(gone.running()::contains).or(removal::tooFewServers);
   }
 
@@ -212,7 +212,7 @@ public final class ServerRemoval implements OperationSource {
   private Operation replacement(DrainOperations.Drained drained) {
     ServerId server = drained.server();
     long left = gone.replicasAt(server);
-    Optional<RemovalWords> removal =
+    Optional<ServerRemovalMessages> removal =
         left == 0 ? Optional.empty() : Optional.of(gone.removalOf(server));
     Optional<String> obstacle = removal.flatMap(this::obstacle);
     String progress =
@@ -220,7 +220,7 @@ public final class ServerRemoval implements OperationSource {
             + " is down; copies still to be made elsewhere: "
             + left
             + removal.flatMap(this::noDestination).map(words -> "; " + words).orElse("")
-            + (removal.filter(RemovalWords::concernsNoVolume).isPresent()
+            + (removal.filter(ServerRemovalMessages::concernsNoVolume).isPresent()
                 ? ", all of deleted volumes; 'sandrift trash empty' saves the wait"
                 : "");
     Operation.State state = left == 0 ? Operation.State.DONE : Operation.State.RUNNING;
@@ -236,7 +236,7 @@ public final class ServerRemoval implements OperationSource {
         Map.of());
   }
 
-  private Optional<String> noDestination(RemovalWords removal) {
+  private Optional<String> noDestination(ServerRemovalMessages removal) {
     Set<ServerId> drained =
         DrainOperations.drained(distribution).stream()
             .map(DrainOperations.Drained::server)

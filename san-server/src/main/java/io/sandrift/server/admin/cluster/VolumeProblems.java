@@ -2,7 +2,7 @@ package io.sandrift.server.admin.cluster;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.redundancy.Redundancy;
-import io.sandrift.volume.redundancy.RedundancyWords;
+import io.sandrift.volume.redundancy.RedundancyMessages;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +31,7 @@ final class VolumeProblems {
           volume.state() == Redundancy.State.REBUILDING
               ? Redundancy.State.DEGRADED
               : volume.state();
-      return new Trouble(state, volume.away(), volume.failed(), volume.withoutRoom());
+      return new Trouble(state, volume.away(), volume.failed(), volume.serversWithoutSpace());
     }
   }
 
@@ -84,8 +84,8 @@ final class VolumeProblems {
                 volume.volume().name(),
                 volume.copies(),
                 Words.counted(volume.wanted(), "copy", "copies"),
-                RedundancyWords.summary(volume))
-        + (volume.isServed() ? "; " + RedundancyWords.nextLoss(volume) : "");
+                RedundancyMessages.summary(volume))
+        + (volume.isServed() ? "; " + RedundancyMessages.nextLoss(volume) : "");
   }
 
   private static String several(List<Redundancy> group) {
@@ -105,8 +105,8 @@ final class VolumeProblems {
     if (!first.failed().isEmpty()) {
       words.add("the copies at " + Words.listed(first.failed()) + " can't be used");
     }
-    if (!first.withoutRoom().isEmpty()) {
-      words.add("there is no free space at " + Words.listed(first.withoutRoom()));
+    if (!first.serversWithoutSpace().isEmpty()) {
+      words.add("there is no free space at " + Words.listed(first.serversWithoutSpace()));
     }
     long rebuilding = group.stream().filter(each -> each.rebuild().isPresent()).count();
     if (rebuilding > 0) {
@@ -114,7 +114,7 @@ final class VolumeProblems {
     }
     if (first.isServed()) {
       words.add(
-          RedundancyWords.nextLoss(
+          RedundancyMessages.nextLoss(
               Collections.min(group, Comparator.comparing(Redundancy::nextLoss))));
     }
     return words.toString();

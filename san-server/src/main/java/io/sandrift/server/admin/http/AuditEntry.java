@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.net.Trace;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -77,17 +77,17 @@ record AuditEntry(
             .objectNode()
             .put("at", at.toString())
             .put("server", server)
-            .put("user", Visible.line(caller.name()))
+            .put("user", ControlCharacters.escapeLine(caller.name()))
             .put("role", caller.role().toString())
             .put("from", caller.address())
             .put("trace", trace.toString())
             .put("action", action)
-            .put("target", Visible.line(target))
+            .put("target", ControlCharacters.escapeLine(target))
             .put("outcome", status < 400 ? "done" : status < 500 ? "refused" : "failed")
             .put("status", status)
-            .put("request", Visible.line(request))
-            .put("body", Visible.line(body))
-            .put("detail", Visible.line(detail));
+            .put("request", ControlCharacters.escapeLine(request))
+            .put("body", ControlCharacters.escapeLine(body))
+            .put("detail", ControlCharacters.escapeLine(detail));
     volumes.forEach(view.putArray("volumes")::add);
     return changes == null ? view : view.set("changes", changes);
   }

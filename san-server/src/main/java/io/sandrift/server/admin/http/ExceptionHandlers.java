@@ -7,7 +7,7 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.http.MethodNotAllowedResponse;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.VolumeRefusal;
+import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class ExceptionHandlers {
     routes.exception(
         LineageException.class, (refusal, context) -> answer(context, Problem.of(refusal)));
     routes.exception(
-        VolumeRefusal.class, (refusal, context) -> answer(context, Problem.of(refusal)));
+        VolumeRefusedException.class, (refusal, context) -> answer(context, Problem.of(refusal)));
     routes.exception(HttpResponseException.class, ExceptionHandlers::refused);
     routes.exception(
         Exception.class,

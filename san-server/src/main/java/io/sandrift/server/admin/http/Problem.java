@@ -6,7 +6,7 @@ import io.javalin.http.HttpStatus;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
-import io.sandrift.volume.catalog.VolumeRefusal;
+import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -84,7 +84,7 @@ public final class Problem extends RuntimeException {
     };
   }
 
-  static Problem of(VolumeRefusal refusal) {
+  static Problem of(VolumeRefusedException refusal) {
     String detail = String.valueOf(refusal.getMessage());
     return switch (refusal.reason()) {
       case GONE -> new Problem(404, detail);

@@ -7,7 +7,7 @@ import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.transport.Mail;
 import io.sandrift.server.monitoring.notify.transport.Webhook;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +57,7 @@ final class ChannelRequest {
       RequestBody body, Channel.Kind kind, ChannelSender sender, Instant now) {
     String name = body.text("name");
     String authority = body.text("authority", "");
-    Authorities.context(authority).getSocketFactory();
+    CertificateAuthorities.context(authority).getSocketFactory();
     Channel.Smtp smtp = kind == Channel.Kind.MAIL ? smtp(body) : null;
     String secret = smtp != null ? body.text("password", "") : body.text("secretUrl").strip();
     return new Channel(

@@ -16,7 +16,7 @@ import io.sandrift.server.monitoring.notify.NotifyTables;
 import io.sandrift.server.monitoring.notify.policy.Silence;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.text.Durations;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -100,7 +100,7 @@ public final class SilencesResource implements AdminResource {
         server.isEmpty() ? "" : new ServerId(server).value(),
         volume.isEmpty() ? "" : new VolumeName(volume).value(),
         now.plusSeconds(seconds).truncatedTo(ChronoUnit.MILLIS),
-        Visible.line(reason),
+        ControlCharacters.escapeLine(reason),
         user);
   }
 

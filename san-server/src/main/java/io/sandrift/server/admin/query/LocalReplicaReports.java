@@ -13,9 +13,9 @@ import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * Reports this server's unhealthy replicas, such as those that are out of sync or on a failed disk, for {@link RedundancyQuery}. The report is empty while all replicas are healthy. Doesn't block.
  */
 public final class LocalReplicaReports
-    implements Function<Predicate<VolumeId>, Map<String, Report>> {
+    implements Function<Predicate<VolumeId>, Map<String, VolumeReplicaReport>> {
 
   private final ServerId self;
   private final OnlineVolumes volumes;
@@ -59,14 +59,14 @@ public final class LocalReplicaReports
     this.hasDiskFailed = hasDiskFailed;
   }
 
-  private Map<HostedLineage, Map<Integer, Report.Replica>> notableAmong(
+  private Map<HostedLineage, Map<Integer, VolumeReplicaReport.Replica>> notableAmong(
       Predicate<VolumeId> isAsked) {
-    Map<HostedLineage, Map<Integer, Report.Replica>> notable = new HashMap<>();
+    Map<HostedLineage, Map<Integer, VolumeReplicaReport.Replica>> notable = new HashMap<>();
     for (HostedLineage volume : volumes.allHosted()) {
       if (!isAsked.test(volume.spec().id())) {
         continue;
       }
-      Map<Integer, Report.Replica> its = notable(volume);
+      Map<Integer, VolumeReplicaReport.Replica> its = notable(volume);
       int wanted = volume.spec().replicas();
       if (!its.isEmpty() || held(volume).anyMatch(entry -> entry.inSync().size() < wanted)) {
         notable.put(volume, its);
@@ -80,15 +80,15 @@ public final class LocalReplicaReports
    * removal asks about each of its volumes in turn.
    */
   @Override
-  public Map<String, Report> apply(Predicate<VolumeId> isAsked) {
-    Map<HostedLineage, Map<Integer, Report.Replica>> notable = notableAmong(isAsked);
+  public Map<String, VolumeReplicaReport> apply(Predicate<VolumeId> isAsked) {
+    Map<HostedLineage, Map<Integer, VolumeReplicaReport.Replica>> notable = notableAmong(isAsked);
     double ratePerWeight = replicas.copiedBytesPerSecond() / allWeights(isAsked, notable);
-    Map<String, Report> reports = new HashMap<>();
+    Map<String, VolumeReplicaReport> reports = new HashMap<>();
     notable.forEach(
         (volume, its) ->
             reports.put(
                 volume.spec().id().toString(),
-                new Report(
+                new VolumeReplicaReport(
                     its,
                     partitionBytes(volume),
                     Math.round(ratePerWeight * weight(its)),
@@ -97,10 +97,10 @@ public final class LocalReplicaReports
     if (hasDiskFailed.getAsBoolean()) {
       volumes
           .allHosted()
-          .forEach(volume -> add(reports, volume.spec().id(), Report.Fault.DISK_FAILED));
-      volumes.known().ids().forEach(id -> add(reports, id, Report.Fault.DISK_FAILED));
+          .forEach(volume -> add(reports, volume.spec().id(), VolumeReplicaReport.Fault.DISK_FAILED));
+      volumes.known().ids().forEach(id -> add(reports, id, VolumeReplicaReport.Fault.DISK_FAILED));
     }
-    volumes.unopened().forEach(id -> add(reports, id, Report.Fault.NOT_OPENED));
+    volumes.unopened().forEach(id -> add(reports, id, VolumeReplicaReport.Fault.NOT_OPENED));
     if (!disks.areAllWorking()
         || (disks.hasAdded() && volumes.known().holders().contains(MissingDisk.of(self)))) {
       volumes.known().ids().stream().filter(isAsked).forEach(id -> addLost(reports, id));
@@ -117,13 +117,13 @@ public final class LocalReplicaReports
 
   /** The sum of all volumes' weights. The server's resync rate is divided among its volumes in proportion to the bytes that each had left to copy when it was last queried. */
   private synchronized long allWeights(
-      Predicate<VolumeId> isAsked, Map<HostedLineage, Map<Integer, Report.Replica>> notable) {
+      Predicate<VolumeId> isAsked, Map<HostedLineage, Map<Integer, VolumeReplicaReport.Replica>> notable) {
     weights.keySet().removeIf(isAsked);
     notable.forEach((volume, its) -> weights.put(volume.spec().id(), weight(its)));
     return Math.max(1, weights.values().stream().mapToLong(Long::longValue).sum());
   }
 
-  private void addLost(Map<String, Report> reports, VolumeId id) {
+  private void addLost(Map<String, VolumeReplicaReport> reports, VolumeId id) {
     KnownLineage known = volumes.known().find(id).orElse(null);
     PartitionMap map = volumes.mapOf(id).orElse(null);
     if (known == null || map == null) {
@@ -144,31 +144,31 @@ public final class LocalReplicaReports
       reports.put(
           id.toString(),
           reports
-              .getOrDefault(id.toString(), Report.NOTHING)
+              .getOrDefault(id.toString(), VolumeReplicaReport.NOTHING)
               .withLost(lost)
-              .with(new Report.AbsentDisks(away, unseen)));
+              .with(new VolumeReplicaReport.AbsentDisks(away, unseen)));
     }
   }
 
-  private boolean isOutOfReach(LineageSpec spec, int partition, PartitionEntry entry) {
+  private boolean isOutOfReach(LineageSpec spec, int partition, PartitionState entry) {
     return entry.replicas().contains(self)
         && (disks.isLost(spec.id(), partition) || disks.mayBeElsewhere(spec, partition, entry));
   }
 
-  private static void add(Map<String, Report> reports, VolumeId lineage, Report.Fault fault) {
+  private static void add(Map<String, VolumeReplicaReport> reports, VolumeId lineage, VolumeReplicaReport.Fault fault) {
     reports.put(
-        lineage.toString(), reports.getOrDefault(lineage.toString(), Report.NOTHING).with(fault));
+        lineage.toString(), reports.getOrDefault(lineage.toString(), VolumeReplicaReport.NOTHING).with(fault));
   }
 
-  private Map<Integer, Report.Replica> notable(HostedLineage volume) {
+  private Map<Integer, VolumeReplicaReport.Replica> notable(HostedLineage volume) {
     PartitionMap map = volume.map();
-    Map<Integer, Report.Replica> notable = new HashMap<>();
+    Map<Integer, VolumeReplicaReport.Replica> notable = new HashMap<>();
     for (ReplicaStatus standing : replicas.statuses(volume.spec().id())) {
       if (!isWhole(map.entry(standing.partition()), standing)) {
         long bytes = standing.bytesToCopy().values().stream().mapToLong(Long::longValue).sum();
         notable.put(
             standing.partition(),
-            new Report.Replica(
+            new VolumeReplicaReport.Replica(
                 standing.isLeading(),
                 standing.lastInSync(),
                 standing.isUnsure(),
@@ -180,7 +180,7 @@ public final class LocalReplicaReports
   }
 
   private Set<String> aside(PartitionMap map, ReplicaStatus status) {
-    PartitionEntry entry = map.entry(status.partition());
+    PartitionState entry = map.entry(status.partition());
     return entry.replicas().stream()
         .filter(server -> status.isLeading() && !entry.inSync().contains(server))
         .filter(server -> !status.bytesToCopy().containsKey(server))
@@ -197,7 +197,7 @@ public final class LocalReplicaReports
         .collect(Collectors.toSet());
   }
 
-  private boolean isWhole(PartitionEntry entry, ReplicaStatus standing) {
+  private boolean isWhole(PartitionState entry, ReplicaStatus standing) {
     return entry.inSync().size() == entry.replicas().size()
         && standing.isLeading() == entry.primary().equals(self)
         && standing.lastInSync() > 0
@@ -209,12 +209,12 @@ public final class LocalReplicaReports
     return served.extentBytes(volume.spec().id()) / Math.max(1, held(volume).count());
   }
 
-  private Stream<PartitionEntry> held(HostedLineage volume) {
+  private Stream<PartitionState> held(HostedLineage volume) {
     return volume.map().entries().stream().filter(entry -> entry.inSync().contains(self));
   }
 
   /** Never 0, so that a volume keeps its rate between two resyncs. */
-  private static long weight(Map<Integer, Report.Replica> replicas) {
-    return 1 + replicas.values().stream().mapToLong(Report.Replica::bytesToCopy).sum();
+  private static long weight(Map<Integer, VolumeReplicaReport.Replica> replicas) {
+    return 1 + replicas.values().stream().mapToLong(VolumeReplicaReport.Replica::bytesToCopy).sum();
   }
 }

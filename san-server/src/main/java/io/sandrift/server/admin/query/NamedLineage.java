@@ -5,7 +5,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,8 +45,8 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
   }
 
   /** The point that a volume was cloned from, however often it was rolled back since. */
-  public Optional<Point> originOf(Volume volume) {
-    Optional<Point> origin = lineage.branchOf(volume.id()).flatMap(this::beginning);
+  public Optional<SnapshotPoint> originOf(Volume volume) {
+    Optional<SnapshotPoint> origin = lineage.branchOf(volume.id()).flatMap(this::beginning);
     while (origin.isPresent() && origin.get().volume().equals(volume.id())) {
       long number = origin.get().branch();
       origin =
@@ -74,15 +74,15 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
   }
 
   /** Empty if the point is no snapshot any more. */
-  public Optional<SnapshotName> nameOf(Point point) {
+  public Optional<SnapshotName> nameOf(SnapshotPoint point) {
     return volumes.stream()
         .filter(volume -> !volume.isUnusable())
-        .filter(volume -> point.state() == Point.State.READY && volume.id().equals(point.volume()))
+        .filter(volume -> point.state() == SnapshotPoint.State.READY && volume.id().equals(point.volume()))
         .map(volume -> new SnapshotName(volume.name(), point.name()))
         .findAny();
   }
 
-  private Optional<Point> beginning(Branch branch) {
+  private Optional<SnapshotPoint> beginning(Branch branch) {
     return lineage.point(branch.origin());
   }
 }

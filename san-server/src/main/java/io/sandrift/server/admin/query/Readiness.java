@@ -1,8 +1,8 @@
 package io.sandrift.server.admin.query;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.redundancy.CatchingUp;
-import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.redundancy.ResyncReadiness;
+import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,9 +65,9 @@ public final class Readiness {
     Set<ServerId> running = Set.copyOf(status.running());
     Set<ServerId> working =
         running.stream()
-            .filter(server -> survey.faults(server, Report.Fault.DISK_FAILED) == 0)
+            .filter(server -> survey.faults(server, VolumeReplicaReport.Fault.DISK_FAILED) == 0)
             .collect(Collectors.toSet());
-    CatchingUp catchingUp = new CatchingUp(survey.all(), running, working);
+    ResyncReadiness catchingUp = new ResyncReadiness(survey.all(), running, working);
     ServerId self = status.self().id();
     int behind = catchingUp.volumesAt(self);
     if (behind > 0) {

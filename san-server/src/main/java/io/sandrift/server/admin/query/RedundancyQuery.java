@@ -20,15 +20,15 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementTopology;
-import io.sandrift.volume.redundancy.Assessments;
+import io.sandrift.volume.redundancy.RedundancyCache;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
-import io.sandrift.volume.redundancy.PartitionCopies;
+import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.redundancy.Redundancy;
-import io.sandrift.volume.redundancy.RedundancyWords;
-import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.redundancy.RedundancyMessages;
+import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -85,16 +85,16 @@ public final class RedundancyQuery {
   private static final int MAX_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
 
   private static final Logger log = LoggerFactory.getLogger(RedundancyQuery.class);
-  private static final TypeReference<Map<String, Report>> REPORTS = new TypeReference<>() {};
+  private static final TypeReference<Map<String, VolumeReplicaReport>> REPORTS = new TypeReference<>() {};
 
   private final ServerStatus status;
   private final HostedLineages volumes;
 
-  private final Function<Predicate<VolumeId>, Map<String, Report>> own;
+  private final Function<Predicate<VolumeId>, Map<String, VolumeReplicaReport>> own;
   private final PeerQueries peers;
   private final Duration rebuildAfter;
   private final CatalogMirror mirror;
-  private final Assessments assessments = new Assessments();
+  private final RedundancyCache assessments = new RedundancyCache();
   private final Causes causes;
 
   /**
@@ -107,7 +107,7 @@ public final class RedundancyQuery {
       ServerStatus status,
       CatalogMirror mirror,
       HostedLineages volumes,
-      Function<Predicate<VolumeId>, Map<String, Report>> own,
+      Function<Predicate<VolumeId>, Map<String, VolumeReplicaReport>> own,
       Causes causes,
       PeerQueries peers,
       Duration rebuildAfter) {
@@ -154,19 +154,19 @@ public final class RedundancyQuery {
         .or(() -> maintenance().advice(volume))
         .or(
             () ->
-                RedundancyWords.forStarvedServers(volume, status.starved().ids(), this::isRunning))
-        .or(() -> RedundancyWords.forLostStarvedServers(volume, status.lostWhileStarved()))
+                RedundancyMessages.forStarvedServers(volume, status.starved().ids(), this::isRunning))
+        .or(() -> RedundancyMessages.forLostStarvedServers(volume, status.lostWhileStarved()))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
-        .or(() -> RedundancyWords.advice(volume, rebuilds()));
+        .or(() -> RedundancyMessages.advice(volume, rebuilds()));
   }
 
   private boolean isRunning(ServerId server) {
     return status.running().contains(server);
   }
 
-  private RedundancyWords.Rebuilds rebuilds() {
+  private RedundancyMessages.Rebuilds rebuilds() {
     PlacementTopology servers = causes.servers.get();
-    return new RedundancyWords.Rebuilds(
+    return new RedundancyMessages.Rebuilds(
         rebuildAfter,
         causes.isRemoved,
         this::isRunning,
@@ -178,13 +178,13 @@ public final class RedundancyQuery {
   public String zoneAdvice(List<Redundancy> sharing) {
     PlacementTopology servers = causes.servers.get();
     ClusterSpace space = causes.space.get();
-    Ranking ranking = servers.ranking(space);
+    ServerRanking ranking = servers.ranking(space);
     Set<String> unused = new TreeSet<>();
     Set<String> full = new TreeSet<>();
     for (Redundancy volume : sharing) {
       Set<String> zones = volume.unusedZones();
       unused.addAll(zones);
-      CopySize size = space.usual(LineageSpec.of(volume.volume()).copyOf(0).fullBytes());
+      CopySize size = space.estimatedSize(LineageSpec.of(volume.volume()).copyOf(0).fullBytes());
       servers.present().keySet().stream()
           .filter(id -> servers.isAvailable(id) && ranking.isRoomy(id, size))
           .forEach(id -> zones.remove(servers.zone(id)));
@@ -290,7 +290,7 @@ public final class RedundancyQuery {
   }
 
   /** Opens a lineage, and asks the servers about its copies. Empty if it has no volume or map. */
-  public List<PartitionCopies> copiesOf(VolumeId lineage) {
+  public List<PartitionHealth> copiesOf(VolumeId lineage) {
     Volume volume = mirror.volumesOf(lineage).stream().findFirst().orElse(null);
     if (volume == null) {
       return List.of();
@@ -317,10 +317,10 @@ public final class RedundancyQuery {
     return mirror.replicasAt(server);
   }
 
-  private Map<String, Report> reports(JsonNode request) {
+  private Map<String, VolumeReplicaReport> reports(JsonNode request) {
     Set<String> asked = new HashSet<>();
     request.path("lineages").forEach(id -> asked.add(id.asText()));
-    Map<String, Report> reports =
+    Map<String, VolumeReplicaReport> reports =
         new HashMap<>(own.apply(id -> !request.has("lineages") || asked.contains(id.toString())));
     if (reports.values().stream().mapToInt(report -> report.replicas().size()).sum()
         > MAX_REPLICAS) {
@@ -337,10 +337,10 @@ public final class RedundancyQuery {
   /** The replica reports from one poll of the servers. Used by one thread. */
   public final class Poll {
     private final Map<ServerId, String> zones = new HashMap<>();
-    private final Map<ServerId, Map<String, Report>> answers = new HashMap<>();
+    private final Map<ServerId, Map<String, VolumeReplicaReport>> answers = new HashMap<>();
     private Supplier<Map<ServerId, PeerQueries.Reply>> outstanding;
 
-    private Assessments.@Nullable Round round;
+    private RedundancyCache.@Nullable Evaluation round;
 
     private Poll(ObjectNode request) {
       request.put("abridge", true); // release 0.5 abridges only if asked
@@ -408,15 +408,15 @@ public final class RedundancyQuery {
       return round().of(volume, PackedMap.of(map), volumes.hosted(volume.lineage()).isEmpty());
     }
 
-    private Assessments.Round round() {
+    private RedundancyCache.Evaluation round() {
       if (round == null) {
-        round = assessments.round(answers(), zones);
+        round = assessments.evaluate(answers(), zones);
       }
       return round;
     }
 
     /** How many lineages a server can't serve for that reason. */
-    public long faults(ServerId server, Report.Fault fault) {
+    public long faults(ServerId server, VolumeReplicaReport.Fault fault) {
       return answers().getOrDefault(server, Map.of()).values().stream()
           .filter(report -> report.fault() == fault)
           .count();
@@ -432,7 +432,7 @@ public final class RedundancyQuery {
       return answers().keySet();
     }
 
-    private Map<ServerId, Map<String, Report>> answers() {
+    private Map<ServerId, Map<String, VolumeReplicaReport>> answers() {
       outstanding
           .get()
           .forEach(

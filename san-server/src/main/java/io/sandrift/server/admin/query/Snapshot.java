@@ -1,13 +1,13 @@
 package io.sandrift.server.admin.query;
 
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 
 /**
  * A snapshot as looked up in the catalog: its point in time, together with its volume and lineage.
  */
-public record Snapshot(NamedLineage family, Volume volume, Point point) {
+public record Snapshot(NamedLineage family, Volume volume, SnapshotPoint point) {
 
   public SnapshotName name() {
     return new SnapshotName(volume.name(), point.name());

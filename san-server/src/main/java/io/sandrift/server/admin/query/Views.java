@@ -11,7 +11,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.redundancy.Redundancy;
-import io.sandrift.volume.redundancy.RedundancyWords;
+import io.sandrift.volume.redundancy.RedundancyMessages;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +100,7 @@ public final class Views {
             .put("state", volume.state().toString())
             .put("copies", volume.copies())
             .put("wanted", volume.wanted())
-            .put("summary", RedundancyWords.summary(volume));
+            .put("summary", RedundancyMessages.summary(volume));
     advice.ifPresent(words -> view.put("advice", words));
     view.putObject("partitions")
         .put("lacking", volume.lacking().size())
@@ -110,7 +110,7 @@ public final class Views {
     view.set("away", names(volume.away()));
     view.putObject("nextLoss")
         .put("effect", volume.nextLoss().toString())
-        .put("summary", RedundancyWords.nextLoss(volume));
+        .put("summary", RedundancyMessages.nextLoss(volume));
     volume.rebuild().ifPresent(rebuild -> view.set("rebuild", rebuild(rebuild)));
     return view;
   }

@@ -6,7 +6,7 @@ import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.net.zone.Zones;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -33,7 +33,7 @@ public record SessionZones(Zones zones, CatalogMirror mirror) {
   private double fetchedShare(SessionInfo session, String zone) {
     ServerId server = new ServerId(session.server());
     boolean isSnapshot = session.volume().contains(":");
-    List<PartitionEntry> partitions =
+    List<PartitionState> partitions =
         mirror
             .volume(new VolumeName(session.volume().split(":", 2)[0]))
             .flatMap(volume -> mirror.map(volume.lineage()))

@@ -19,7 +19,7 @@ import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.Schedule;
 import io.sandrift.volume.schedule.Schedules;
 import io.sandrift.volume.schedule.TimeOfDay;
-import io.sandrift.volume.schedule.Timetable;
+import io.sandrift.volume.schedule.VolumeSchedules;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,12 +70,12 @@ public final class SchedulesResource implements AdminResource {
 
   private void listAll(Exchange exchange) {
     coordination.require();
-    Map<VolumeId, Timetable> timetables =
-        schedules.all().stream().collect(Collectors.toMap(Timetable::volume, each -> each));
+    Map<VolumeId, VolumeSchedules> timetables =
+        schedules.all().stream().collect(Collectors.toMap(VolumeSchedules::volume, each -> each));
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     ArrayNode list = view.putArray("schedules");
     for (Volume volume : catalog.list()) {
-      Timetable timetable = timetables.get(volume.id());
+      VolumeSchedules timetable = timetables.get(volume.id());
       if (timetable != null) {
         addTo(list, volume, timetable);
       }
@@ -116,14 +116,14 @@ public final class SchedulesResource implements AdminResource {
     change(exchange, volume, timetable -> timetable.without(every));
   }
 
-  private void change(Exchange exchange, Volume volume, UnaryOperator<Timetable> change) {
-    Timetable before = schedules.of(volume);
-    Timetable after = schedules.change(volume, change);
+  private void change(Exchange exchange, Volume volume, UnaryOperator<VolumeSchedules> change) {
+    VolumeSchedules before = schedules.of(volume);
+    VolumeSchedules after = schedules.change(volume, change);
     exchange.changed(audited(before), audited(after));
     exchange.answer(view(volume, after));
   }
 
-  private static ObjectNode audited(Timetable timetable) {
+  private static ObjectNode audited(VolumeSchedules timetable) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     timetable
         .schedules()
@@ -165,13 +165,13 @@ public final class SchedulesResource implements AdminResource {
         fields.has("at") ? fields.text("at") : "", fields.has("zone") ? fields.text("zone") : "");
   }
 
-  private ObjectNode view(Volume volume, Timetable timetable) {
+  private ObjectNode view(Volume volume, VolumeSchedules timetable) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     addTo(view.putArray("schedules"), volume, timetable);
     return view;
   }
 
-  private void addTo(ArrayNode list, Volume volume, Timetable timetable) {
+  private void addTo(ArrayNode list, Volume volume, VolumeSchedules timetable) {
     for (Schedule schedule : timetable.schedules()) {
       ObjectNode one =
           list.addObject()
@@ -181,7 +181,7 @@ public final class SchedulesResource implements AdminResource {
               .put("keep", schedule.keep())
               .put("next", schedule.next().toString());
       schedule.start().addTo(one);
-      schedule.trouble(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
+      schedule.problem(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
     }
   }
 }

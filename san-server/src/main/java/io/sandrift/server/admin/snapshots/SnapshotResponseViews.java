@@ -15,7 +15,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.DamageMarks;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +50,7 @@ final class SnapshotResponseViews {
 
   ObjectNode of(Snapshot snapshot, SnapshotName shown, Labels labels) {
     Volume volume = snapshot.volume();
-    Point point = snapshot.point();
+    SnapshotPoint point = snapshot.point();
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
@@ -62,7 +62,7 @@ final class SnapshotResponseViews {
             .put("sizeBytes", point.sizeBytes())
             .put("blockBytes", volume.fixed().blockBytes());
     view.set(Labels.FIELD, labels.json());
-    if (damage.cached(volume.lineage()).touches(snapshot.family().lineage(), point)) {
+    if (damage.cached(volume.lineage()).affects(snapshot.family().lineage(), point)) {
       view.put("damaged", true);
     }
     if (volume.isDeleted()) {
@@ -99,7 +99,7 @@ final class SnapshotResponseViews {
     return view;
   }
 
-  private static void addSizes(ObjectNode view, Point point, SnapshotSizes.Counted counted) {
+  private static void addSizes(ObjectNode view, SnapshotPoint point, SnapshotSizes.Counted counted) {
     ViewUsage usage = counted.byNumber().get(point.number());
     if (usage == null) {
       view.put("missing", counted.missing());

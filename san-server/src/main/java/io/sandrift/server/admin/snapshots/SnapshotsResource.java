@@ -30,7 +30,7 @@ import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
 import java.util.List;
@@ -283,7 +283,7 @@ public final class SnapshotsResource implements AdminResource {
     Optional<String> expected =
         (isHalfRestored ? consumers.imports().read(snapshot.volume().id()) : seen)
             .map(ImportMark::id);
-    Optional<Point> before =
+    Optional<SnapshotPoint> before =
         snapshots.rollBack(
             to, keeps && !isHalfRestored, volume -> requireStillFree(volume, expected, isForced));
     consumers.imports().rolledBack(snapshot.volume().id(), snapshot.point().number());

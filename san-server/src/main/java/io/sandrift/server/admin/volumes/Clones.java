@@ -16,7 +16,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
@@ -62,7 +62,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   @Override
   public VolumeCatalog.Creation make(
       VolumeCreation.Source from, NewClone wanted, boolean isIndependent) {
-    Point snapshot = from.snapshot();
+    SnapshotPoint snapshot = from.snapshot();
     VolumeName parent = from.volume().name();
     Consumer<Volume> guard =
         volume -> IncompleteVolumeGuard.requireComplete(volume.name(), imports.read(volume.id()));

@@ -54,7 +54,7 @@ public final class Quotas {
       return change.get();
     }
     InterProcessMutex lock = new InterProcessMutex(zookeeper, LOCKS + scope.prefix());
-    if (!Znodes.asking(
+    if (!Znodes.withZooKeeper(
         "lock the quota", () -> lock.acquire(LOCK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))) {
       throw new Problem(503, "other requests of this user are ahead; repeat in a moment");
     }
@@ -62,7 +62,7 @@ public final class Quotas {
       requireWithinQuota(scope, name, sizeBytes);
       return change.get();
     } finally {
-      Znodes.asking(
+      Znodes.withZooKeeper(
           "unlock the quota",
           () -> {
             lock.release();

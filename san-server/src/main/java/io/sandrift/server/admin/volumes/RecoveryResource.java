@@ -16,13 +16,13 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
-import io.sandrift.volume.lineage.Damage;
+import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.redundancy.PartitionCopies;
-import io.sandrift.volume.redundancy.Recovery;
+import io.sandrift.volume.redundancy.PartitionHealth;
+import io.sandrift.volume.redundancy.ForcedRecovery;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /v1/volumes/{name}/recovery}: previews or runs a forced {@link Recovery}, which brings an unavailable volume back from one server's replicas and accepts the loss of newer data.
+ * Serves {@code /v1/volumes/{name}/recovery}: previews or runs a forced {@link ForcedRecovery}, which brings an unavailable volume back from one server's replicas and accepts the loss of newer data.
  */
 public final class RecoveryResource implements AdminResource {
 
@@ -82,7 +82,7 @@ public final class RecoveryResource implements AdminResource {
         exchange
             .parameter("from")
             .orElseThrow(() -> new Problem(400, "say whose copies to keep: ?from=SERVER"));
-    Recovery recovery = plan(volume, RequestBody.serverId(from));
+    ForcedRecovery recovery = plan(volume, RequestBody.serverId(from));
     ObjectNode view = view(volume, recovery);
     obstacle(
             recovery,
@@ -98,7 +98,7 @@ public final class RecoveryResource implements AdminResource {
     if (!body.bool("acceptLoss", false)) {
       throw new Problem(422, "a recovery loses data: GET shows which; then send acceptLoss: true");
     }
-    Recovery recovery = plan(volume, RequestBody.serverId(body.text("from")));
+    ForcedRecovery recovery = plan(volume, RequestBody.serverId(body.text("from")));
     Optional<String> obstacle = obstacle(recovery, body.texts("isOff"));
     if (obstacle.isPresent()) {
       throw refused(obstacle.get());
@@ -107,7 +107,7 @@ public final class RecoveryResource implements AdminResource {
       throw changed();
     }
     write(volume, recovery);
-    List<Integer> taken = recovery.taken().stream().map(PartitionCopies::number).toList();
+    List<Integer> taken = recovery.recoveredPartitions().stream().map(PartitionHealth::number).toList();
     log.warn(
         "Volume '{}': {} has accepted the loss of data; partitions {} continue with the data that {} has",
         volume.name(),
@@ -116,7 +116,7 @@ public final class RecoveryResource implements AdminResource {
         recovery.from());
     redundancies.await(
         volume,
-        now -> taken.stream().allMatch(number -> now.partitions().get(number).isLed()),
+        now -> taken.stream().allMatch(number -> now.partitions().get(number).hasPrimary()),
         SETTLE_TIMEOUT);
     exchange.answer(view(volume, recovery));
   }
@@ -126,17 +126,17 @@ public final class RecoveryResource implements AdminResource {
       Function<Volume, ObjectNode> others, DamageMarks marks, CatalogMirror mirror) {
     return volume -> {
       ObjectNode fields = others.apply(volume);
-      Damage damage = marks.cached(volume.lineage());
+      LineageDamage damage = marks.cached(volume.lineage());
       // A restore marks its volume while it writes, and "incomplete" says that better.
       boolean isDamaged =
           !fields.has("import")
-              && !damage.equals(Damage.NONE)
-              && damage.touches(mirror.lineage(volume.lineage()), volume.id());
+              && !damage.equals(LineageDamage.NONE)
+              && damage.affects(mirror.lineage(volume.lineage()), volume.id());
       return isDamaged ? fields.put("damaged", true) : fields;
     };
   }
 
-  private Recovery plan(Volume volume, ServerId from) {
+  private ForcedRecovery plan(Volume volume, ServerId from) {
     redundancies.open(volume);
     PartitionMap map = VolumeMapResource.find(volume, maps);
     RedundancyQuery.Poll survey = redundancies.poll(List.of(volume));
@@ -147,16 +147,16 @@ public final class RecoveryResource implements AdminResource {
               + "' answers; recover from one of "
               + Words.listed(survey.answering()));
     }
-    return Recovery.of(survey.of(volume, map), from);
+    return ForcedRecovery.of(survey.of(volume, map), from);
   }
 
-  private Optional<String> obstacle(Recovery recovery, List<String> saidOff) {
+  private Optional<String> obstacle(ForcedRecovery recovery, List<String> saidOff) {
     return recovery.obstacle(
         saidOff.stream().map(RequestBody::serverId).collect(Collectors.toSet()),
         Set.copyOf(status.running()));
   }
 
-  private void write(Volume volume, Recovery recovery) {
+  private void write(Volume volume, ForcedRecovery recovery) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       PartitionMap after =
           recovery
@@ -172,20 +172,20 @@ public final class RecoveryResource implements AdminResource {
     throw changed();
   }
 
-  private ObjectNode view(Volume volume, Recovery recovery) {
+  private ObjectNode view(Volume volume, ForcedRecovery recovery) {
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
             .put("volume", volume.name().value())
             .put("from", recovery.from().value())
             .put("fingerprint", recovery.fingerprint())
-            .put("taken", recovery.taken().size())
+            .put("taken", recovery.recoveredPartitions().size())
             .put("of", volume.fixed().partitions());
     view.set("mustBeOff", Views.names(recovery.mustBeOff()));
-    view.set("givenUp", Views.names(recovery.givenUp()));
+    view.set("givenUp", Views.names(recovery.abandonedServers()));
     recovery.unseenDisks().forEach(view.putArray("unseenDisks")::add);
     ArrayNode partitions = view.putArray("partitions");
-    for (Recovery.Step step : recovery.steps()) {
+    for (ForcedRecovery.Step step : recovery.steps()) {
       ObjectNode element =
           partitions
               .addObject()

@@ -2,7 +2,7 @@ package io.sandrift.server.admin.volumes;
 
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
-import io.sandrift.volume.text.Nearest;
+import io.sandrift.volume.text.SpellingSuggestion;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ public final class ServiceClassTypoCheck {
     if (known.contains(name)) {
       return Optional.empty();
     }
-    Optional<String> meant = Nearest.to(name, known);
+    Optional<String> meant = SpellingSuggestion.to(name, known);
     return Optional.of(
         "service class '%s' is new, and has no policy or limits; %s'sandrift volume set %s --service-class %s' changes it"
             .formatted(

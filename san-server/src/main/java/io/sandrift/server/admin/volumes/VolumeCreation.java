@@ -14,7 +14,7 @@ import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.Labels;
-import io.sandrift.volume.catalog.SideRecords;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.TransactionalCatalog;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -23,7 +23,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.NewClone;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public final class VolumeCreation {
    * @param snapshot null for the volume as it is now
    * @param acceptsLoss whether it may be damaged
    */
-  public record Source(Volume volume, @Nullable Point snapshot, boolean acceptsLoss) {
+  public record Source(Volume volume, @Nullable SnapshotPoint snapshot, boolean acceptsLoss) {
     long sizeBytes() {
       return snapshot == null ? volume.sizeBytes() : snapshot.sizeBytes();
     }
@@ -235,14 +235,14 @@ public final class VolumeCreation {
       Caller caller,
       VolumeSpec spec,
       Optional<Boolean> isOpen,
-      Function<SideRecords, VolumeCatalog.Creation> making) {
+      Function<CompanionZnodes, VolumeCatalog.Creation> making) {
     return quotas.within(
         caller,
         spec.name(),
         spec.live().sizeBytes(),
         () ->
             isOpen.isEmpty()
-                ? making.apply(SideRecords.NONE)
+                ? making.apply(CompanionZnodes.NONE)
                 : access.createWithList(isOpen.get(), making));
   }
 
@@ -257,7 +257,7 @@ public final class VolumeCreation {
         && lineageLookup
             .of(volume)
             .originOf(volume)
-            .map(Point::number)
+            .map(SnapshotPoint::number)
             .equals(Optional.of(snapshot.get().point().number()));
   }
 

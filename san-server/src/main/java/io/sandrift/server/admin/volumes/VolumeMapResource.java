@@ -16,10 +16,10 @@ import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.redundancy.PartitionCopies;
+import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.redundancy.Redundancy;
 import java.util.List;
 import java.util.Map;
@@ -113,15 +113,15 @@ public final class VolumeMapResource implements AdminResource {
     return map.entries().stream().filter(entry -> entry.replicas().contains(server)).count();
   }
 
-  private static ObjectNode partition(PartitionCopies partition) {
-    PartitionEntry entry = partition.entry();
+  private static ObjectNode partition(PartitionHealth partition) {
+    PartitionState entry = partition.entry();
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
             .put("partition", partition.number())
             .put("server", entry.primary().value())
             .put("epoch", entry.epoch())
-            .put("served", partition.isLed());
+            .put("served", partition.hasPrimary());
     view.set("replicas", Views.names(entry.replicas()));
     view.set("inSync", Views.names(entry.inSync()));
     ObjectNode copies = view.putObject("copies");
@@ -139,7 +139,7 @@ public final class VolumeMapResource implements AdminResource {
     if (share == null) {
       return view.put(
           "missing",
-          MissingDisk.isOne(server)
+          MissingDisk.isPlaceholder(server)
               ? MissingDisk.inWords(server + " had the newest copy")
               : "server " + server + " is down");
     }

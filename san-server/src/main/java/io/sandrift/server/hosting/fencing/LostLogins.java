@@ -11,7 +11,7 @@ import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.List;
@@ -113,7 +113,7 @@ public final class LostLogins {
       @Override
       public Set<ServerId> primaries() {
         return volume.map().entries().stream()
-            .map(PartitionEntry::primary)
+            .map(PartitionState::primary)
             .collect(Collectors.toSet());
       }
 

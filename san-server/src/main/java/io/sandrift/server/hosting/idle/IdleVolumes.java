@@ -19,7 +19,7 @@ import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -275,7 +275,7 @@ public final class IdleVolumes implements AutoCloseable {
   /** An old replica may be kept for a repair for ever, which must not hold up other rebuilds. */
   private static boolean onlyWaitsForADrop(ClosableLineage volume) {
     int wanted = volume.spec().replicas();
-    List<PartitionEntry> entries = volume.map().entries();
+    List<PartitionState> entries = volume.map().entries();
     return entries.stream().anyMatch(entry -> entry.replicas().size() > wanted)
         && entries.stream()
             .allMatch(

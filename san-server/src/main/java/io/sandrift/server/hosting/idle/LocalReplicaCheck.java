@@ -8,7 +8,7 @@ import io.sandrift.server.replication.ledger.LineageMetadata;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -48,7 +48,7 @@ final class LocalReplicaCheck {
     boolean mustLeaveASet = false;
     PartitionMap map = packed.unpack();
     for (int partition = 0; partition < map.size(); partition++) {
-      PartitionEntry entry = map.entry(partition);
+      PartitionState entry = map.entry(partition);
       if (disks.isLost(id, partition)) {
         // Reports name the partition by themselves.
         mustLeaveASet |=

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.ReplicaPolicy;
@@ -14,7 +14,7 @@ import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +35,7 @@ final class PlacementNeeds {
 
   private final ReconcileInputs inputs;
   private final PlacementTopology servers;
-  private final Ranking ranking;
+  private final ServerRanking ranking;
   private final Map<CacheKey, PlacementStep> answers = new HashMap<>();
 
   PlacementNeeds(ReconcileInputs inputs) {
@@ -55,8 +55,8 @@ final class PlacementNeeds {
       return true;
     }
     boolean maySpread = false;
-    for (PartitionEntry entry :
-        wanted > 1 || map.isReplicated() ? map.distinctEntries() : List.<PartitionEntry>of()) {
+    for (PartitionState entry :
+        wanted > 1 || map.isReplicated() ? map.distinctEntries() : List.<PartitionState>of()) {
       PlacementStep step = answer(map, entry, wanted);
       if (!otherZones(step).isEmpty()) {
         maySpread = true;
@@ -82,7 +82,7 @@ final class PlacementNeeds {
         : List.of();
   }
 
-  private PlacementStep answer(PackedMap map, PartitionEntry entry, int wanted) {
+  private PlacementStep answer(PackedMap map, PartitionState entry, int wanted) {
     return answers.computeIfAbsent(
         new CacheKey(entry.replicas(), entry.inSync(), wanted),
         first -> step(map.volume(), entry, wanted));
@@ -97,7 +97,7 @@ final class PlacementNeeds {
     return moves.stream().anyMatch(move -> move.isPending(map.entry(move.partition())));
   }
 
-  private PlacementStep step(VolumeId volume, PartitionEntry entry, int wanted) {
+  private PlacementStep step(VolumeId volume, PartitionState entry, int wanted) {
     List<ServerId> members = entry.inSync().stream().filter(servers::isPresent).toList();
     if (members.isEmpty()) {
       return new PlacementStep.Wait(); // no replica could be primary
@@ -107,7 +107,7 @@ final class PlacementNeeds {
     }
     // It doesn't matter which replica is a closed volume's primary, so a drain opens no
     // volume. A hand-over must not hide the next step either.
-    PartitionEntry led =
+    PartitionState led =
         entry.next(
             entry.replicas().stream()
                 .filter(members::contains)

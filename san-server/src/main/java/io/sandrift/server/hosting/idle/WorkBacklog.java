@@ -7,7 +7,7 @@ import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.CopySize;
 import java.util.Arrays;
@@ -182,7 +182,7 @@ final class WorkBacklog {
 
   private boolean isBlankWithAbsentServer(PackedMap map) {
     return !map.servers().stream().allMatch(inputs.servers()::isPresent)
-        && map.distinctEntries().stream().allMatch(PartitionEntry::isBlank);
+        && map.distinctEntries().stream().allMatch(PartitionState::isBlank);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -66,16 +66,16 @@ final class IsolationRule {
    * @param partitions the entries of all volumes; read only after a silence or a hang
    * @param registered the servers that ZooKeeper lists as running
    */
-  Verdict judge(Stream<PartitionEntry> partitions, Set<ServerId> registered) {
+  Verdict judge(Stream<PartitionState> partitions, Set<ServerId> registered) {
     if (roundsWithoutServers < SILENT_ROUNDS && !hasHungForLong) {
       return Verdict.SERVES;
     }
-    List<PartitionEntry> own = deciding(partitions.filter(PartitionEntry::isReplicated).toList());
+    List<PartitionState> own = deciding(partitions.filter(PartitionState::isReplicated).toList());
     long kept = own.stream().filter(this::leadsAlone).count();
     if (roundsWithoutAnybody >= SILENT_ROUNDS) {
       return own.size() - kept > kept ? Verdict.REACHES_NOBODY : Verdict.SERVES;
     }
-    Predicate<PartitionEntry> isServedElsewhere =
+    Predicate<PartitionState> isServedElsewhere =
         entry -> !entry.inSync().contains(self) && registered.contains(entry.primary());
     if (own.stream().filter(isServedElsewhere).count() <= kept) {
       return Verdict.SERVES;
@@ -84,7 +84,7 @@ final class IsolationRule {
   }
 
   /** Whether most of this server's replicas are out of sync. */
-  boolean isBehind(Stream<PartitionEntry> partitions) {
+  boolean isBehind(Stream<PartitionState> partitions) {
     return partitions
             .filter(entry -> entry.replicas().contains(self))
             .mapToInt(entry -> entry.inSync().contains(self) ? -1 : 1)
@@ -93,7 +93,7 @@ final class IsolationRule {
   }
 
   /** Whether a volume can do without this server: all its other replicas are in sync, and are enough to accept writes. */
-  boolean isSpare(List<PartitionEntry> volume, int copies, int minInSync) {
+  boolean isSpare(List<PartitionState> volume, int copies, int minInSync) {
     return volume.stream()
         .filter(entry -> entry.replicas().contains(self))
         .allMatch(
@@ -103,19 +103,19 @@ final class IsolationRule {
   }
 
   /** Whether this server, when it is isolated, stops serving a volume with these partitions. */
-  boolean stopsServing(List<PartitionEntry> volume) {
-    return volume.stream().anyMatch(PartitionEntry::isReplicated)
+  boolean stopsServing(List<PartitionState> volume) {
+    return volume.stream().anyMatch(PartitionState::isReplicated)
         && !volume.stream().allMatch(this::leadsAlone);
   }
 
   /** Selects the partitions with a replica here; all partitions for a server that only forwards. */
-  private List<PartitionEntry> deciding(List<PartitionEntry> replicated) {
-    List<PartitionEntry> own =
+  private List<PartitionState> deciding(List<PartitionState> replicated) {
+    List<PartitionState> own =
         replicated.stream().filter(entry -> entry.replicas().contains(self)).toList();
     return own.isEmpty() ? replicated : own;
   }
 
-  private boolean leadsAlone(PartitionEntry entry) {
+  private boolean leadsAlone(PartitionState entry) {
     return entry.inSync().equals(List.of(self));
   }
 }

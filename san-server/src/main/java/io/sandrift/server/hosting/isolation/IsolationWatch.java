@@ -12,7 +12,7 @@ import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.store.DiskHealth;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -132,7 +132,7 @@ public final class IsolationWatch implements AutoCloseable {
   private boolean round() {
     Set<ServerId> registered = servers.get();
     splits.stretch().retainOnly(registered);
-    boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
+    boolean needsOthers = partitions().anyMatch(PartitionState::isReplicated);
     // A loop can also hang in a mapped page, which the disk's watch doesn't see.
     boolean isLoopBlocked = needsOthers && targets.eventLoops().probe();
     boolean hasHungForLong = disk.hasHungForLong() || isLoopBlocked;
@@ -171,7 +171,7 @@ public final class IsolationWatch implements AutoCloseable {
             each -> rule.isSpare(entries(each), each.spec().replicas(), each.spec().minInSync()));
   }
 
-  private Stream<PartitionEntry> partitions() {
+  private Stream<PartitionState> partitions() {
     return volumes.allHosted().stream().map(IsolationWatch::entries).flatMap(List::stream);
   }
 
@@ -179,7 +179,7 @@ public final class IsolationWatch implements AutoCloseable {
    * Returns no entries for an unreplicated volume: its second replica exists only during a move,
    * and can't replace a server.
    */
-  private static List<PartitionEntry> entries(HostedLineage volume) {
+  private static List<PartitionState> entries(HostedLineage volume) {
     return volume.spec().replicas() > 1 ? volume.map().entries() : List.of();
   }
 

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.isolation;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,7 +65,7 @@ final class SplitRule {
     boolean hasZooKeeper();
 
     /** The partitions of each volume that is open here. */
-    Map<VolumeId, List<PartitionEntry>> volumes();
+    Map<VolumeId, List<PartitionState>> volumes();
 
     boolean isInPreferredZone(ServerId server);
 
@@ -277,7 +277,7 @@ final class SplitRule {
   }
 
   /** Whether this server may remove another from a volume's in-sync sets. Ping that server first. */
-  boolean mayRemove(ServerId server, List<PartitionEntry> volume) {
+  boolean mayRemove(ServerId server, List<PartitionState> volume) {
     Set<ServerId> registered = facts.servers();
     if (!registered.contains(server) || links.works(server)) {
       return true;
@@ -300,7 +300,7 @@ final class SplitRule {
   /**
    * A partial takeover stops a volume on both sides. So this side must have an in-sync replica of every partition. If the other side has that too, this side must first have a ready server for every partition.
    */
-  private boolean canTakeAll(List<PartitionEntry> volume, SplitVerdict sides, int otherSide) {
+  private boolean canTakeAll(List<PartitionState> volume, SplitVerdict sides, int otherSide) {
     return SplitVerdict.coversAllPartitions(volume, each -> sides.of(each) == otherSide)
         ? SplitVerdict.coversAllPartitions(volume, each -> each.equals(self) || links.isReady(each, 0))
         : SplitVerdict.coversAllPartitions(volume, each -> sides.of(each) == sides.of(self));
@@ -324,7 +324,7 @@ final class SplitRule {
     registered.add(self);
     // A volume of which no group has all partitions can be served only by a server that reaches all its copies.
     boolean mayBeBridged = !isGuess && registered.size() > 2;
-    Map<VolumeId, List<PartitionEntry>> volumes = facts.volumes();
+    Map<VolumeId, List<PartitionState>> volumes = facts.volumes();
     Map<VolumeId, Group> groups = groups(volumes, sides, registered);
     Set<VolumeId> givenUp = new HashSet<>();
     volumes.forEach(
@@ -351,8 +351,8 @@ final class SplitRule {
 
   /** Most volumes share their group, which is worked out once. */
   private static Map<VolumeId, Group> groups(
-      Map<VolumeId, List<PartitionEntry>> volumes, SplitVerdict sides, Set<ServerId> registered) {
-    Function<List<PartitionEntry>, Set<ServerId>> serving = sides.serving(registered);
+      Map<VolumeId, List<PartitionState>> volumes, SplitVerdict sides, Set<ServerId> registered) {
+    Function<List<PartitionState>, Set<ServerId>> serving = sides.serving(registered);
     Function<Set<ServerId>, Group> groupOf =
         servers -> new Group(servers, sides.cutFrom(servers, registered));
     Map<Set<ServerId>, Group> known = new HashMap<>();
@@ -383,7 +383,7 @@ final class SplitRule {
   }
 
   /** The servers that keep their copies of a partition; without a group, the earliest side's. */
-  private static Stream<ServerId> staying(PartitionEntry entry, Group group, SplitVerdict sides) {
+  private static Stream<ServerId> staying(PartitionState entry, Group group, SplitVerdict sides) {
     int earliest = entry.inSync().stream().mapToInt(sides::of).min().orElseThrow();
     return entry.inSync().stream()
         .filter(

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +72,7 @@ record SplitVerdict(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> 
    * servers of several sides that can reach each other. With a-c and b-d cut, the sides may be ab and
    * cd, and b and c still serve a volume of which only they together have all partitions. Empty if nobody can.
    */
-  Function<List<PartitionEntry>, Set<ServerId>> serving(Set<ServerId> registered) {
+  Function<List<PartitionState>, Set<ServerId>> serving(Set<ServerId> registered) {
     Map<Integer, Set<ServerId>> sides =
         registered.stream().collect(groupingBy(this::of, TreeMap::new, toSet()));
     return volume ->
@@ -82,7 +82,7 @@ record SplitVerdict(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> 
             .orElseGet(() -> acrossSides(volume, registered));
   }
 
-  private Set<ServerId> acrossSides(List<PartitionEntry> volume, Set<ServerId> registered) {
+  private Set<ServerId> acrossSides(List<PartitionState> volume, Set<ServerId> registered) {
     // The search can take twice as long for each server that is behind.
     return running.keySet().stream().filter(registered::contains).count() > PeerLinkStates.MAX_PINGS
         ? Set.of()
@@ -95,7 +95,7 @@ record SplitVerdict(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> 
   }
 
   /** Leaves out one end of each cut link: the earlier one in the list, if the volume allows. */
-  private Set<ServerId> withoutCuts(List<PartitionEntry> volume, List<ServerId> servers) {
+  private Set<ServerId> withoutCuts(List<PartitionState> volume, List<ServerId> servers) {
     if (!coversAllPartitions(volume, Set.copyOf(servers)::contains)) {
       return Set.of();
     }
@@ -111,7 +111,7 @@ record SplitVerdict(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> 
     return Set.copyOf(servers);
   }
 
-  static boolean coversAllPartitions(List<PartitionEntry> volume, Predicate<ServerId> servers) {
+  static boolean coversAllPartitions(List<PartitionState> volume, Predicate<ServerId> servers) {
     return volume.stream().allMatch(entry -> entry.inSync().stream().anyMatch(servers));
   }
 }

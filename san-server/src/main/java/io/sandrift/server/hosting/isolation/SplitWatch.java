@@ -24,7 +24,7 @@ import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
@@ -333,7 +333,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
 
   /** A removal that the other side has overtaken is let through, and fails in ZooKeeper. */
   private boolean isAllowed(Removal removal) {
-    List<PartitionEntry> entries =
+    List<PartitionState> entries =
         inputs.volumes().mapOf(removal.volume()).map(PartitionMap::entries).orElse(List.of());
     List<ServerId> both = List.of(self, removal.server());
     return entries.stream().noneMatch(entry -> entry.inSync().containsAll(both))
@@ -479,8 +479,8 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
     }
 
     @Override
-    public Map<VolumeId, List<PartitionEntry>> volumes() {
-      Map<VolumeId, List<PartitionEntry>> all = new HashMap<>();
+    public Map<VolumeId, List<PartitionState>> volumes() {
+      Map<VolumeId, List<PartitionState>> all = new HashMap<>();
       for (HostedLineage each : inputs.volumes().allHosted()) {
         all.put(each.spec().id(), each.map().entries());
       }

@@ -5,7 +5,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class Holds {
      * @param isFresh whether the answer must include every completed change; if not, it must come
      *     from memory
      */
-    List<Hold> of(Volume volume, Point snapshot, boolean isFresh);
+    List<Hold> of(Volume volume, SnapshotPoint snapshot, boolean isFresh);
   }
 
   private final CatalogMirror mirror;
@@ -64,7 +64,7 @@ public final class Holds {
   }
 
   /** Whether the servers took the snapshot for their own use, so that it is deleted when its last hold ends. */
-  public static boolean isHelper(Point snapshot) {
+  public static boolean isHelper(SnapshotPoint snapshot) {
     return snapshot.schedule().equals(BACKUP) || isHelperName(snapshot.name(), snapshot.volume());
   }
 
@@ -101,7 +101,7 @@ public final class Holds {
   /**
    * @throws LineageException if the snapshot has such a hold
    */
-  public void requireNone(Volume volume, Point snapshot, Predicate<Hold> which) {
+  public void requireNone(Volume volume, SnapshotPoint snapshot, Predicate<Hold> which) {
     mirror.catchUp();
     for (Hold hold : holders().of(volume, snapshot, true)) {
       if (which.test(hold)) {
@@ -114,7 +114,7 @@ public final class Holds {
    * @throws LineageException if a snapshot of the volume has a hold of that kind
    */
   public void requireNone(Volume volume, Hold.Kind kind) {
-    for (Point snapshot : lineages.read(volume.lineage()).snapshotsOf(volume.id())) {
+    for (SnapshotPoint snapshot : lineages.read(volume.lineage()).snapshotsOf(volume.id())) {
       if (isHelper(snapshot)) {
         requireNone(volume, snapshot, hold -> hold.kind() == kind);
       }
@@ -126,8 +126,8 @@ public final class Holds {
   }
 
   /** Deletes those of a volume's helper snapshots that nobody holds, unless they are published. */
-  public void sweep(Volume volume, Predicate<Point> which) {
-    for (Point seen : lineages.read(volume.lineage()).snapshotsOf(volume.id())) {
+  public void sweep(Volume volume, Predicate<SnapshotPoint> which) {
+    for (SnapshotPoint seen : lineages.read(volume.lineage()).snapshotsOf(volume.id())) {
       if (isHelper(seen) && which.test(seen)) {
         try {
           lineages.delete(

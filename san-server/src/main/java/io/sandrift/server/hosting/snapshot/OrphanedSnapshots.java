@@ -5,7 +5,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -26,7 +26,7 @@ final class OrphanedSnapshots {
   private final Lineages lineages;
   private final HostedLineages volumes;
   private final Predicate<VolumeId> isBeingCutHere;
-  private Set<Point> seenBefore = Set.of();
+  private Set<SnapshotPoint> seenBefore = Set.of();
 
   OrphanedSnapshots(
       CuratorFramework zookeeper,
@@ -47,7 +47,7 @@ final class OrphanedSnapshots {
   }
 
   private void check() {
-    Set<Point> taking =
+    Set<SnapshotPoint> taking =
         volumes.allHosted().stream()
             .map(volume -> volume.gates().snapshotGate().lineage())
             .filter(lineage -> !isBeingCutHere.test(lineage.id()))
@@ -56,7 +56,7 @@ final class OrphanedSnapshots {
     Set<Long> coordinators =
         taking.stream()
             .filter(seenBefore::contains)
-            .map(Point::coordinator)
+            .map(SnapshotPoint::coordinator)
             .collect(Collectors.toSet());
     seenBefore = taking;
     if (coordinators.isEmpty() || !zookeeper.getZookeeperClient().isConnected()) {

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ record Primaries(PartitionMap map) {
         .noneMatch(partition -> later.entry(partition).hasGapSince(map.entry(partition).epoch()));
   }
 
-  private static boolean stayed(PartitionEntry before, PartitionEntry after) {
+  private static boolean stayed(PartitionState before, PartitionState after) {
     return after.primary().equals(before.primary()) && after.epoch() - before.epoch() < 2;
   }
 }

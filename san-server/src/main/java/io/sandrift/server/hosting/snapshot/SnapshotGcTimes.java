@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
 
 /**
@@ -52,6 +52,6 @@ final class SnapshotGcTimes {
   static long ended(Lineage lineage) {
     return lineage.made()
         - lineage.branches().stream().filter(branch -> branch.volume() != null).count()
-        - lineage.points().stream().filter(point -> point.state() != Point.State.NAMELESS).count();
+        - lineage.points().stream().filter(point -> point.state() != SnapshotPoint.State.NAMELESS).count();
   }
 }

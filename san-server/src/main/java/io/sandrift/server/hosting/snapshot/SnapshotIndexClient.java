@@ -4,7 +4,7 @@ import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ final class SnapshotIndexClient {
    * @param to the number of a point, or of a volume's branch
    */
   ChangedRanges changes(
-      Lineage lineage, @Nullable Point since, long to, long sizeBytes, long offset) {
+      Lineage lineage, @Nullable SnapshotPoint since, long to, long sizeBytes, long offset) {
     Primaries primaries = primaries(lineage);
     int enough = 1 + SnapshotIndexQueries.PAGE_RANGES / primaries.servers().size();
     Long sinceNumber = since == null ? null : since.number();

@@ -8,7 +8,7 @@ import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class SnapshotSweeper implements AutoCloseable {
     mirror.catchUp();
     Holds.Holders known = holds.holders();
     for (Lineage lineage : mirror.lineages()) {
-      for (Point point : lineage.points()) {
+      for (SnapshotPoint point : lineage.points()) {
         if (Holds.isHelper(point) && !point.isPublished()) {
           mirror
               .volume(point.volume())

@@ -13,14 +13,14 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.catalog.VolumeRefusal;
+import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
-import io.sandrift.volume.lineage.PendingCut;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.PendingSnapshots;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
@@ -228,7 +228,7 @@ public final class Snapshots implements AutoCloseable {
    * @param guard throws to refuse a volume. Each attempt runs it in the transaction that begins the
    *     cut, and again once the cut is made
    */
-  public List<Point> take(
+  public List<SnapshotPoint> take(
       List<SnapshotName> names,
       String schedule,
       Consumer<Volume> spaceCheck,
@@ -237,7 +237,7 @@ public final class Snapshots implements AutoCloseable {
   }
 
   /** The same, with labels that all of the snapshots get. */
-  public List<Point> take(
+  public List<SnapshotPoint> take(
       List<SnapshotName> names,
       String schedule,
       Labels labels,
@@ -265,7 +265,7 @@ public final class Snapshots implements AutoCloseable {
     }
   }
 
-  private List<Point> takeWithoutSpaceCheck(
+  private List<SnapshotPoint> takeWithoutSpaceCheck(
       List<SnapshotName> names,
       List<Volume> volumes,
       String schedule,
@@ -287,7 +287,7 @@ public final class Snapshots implements AutoCloseable {
       List<Volume> volumes,
       String schedule,
       Consumer<Volume> guard,
-      Function<PendingCut, T> finish) {
+      Function<PendingSnapshots, T> finish) {
     Set<VolumeId> ids = volumes.stream().map(Volume::lineage).collect(Collectors.toSet());
     AtomicInteger cuts = new AtomicInteger();
     return RetryableSnapshotException.retry(
@@ -303,9 +303,9 @@ public final class Snapshots implements AutoCloseable {
       Consumer<Volume> guard,
       Set<VolumeId> ids,
       AtomicInteger cuts,
-      Function<PendingCut, T> finish) {
+      Function<PendingSnapshots, T> finish) {
     SnapshotBarrier cut = new SnapshotBarrier(ids, hosted, rpc);
-    PendingCut taking = unlessBusy(() -> lineages.begin(names, schedule, guard));
+    PendingSnapshots taking = unlessBusy(() -> lineages.begin(names, schedule, guard));
     beingCut.addAll(ids);
     try {
       cut.announce(taking.lineages());
@@ -317,7 +317,7 @@ public final class Snapshots implements AutoCloseable {
       LOG.debug("A cut for {} has failed: {}", names, retryable.getMessage());
       lineages.abandon(taking);
       throw retryable;
-    } catch (LineageException | VolumeRefusal refused) {
+    } catch (LineageException | VolumeRefusedException refused) {
       lineages.abandon(taking);
       throw refused;
     } finally {
@@ -325,7 +325,7 @@ public final class Snapshots implements AutoCloseable {
     }
   }
 
-  private void recheck(List<SnapshotName> names, Consumer<Volume> guard, PendingCut taking) {
+  private void recheck(List<SnapshotName> names, Consumer<Volume> guard, PendingSnapshots taking) {
     try {
       names.stream().map(this::volume).forEach(guard);
     } catch (RuntimeException refused) {
@@ -334,7 +334,7 @@ public final class Snapshots implements AutoCloseable {
     }
   }
 
-  private Point pointAmong(List<Lineage> finished, Volume volume, SnapshotName name) {
+  private SnapshotPoint pointAmong(List<Lineage> finished, Volume volume, SnapshotName name) {
     Lineage its =
         finished.stream()
             .filter(lineage -> lineage.id().equals(volume.lineage()))
@@ -415,7 +415,7 @@ public final class Snapshots implements AutoCloseable {
   }
 
   /** Rolls back a volume that the caller has closed to everything else. */
-  public Optional<Point> rollBack(SnapshotName name, boolean keepsStateBefore) {
+  public Optional<SnapshotPoint> rollBack(SnapshotName name, boolean keepsStateBefore) {
     return rollBack(name, keepsStateBefore, volume -> {});
   }
 
@@ -427,20 +427,20 @@ public final class Snapshots implements AutoCloseable {
    * @param guard throws to refuse it; runs in the transaction of each attempt
    * @return the snapshot of the previous state
    */
-  public Optional<Point> rollBack(
+  public Optional<SnapshotPoint> rollBack(
       SnapshotName name, boolean keepsStateBefore, Consumer<Volume> guard) {
     Volume volume = volume(name).requireLive();
     volume.requireUnprotected("rolled back");
     return purgingTrashIfNeeded(List.of(volume), () -> rollBack(volume, name, keepsStateBefore, guard));
   }
 
-  private Optional<Point> rollBack(
+  private Optional<SnapshotPoint> rollBack(
       Volume volume, SnapshotName name, boolean keepsStateBefore, Consumer<Volume> guard) {
     Lineage lineage = lineage(volume);
     foldIfAtBranchLimit(lineage, point(lineage, volume, name).number());
     SnapshotName kept =
         new SnapshotName(name.volume(), nameOfStateBefore(lineage.snapshotsOf(volume.id())));
-    Optional<Point> before =
+    Optional<SnapshotPoint> before =
         keepsStateBefore
             ? Optional.of(
                 takeWithoutSpaceCheck(List.of(kept), List.of(volume), "", Labels.NONE, guard).get(0))
@@ -453,7 +453,7 @@ public final class Snapshots implements AutoCloseable {
               RETRY_TIMEOUT,
               "the volume wasn't rolled back",
               () -> unlessBusy(() -> lineages.rollback(name, guard)));
-    } catch (LineageException | VolumeRefusal refused) {
+    } catch (LineageException | VolumeRefusedException refused) {
       before.ifPresent(point -> delete(kept));
       throw refused;
     }
@@ -472,8 +472,8 @@ public final class Snapshots implements AutoCloseable {
         });
   }
 
-  private static String nameOfStateBefore(List<Point> snapshots) {
-    Set<String> used = snapshots.stream().map(Point::name).collect(Collectors.toSet());
+  private static String nameOfStateBefore(List<SnapshotPoint> snapshots) {
+    Set<String> used = snapshots.stream().map(SnapshotPoint::name).collect(Collectors.toSet());
     return IntStream.iterate(1, n -> n + 1)
         .mapToObj(n -> "before-rollback-" + n)
         .filter(name -> !used.contains(name))
@@ -494,7 +494,7 @@ public final class Snapshots implements AutoCloseable {
         () -> {
           Volume volume = volume(to);
           Lineage lineage = lineage(volume);
-          Point point = point(lineage, volume, to);
+          SnapshotPoint point = point(lineage, volume, to);
           return indexQueries.changes(
               lineage,
               since == null ? null : point(lineage, volume(since), since),
@@ -512,10 +512,10 @@ public final class Snapshots implements AutoCloseable {
         "the snapshot's data can't be listed",
         () -> {
           Lineage lineage = lineages.read(id);
-          Point point =
+          SnapshotPoint point =
               lineage
                   .point(number)
-                  .filter(found -> found.state() == Point.State.READY)
+                  .filter(found -> found.state() == SnapshotPoint.State.READY)
                   .orElseThrow(
                       () ->
                           new LineageException(
@@ -561,7 +561,7 @@ public final class Snapshots implements AutoCloseable {
     return lineages.read(volume.lineage());
   }
 
-  private static Point point(Lineage lineage, Volume volume, SnapshotName name) {
+  private static SnapshotPoint point(Lineage lineage, Volume volume, SnapshotName name) {
     if (!volume.lineage().equals(lineage.id())) {
       throw new LineageException(
           LineageException.Reason.REFUSED,

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.trash;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.space.Fullness;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -83,7 +83,7 @@ final class PurgeRules {
 
   /** How much a disk must free; zero or less if it has enough free space. */
   static long excessBytes(StoreUsage usage) {
-    return -new Fullness(usage.capacity(), usage.allocated()).roomBeforePurge();
+    return -new Fullness(usage.capacity(), usage.allocated()).bytesBeforePurge();
   }
 
   /**
@@ -114,6 +114,6 @@ final class PurgeRules {
   static boolean hasSnapshots(Lineage lineage, Volume volume) {
     return lineage.points().stream()
         .anyMatch(
-            point -> point.volume().equals(volume.id()) && point.state() != Point.State.NAMELESS);
+            point -> point.volume().equals(volume.id()) && point.state() != SnapshotPoint.State.NAMELESS);
   }
 }

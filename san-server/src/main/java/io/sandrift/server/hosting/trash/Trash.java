@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.catalog.VolumeRefusal;
+import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes volumes into the cluster's trash, from which they can be restored for a retention period, and purges them permanently. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusal} or {@link CatalogException}.
+ * Deletes volumes into the cluster's trash, from which they can be restored for a retention period, and purges them permanently. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusedException} or {@link CatalogException}.
  */
 public final class Trash {
   private static final Logger log = LoggerFactory.getLogger(Trash.class);
@@ -111,7 +111,7 @@ public final class Trash {
       end(deleted, deleted.deletion().keepsSnapshots());
       log.info("Deleted volume '{}' is purged: {}", deleted.name(), why);
       return true;
-    } catch (VolumeRefusal e) {
+    } catch (VolumeRefusedException e) {
       log.debug("Volume '{}' isn't purged: {}", deleted.name(), e.getMessage());
       return false;
     }
@@ -183,10 +183,10 @@ public final class Trash {
     for (Volume volume : whollyInTrashAt(server)) {
       Set<ServerId> staying = new HashSet<>(running);
       mirror.map(volume.lineage()).map(PackedMap::servers).ifPresent(staying::addAll);
-      staying.removeIf(isRemoved.or(server::equals).or(MissingDisk::isOne));
+      staying.removeIf(isRemoved.or(server::equals).or(MissingDisk::isPlaceholder));
       try {
         transitions.limitReplicas(volume, Math.max(1, staying.size()));
-      } catch (VolumeRefusal e) {
+      } catch (VolumeRefusedException e) {
         log.debug("Volume '{}' keeps its replicas: {}", volume.name(), e.getMessage());
       }
     }

@@ -12,7 +12,7 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.SideRecords;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -221,7 +221,7 @@ public final class AccessLists implements AutoCloseable {
 
   /** Creates a volume in one transaction with an access list that admits everybody, or nobody. */
   public VolumeCatalog.Creation createWithList(
-      boolean isOpen, Function<SideRecords, VolumeCatalog.Creation> making) {
+      boolean isOpen, Function<CompanionZnodes, VolumeCatalog.Creation> making) {
     byte[] list = AccessListJson.encode(AccessList.CLOSED.opened(isOpen));
     VolumeCatalog.Creation creation =
         making.apply(

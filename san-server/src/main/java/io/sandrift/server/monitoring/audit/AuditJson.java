@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -42,8 +42,8 @@ public final class AuditJson {
             .put("kind", kind.toString())
             .put("server", server)
             .put("action", action)
-            .put("target", Visible.line(target))
-            .put("summary", Visible.line(summary))
+            .put("target", ControlCharacters.escapeLine(target))
+            .put("summary", ControlCharacters.escapeLine(summary))
             .put("role", "anyone")
             .put("outcome", "done")
             .put("status", 0);
@@ -151,7 +151,7 @@ public final class AuditJson {
       what = "nothing changed";
     }
     String detail = entry.path("detail").asText();
-    return Visible.line(
+    return ControlCharacters.escapeLine(
         opening
             + (what.isEmpty() ? "" : ": " + what)
             + (detail.isEmpty() ? "" : " (" + detail + ")"));

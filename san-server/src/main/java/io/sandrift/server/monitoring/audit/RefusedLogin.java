@@ -2,7 +2,7 @@ package io.sandrift.server.monitoring.audit;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.time.Instant;
 
@@ -42,8 +42,8 @@ public record RefusedLogin(
         AuditJson.event(AuditKind.LOGIN, at, server, "login refused", disk, summary)
             .put("outcome", "refused")
             .put("from", address)
-            .put("detail", Visible.line(reason))
-            .put("initiator", Visible.line(initiator))
+            .put("detail", ControlCharacters.escapeLine(reason))
+            .put("initiator", ControlCharacters.escapeLine(initiator))
             .put("count", count);
     if (target.startsWith(VolumeName.TARGET_PREFIX)) {
       entry.withArray("volumes").add(disk.split(":", 2)[0]);

@@ -10,7 +10,7 @@ import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +52,7 @@ public interface ProfiledServer {
   String nameOf(VolumeId lineage, long viewNumber);
 
   /** Empty while the lineage isn't placed. */
-  List<PartitionEntry> partitionsOf(VolumeId lineage);
+  List<PartitionState> partitionsOf(VolumeId lineage);
 
   /** The server's last load sample. */
   Optional<Sample> sample();

@@ -15,7 +15,7 @@ import io.sandrift.server.monitoring.diagnosis.Observation.Usage;
 import io.sandrift.server.net.DiskLoop;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class VolumeProfiler {
   private final Predicate<ServerId> isOutside;
   private final long fetchedBefore;
   private final StoreRequestCounts store;
-  private final List<PartitionEntry> partitions;
+  private final List<PartitionState> partitions;
   private final Map<String, ThreadTimes> threadsBefore = ThreadTimes.read();
   private final long beganNanos = System.nanoTime();
   private final Map<Session, Traffic> trafficBefore = new HashMap<>();
@@ -71,7 +71,7 @@ final class VolumeProfiler {
         .forEach(session -> trafficBefore.put(session, Traffic.of(session.counters())));
     List<Session> own = own(trafficBefore.keySet());
     this.requestsBefore = requests(own);
-    for (PartitionEntry partition : partitions) {
+    for (PartitionState partition : partitions) {
       if (leads(partition) || !own.isEmpty()) {
         partition.inSync().forEach(peer -> roundTripNanos.putIfAbsent(peer, new ArrayList<>()));
       }
@@ -234,7 +234,7 @@ final class VolumeProfiler {
   private boolean isOnIoPath(String thread, Set<String> ownLoops) {
     if (ThreadTimes.isOfReplicas(thread)) {
       return store.of(volume).changes.sum() > 0
-          && partitions.stream().anyMatch(PartitionEntry::isReplicated);
+          && partitions.stream().anyMatch(PartitionState::isReplicated);
     }
     return ownLoops.isEmpty()
         ? thread.startsWith(ThreadTimes.EVENT_LOOPS)
@@ -297,7 +297,7 @@ final class VolumeProfiler {
     return sums;
   }
 
-  private boolean leads(PartitionEntry partition) {
+  private boolean leads(PartitionState partition) {
     return partition.primary().equals(server.self());
   }
 

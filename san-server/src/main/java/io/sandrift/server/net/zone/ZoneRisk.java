@@ -4,7 +4,7 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class ZoneRisk {
   /**
    * @param partitions equal entries may be left out
    */
-  public record Stored(VolumeName name, int minInSync, List<PartitionEntry> partitions) {}
+  public record Stored(VolumeName name, int minInSync, List<PartitionState> partitions) {}
 
   private ZoneRisk() {}
 

@@ -3,7 +3,7 @@ package io.sandrift.server.node.member;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.sandrift.server.admin.http.Tokens;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.text.PastedToken;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -30,7 +30,7 @@ public record HostToken(
 
     public SSLSocketFactory tls() {
       String pem = "-----BEGIN CERTIFICATE-----\n" + authority + "\n-----END CERTIFICATE-----";
-      return Authorities.context(authority.isEmpty() ? "" : pem).getSocketFactory();
+      return CertificateAuthorities.context(authority.isEmpty() ? "" : pem).getSocketFactory();
     }
   }
 

@@ -7,7 +7,7 @@ import io.sandrift.server.monitoring.clock.ClockComparison;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -170,7 +170,7 @@ public final class JoinClient {
       try {
         // Anybody can show the authority's certificate; it must also have signed the first one.
         if (checksDates) {
-          Authorities.trusting(List.of(authority)).checkServerTrusted(chain, authType);
+          CertificateAuthorities.trusting(List.of(authority)).checkServerTrusted(chain, authType);
         } else {
           chain[0].verify(authority.getPublicKey());
         }

@@ -3,7 +3,7 @@ package io.sandrift.server.node.member;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public final class MachineKeys {
     X509Certificate wanted =
         Certificates.withNameConstraints(
             PemFiles.pair(directory.authority(), directory.authority()), withLoopback(names));
-    X509Certificate present = Authorities.read(directory.trusted()).get(0);
+    X509Certificate present = CertificateAuthorities.read(directory.trusted()).get(0);
     if (!Arrays.equals(
         wanted.getExtensionValue(NAME_CONSTRAINTS), present.getExtensionValue(NAME_CONSTRAINTS))) {
       directory.write(directory.trusted(), PemFiles.text(wanted));
@@ -112,11 +112,11 @@ public final class MachineKeys {
 
   /** Identifies the authority that signs. */
   public String fingerprint() throws IOException, GeneralSecurityException {
-    return Secrets.sha256(Authorities.read(directory.authority()).get(0).getEncoded());
+    return Secrets.sha256(CertificateAuthorities.read(directory.authority()).get(0).getEncoded());
   }
 
   Instant certificateEnd() throws IOException, GeneralSecurityException {
-    return Authorities.read(directory.certificate()).get(0).getNotAfter().toInstant();
+    return CertificateAuthorities.read(directory.certificate()).get(0).getNotAfter().toInstant();
   }
 
   /**

@@ -8,7 +8,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
@@ -66,15 +66,15 @@ final class DirectoryLoss {
     }
   }
 
-  private static List<PartitionEntry> entriesInDirectory(PartitionMap map, DiskRegistry disks) {
+  private static List<PartitionState> entriesInDirectory(PartitionMap map, DiskRegistry disks) {
     return IntStream.range(0, map.size())
         .filter(partition -> disks.mayBeOnFirstDisk(map.volume(), partition))
         .mapToObj(map::entry)
         .toList();
   }
 
-  void add(VolumeName volume, List<PartitionEntry> entries) {
-    List<PartitionEntry> lost =
+  void add(VolumeName volume, List<PartitionState> entries) {
+    List<PartitionState> lost =
         entries.stream().filter(entry -> entry.inSync().equals(List.of(server))).toList();
     if (!hasAddedDisks && lost.stream().anyMatch(entry -> !entry.isReplicated())) {
       zeroed.add(volume);

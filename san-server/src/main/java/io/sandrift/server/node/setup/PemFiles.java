@@ -1,6 +1,6 @@
 package io.sandrift.server.node.setup;
 
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.files.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -100,7 +100,7 @@ public final class PemFiles {
   /** Reads a certificate chain and its key, and checks that they belong together. */
   public static KeyStore.PrivateKeyEntry pair(Path certificate, Path key)
       throws IOException, GeneralSecurityException {
-    List<X509Certificate> all = Authorities.read(certificate);
+    List<X509Certificate> all = CertificateAuthorities.read(certificate);
     List<X509Certificate> chain =
         Stream.concat(chain(all).stream(), all.stream()).distinct().toList();
     PrivateKey privateKey = privateKey(key);

@@ -1,6 +1,6 @@
 package io.sandrift.server.node.setup;
 
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -19,7 +19,7 @@ final class ReloadingTrust implements X509TrustManager {
   ReloadingTrust(Path authorities) throws IOException, GeneralSecurityException {
     file =
         new WatchedFiles<>(
-            List.of(authorities), () -> Authorities.trusting(Authorities.read(authorities)));
+            List.of(authorities), () -> CertificateAuthorities.trusting(CertificateAuthorities.read(authorities)));
   }
 
   @Override

@@ -18,7 +18,7 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.partition.MapRecords;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +113,7 @@ final class CatalogDraft {
   }
 
   /** None if the lineage has no map yet. */
-  List<PartitionEntry> entries(VolumeId lineage) {
+  List<PartitionState> entries(VolumeId lineage) {
     return mapZnode(lineage)
         .flatMap(znode -> MapRecords.decode(znode.data()))
         .map(PartitionMap::entries)

@@ -7,7 +7,7 @@ import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -139,8 +139,8 @@ final class NewestCatalog {
     if (ownMap == null || firstMap == null || ownMap.zxid() >= firstMap.zxid()) {
       return false;
     }
-    List<PartitionEntry> earlier = own.entries(lineage);
-    List<PartitionEntry> later = first.entries(lineage);
+    List<PartitionState> earlier = own.entries(lineage);
+    List<PartitionState> later = first.entries(lineage);
     return IntStream.range(0, Math.min(earlier.size(), later.size()))
         .anyMatch(
             p ->

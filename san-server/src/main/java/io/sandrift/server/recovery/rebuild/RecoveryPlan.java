@@ -14,10 +14,10 @@ import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.lineage.Damage;
+import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.partition.MapRecords;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;
 import java.time.Instant;
 import java.util.Collection;
@@ -118,9 +118,9 @@ record RecoveryPlan(
               : isDecided ? VolumeState.DECIDED : VolumeState.UNDECIDED;
       draft.volumesOf(lineage).forEach(volume -> volumes.put(volume.name(), state));
       if (state != VolumeState.DECIDED) {
-        draft.put(new SavedZnode(DamageMarks.path(lineage), DamageMarks.encode(Damage.ALL), 0, 0));
+        draft.put(new SavedZnode(DamageMarks.path(lineage), DamageMarks.encode(LineageDamage.ALL), 0, 0));
       }
-      UnaryOperator<PartitionEntry> recovered =
+      UnaryOperator<PartitionState> recovered =
           entry ->
               RestoreDetection.RULES.recovered(
                   state == VolumeState.CONFLICT

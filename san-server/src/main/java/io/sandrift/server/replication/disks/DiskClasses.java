@@ -12,7 +12,7 @@ import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.FreeSpaceByClass;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness.Level;
 import java.time.Duration;
 import java.util.Collection;
@@ -201,7 +201,7 @@ public final class DiskClasses implements AutoCloseable {
       return ofClass;
     }
     List<Disk> spacious =
-        ofClass.stream().filter(disk -> Admission.RELIEF.room(disks.fullness(disk)) > 0).toList();
+        ofClass.stream().filter(disk -> SpaceAdmission.RELIEF.availableBytes(disks.fullness(disk)) > 0).toList();
     return spacious.isEmpty() ? ofClass : spacious;
   }
 
@@ -247,6 +247,6 @@ public final class DiskClasses implements AutoCloseable {
   }
 
   private long freeBytes(Disk disk) {
-    return Math.max(0, disks.fullness(disk).roomBelow(Level.NEARLY_FULL));
+    return Math.max(0, disks.fullness(disk).bytesBelow(Level.NEARLY_FULL));
   }
 }

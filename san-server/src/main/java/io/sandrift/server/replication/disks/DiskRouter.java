@@ -11,7 +11,7 @@ import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.io.IOException;
@@ -196,7 +196,7 @@ public final class DiskRouter implements Stage, ExtentUsage {
     Set<Location> locations = new HashSet<>();
     for (int partition = 0; partition < placed.size(); partition++) {
       Location location = now.of(partition);
-      PartitionEntry entry = placed.entry(partition);
+      PartitionState entry = placed.entry(partition);
       boolean isOnlyHere = !entry.isReplicated() && entry.primary().equals(self);
       if (location != null
           && (location.disk().isWorking() || (isOnlyHere && location.disk().answers()))) {

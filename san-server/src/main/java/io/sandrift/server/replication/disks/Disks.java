@@ -15,7 +15,7 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.Fullness;
 import java.io.UncheckedIOException;
@@ -350,7 +350,7 @@ public final class Disks {
    * See {@link LocationChoice#location}. Whatever opens or recovers a partition asks this. Doesn't
    * block.
    */
-  public int chooseLocation(LineageSpec spec, int partition, PartitionEntry entry) {
+  public int chooseLocation(LineageSpec spec, int partition, PartitionState entry) {
     LocationChoice.Catalog catalog = catalog(spec, partition, entry);
     return hasAdded()
         ? LocationChoice.RULES.location(catalog, copies(spec, partition))
@@ -358,7 +358,7 @@ public final class Disks {
   }
 
   /** See {@link LocationChoice#mayBeOnAbsentDisk}. Doesn't block. */
-  public boolean mayBeOnAbsentDisk(LineageSpec spec, int partition, PartitionEntry entry) {
+  public boolean mayBeOnAbsentDisk(LineageSpec spec, int partition, PartitionState entry) {
     return hasAdded()
         && LocationChoice.RULES.mayBeOnAbsentDisk(
             catalog(spec, partition, entry), copies(spec, partition));
@@ -366,7 +366,7 @@ public final class Disks {
 
   /** What becomes of a disk's data of a partition. A verdict to preserve them is made durable. */
   public synchronized Verdict judge(
-      LineageSpec spec, int partition, PartitionEntry entry, Disk disk) throws StoreException {
+      LineageSpec spec, int partition, PartitionState entry, Disk disk) throws StoreException {
     Verdict verdict =
         LocationChoice.RULES.judge(
             catalog(spec, partition, entry), copies(spec, partition), disk.number(), false);
@@ -391,7 +391,7 @@ public final class Disks {
     return copies(spec, partition).moveOn(disk) == LocationChoice.PRESERVED;
   }
 
-  private LocationChoice.Catalog catalog(LineageSpec spec, int partition, PartitionEntry entry) {
+  private LocationChoice.Catalog catalog(LineageSpec spec, int partition, PartitionState entry) {
     Locations locations = locationsOf(spec.id());
     return new LocationChoice.Catalog(
         entry,
@@ -406,7 +406,7 @@ public final class Disks {
   }
 
   /** Whether a partition's data may be on another disk than its record says. Doesn't block. */
-  public boolean mayBeElsewhere(LineageSpec spec, int partition, PartitionEntry entry) {
+  public boolean mayBeElsewhere(LineageSpec spec, int partition, PartitionState entry) {
     return chooseLocation(spec, partition, entry) != locationsOf(spec.id()).diskOf(partition);
   }
 
@@ -523,7 +523,7 @@ public final class Disks {
   /**
    * Erases a partition's orphaned data from a disk, as long as the verdict is {@link Verdict#ERASE}.
    */
-  public void eraseOrphan(LineageSpec spec, int partition, PartitionEntry entry, Disk disk)
+  public void eraseOrphan(LineageSpec spec, int partition, PartitionState entry, Disk disk)
       throws StoreException {
     new Orphan(spec, partition, entry, disk, false).erase();
   }
@@ -532,14 +532,14 @@ public final class Disks {
   private final class Orphan {
     private final LineageSpec spec;
     private final int partition;
-    private final PartitionEntry entry;
+    private final PartitionState entry;
     private final Disk disk;
     private final boolean isWanted;
 
     /**
      * @param isWanted whether the disk is to become the partition's location
      */
-    Orphan(LineageSpec spec, int partition, PartitionEntry entry, Disk disk, boolean isWanted) {
+    Orphan(LineageSpec spec, int partition, PartitionState entry, Disk disk, boolean isWanted) {
       this.spec = spec;
       this.partition = partition;
       this.entry = entry;

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.task.StretchLevels;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -109,7 +109,7 @@ final class BlankReplicaRecorder {
   }
 
   private boolean isMember() {
-    PartitionEntry entry = replica.entry();
+    PartitionState entry = replica.entry();
     return entry.isBlank() && entry.inSync().contains(replica.self()) && !replica.isClosed();
   }
 

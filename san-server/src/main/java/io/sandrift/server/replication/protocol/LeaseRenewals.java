@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -115,7 +115,7 @@ final class LeaseRenewals {
    *
    * @param change 1 when the replica gets the entry, -1 when it drops it
    */
-  void share(PartitionEntry entry, int change) {
+  void share(PartitionState entry, int change) {
     for (ServerId server : entry.replicas()) {
       if (!server.equals(self)) {
         sharing.merge(server, change, Integer::sum);
@@ -128,7 +128,7 @@ final class LeaseRenewals {
    * Requests leases from new peers at once, since a short resync ends before the next periodic
    * renewal.
    */
-  void requestFromNewPeers(PartitionEntry entry) {
+  void requestFromNewPeers(PartitionState entry) {
     for (ServerId server : entry.replicas()) {
       if (isHealthy && !server.equals(self) && asked.add(server)) {
         renew(server, tell -> tellAwake(server, tell), false);

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +76,7 @@ public final class LocationChoice {
    * @param lastMove the highest move number that the record has given out
    */
   public record Catalog(
-      PartitionEntry entry, ServerId self, int location, boolean isRecorded, long lastMove) {
+      PartitionState entry, ServerId self, int location, boolean isRecorded, long lastMove) {
     boolean isInSync() {
       return entry.inSync().contains(self);
     }
@@ -102,7 +102,7 @@ public final class LocationChoice {
   }
 
   /** Whether the only copy in sync was on a newer disk of this server. */
-  public static boolean awaitsRecovery(PartitionEntry entry, ServerId self) {
+  public static boolean awaitsRecovery(PartitionState entry, ServerId self) {
     return entry.inSync().size() == 1 && entry.primary().equals(MissingDisk.of(self));
   }
 

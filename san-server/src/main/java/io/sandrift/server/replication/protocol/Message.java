@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.server.store.checksum.ChecksumKind;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ public sealed interface Message {
       PartitionId partition,
       LinkId link,
       long process,
-      PartitionEntry entry,
+      PartitionState entry,
       long cleared,
       RequestIds.Known ids)
       implements OfPartition {}
@@ -80,7 +80,7 @@ public sealed interface Message {
   record Sync(PartitionId partition, LinkId link, long number) implements OfPartition {}
 
   /** Ends a resync: the receiver syncs its replica, and records that it is in sync. */
-  record Complete(PartitionId partition, LinkId link, PartitionEntry entry, RequestIds.Known ids)
+  record Complete(PartitionId partition, LinkId link, PartitionState entry, RequestIds.Known ids)
       implements OfPartition {}
 
   /**
@@ -146,18 +146,18 @@ public sealed interface Message {
    *     only after its own promise
    */
   record Release(
-      PartitionId partition, LinkId link, PartitionEntry entry, boolean isWhole, boolean hasReaders)
+      PartitionId partition, LinkId link, PartitionState entry, boolean isWhole, boolean hasReaders)
       implements OfPartition {}
 
   /**
    * Asks for the receiver's record of its replica. Sent by a replica that may have lost writes, or
    * that wants to become the first primary.
    */
-  record AskStanding(PartitionId partition, PartitionEntry entry) implements OfPartition {}
+  record AskStanding(PartitionId partition, PartitionState entry) implements OfPartition {}
 
   /**
    * The sender wants to take over. The receiver leaves the old primary, and reports its unfinished
    * writes.
    */
-  record Settle(PartitionId partition, PartitionEntry entry) implements OfPartition {}
+  record Settle(PartitionId partition, PartitionState entry) implements OfPartition {}
 }

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.checksum.Recency;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +37,7 @@ final class MissedWrites {
   }
 
   /** To be called before any write is acknowledged under the new entry. */
-  void follow(List<ServerId> setBefore, PartitionEntry entry) {
+  void follow(List<ServerId> setBefore, PartitionState entry) {
     setBefore.forEach(server -> missed.put(server, new ChangedBlocks()));
     missed.keySet().removeAll(entry.inSync());
     missed.keySet().retainAll(entry.replicas());

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -51,7 +51,7 @@ final class PrimaryEligibility {
    * Whether this replica may become primary. Asks the other members if necessary; the caller polls.
    */
   boolean mayLead(long now) {
-    PartitionEntry entry = replica.entry();
+    PartitionState entry = replica.entry();
     ReplicaRecord record = replica.copy().record();
     if (!entry.inSync().contains(replica.self())
         && replica.rules().has(SafetyRule.ONLY_MEMBERS_LEAD)) {
@@ -86,7 +86,7 @@ final class PrimaryEligibility {
     unanswered = 0;
   }
 
-  private void ask(ServerId server, PartitionEntry entry) {
+  private void ask(ServerId server, PartitionState entry) {
     long asked = entry.epoch();
     replica
         .environment()

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.lineage.View;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -761,7 +761,7 @@ public final class PrimaryRole {
 
   private void release(ServerId next, boolean isWhole) {
     SecondaryLink member = membership.member(next);
-    PartitionEntry entry = replica.entry();
+    PartitionState entry = replica.entry();
     if (isWhole) {
       replica.handsOver(entry.inSync().stream().filter(this::mayLead).toList());
     }
@@ -844,7 +844,7 @@ public final class PrimaryRole {
   }
 
   /** This server has changed the entry. */
-  void adopt(PartitionEntry before, PartitionEntry entry) {
+  void adopt(PartitionState before, PartitionState entry) {
     if (!before.inSync().containsAll(entry.inSync())) {
       grownAt = entry.epoch();
     }

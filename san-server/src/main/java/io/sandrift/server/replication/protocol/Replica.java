@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.StretchLevels;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ public final class Replica {
   private final @Nullable BlankReplicaRecorder blankCopy;
 
   private final RequestIds ids = new RequestIds();
-  private volatile PartitionEntry entry;
+  private volatile PartitionState entry;
 
   /** The epoch of the newest entry that is saved, or being saved. */
   private long savingEpoch;
@@ -103,7 +103,7 @@ public final class Replica {
   /**
    * @param entry as read after this process has started
    */
-  Replica(PartitionId partition, SharedReplicaState host, ReplicaStorage store, PartitionEntry entry) {
+  Replica(PartitionId partition, SharedReplicaState host, ReplicaStorage store, PartitionState entry) {
     this.partition = partition;
     this.host = host;
     this.store = store;
@@ -320,7 +320,7 @@ public final class Replica {
   }
 
   /** Handles an entry that was read from ZooKeeper, or received from another server. */
-  public void learn(PartitionEntry newer) {
+  public void learn(PartitionState newer) {
     if (!mustSaveFirst(newer)) {
       adopt(newer);
     } else if (newer.epoch() > savingEpoch) {
@@ -330,7 +330,7 @@ public final class Replica {
   }
 
   /** A primary saves its own changes before it acts on them. Adding a member needn't wait. */
-  private boolean mustSaveFirst(PartitionEntry newer) {
+  private boolean mustSaveFirst(PartitionState newer) {
     return primaryRole != null
         && newer.epoch() > entry.epoch()
         && newer.primary().equals(self())
@@ -338,11 +338,11 @@ public final class Replica {
         && rules().has(SafetyRule.ENTRIES_ARE_SAVED_FIRST);
   }
 
-  private void adopt(PartitionEntry newer) {
+  private void adopt(PartitionState newer) {
     if (newer.epoch() <= entry.epoch()) {
       return;
     }
-    PartitionEntry before = entry;
+    PartitionState before = entry;
     entry = newer;
     wake();
     if (!isClosed) {
@@ -752,7 +752,7 @@ public final class Replica {
     return partition;
   }
 
-  public PartitionEntry entry() {
+  public PartitionState entry() {
     return entry;
   }
 

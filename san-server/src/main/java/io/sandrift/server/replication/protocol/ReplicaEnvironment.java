@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.checksum.ChecksumKind;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -98,9 +98,9 @@ public interface ReplicaEnvironment {
    */
   void change(
       PartitionId partition,
-      PartitionEntry from,
-      PartitionEntry to,
-      Consumer<Optional<PartitionEntry>> then);
+      PartitionState from,
+      PartitionState to,
+      Consumer<Optional<PartitionState>> then);
 
   /**
    * Fences the logins that have ended or were replaced, since only the former primary may have

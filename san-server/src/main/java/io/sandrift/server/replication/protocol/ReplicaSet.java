@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,7 +55,7 @@ final class ReplicaSet {
   private long suspectSince;
 
   /** The requested entry with a new placement. It is ignored once another change has come first. */
-  private @Nullable PartitionEntry placed;
+  private @Nullable PartitionState placed;
 
   ReplicaSet(Replica replica, PrimaryRole primaryRole) {
     this.replica = replica;
@@ -246,7 +246,7 @@ final class ReplicaSet {
     if (isChanging || primaryRole.isOver() || replica.now() - changeFrom < 0) {
       return;
     }
-    PartitionEntry to = wanted(replica.entry());
+    PartitionState to = wanted(replica.entry());
     if (to == null) {
       return;
     }
@@ -298,7 +298,7 @@ final class ReplicaSet {
     return hearsNobody;
   }
 
-  private boolean removesAReader(PartitionEntry to) {
+  private boolean removesAReader(PartitionState to) {
     return replica.rules().has(SafetyRule.READERS_STAY_IN_THE_SET)
         && replica.entry().inSync().stream()
             .anyMatch(
@@ -307,7 +307,7 @@ final class ReplicaSet {
                         && replica.host().hasPromisedReads(replica.partition(), server));
   }
 
-  private @Nullable PartitionEntry wanted(PartitionEntry entry) {
+  private @Nullable PartitionState wanted(PartitionState entry) {
     Set<ServerId> gone = new HashSet<>();
     for (SecondaryLink member : members.values()) {
       if (member.isLost) {
@@ -340,7 +340,7 @@ final class ReplicaSet {
   }
 
   /** ZooKeeper has a newer entry, which this server has made. */
-  void adopt(PartitionEntry entry) {
+  void adopt(PartitionState entry) {
     suspectSince = 0;
     List<SecondaryLink> out = new ArrayList<>();
     for (SecondaryLink member : members.values()) {
@@ -363,7 +363,7 @@ final class ReplicaSet {
 
   /** Returns what is wrong with the links, or null. */
   @Nullable String brokenInvariant() {
-    PartitionEntry entry = replica.entry();
+    PartitionState entry = replica.entry();
     int linked = 1;
     for (SecondaryLink member : members.values()) {
       if (member.isCounted && !entry.replicas().contains(member.server)) {

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -91,7 +91,7 @@ public final class Replicas {
    * @param entry as read after this process has started
    * @param sync shared by the partitions that one sync makes durable
    */
-  public Replica add(PartitionId partition, ReplicaStorage copy, PartitionEntry entry, IdleSync sync) {
+  public Replica add(PartitionId partition, ReplicaStorage copy, PartitionState entry, IdleSync sync) {
     Replica replica = new Replica(partition, host, copy, entry);
     replicas.put(partition, replica);
     sync.add(replica);
@@ -193,12 +193,12 @@ public final class Replicas {
    *
    * @param entry names this server as the primary
    */
-  public void release(PartitionId partition, PartitionEntry entry, ServerId member) {
+  public void release(PartitionId partition, PartitionState entry, ServerId member) {
     host.release(partition, entry, member, answer -> {});
   }
 
   /** See {@link LeaseRenewals#requestFromNewPeers}. */
-  public void requestFromNewPeers(PartitionEntry entry) {
+  public void requestFromNewPeers(PartitionState entry) {
     host.renewals().requestFromNewPeers(entry);
   }
 

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
@@ -94,7 +94,7 @@ public final class RestoreDetection {
    * Returns the entry with a server's outdated replica removed from the in-sync set, if it is in
    * it. If no other is left, that counts as a loss.
    */
-  public PartitionEntry withoutOldCopy(PartitionEntry entry, ServerId server) {
+  public PartitionState withoutOldCopy(PartitionState entry, ServerId server) {
     if (!entry.inSync().contains(server)) {
       return entry;
     }
@@ -102,7 +102,7 @@ public final class RestoreDetection {
       return blankLike(entry, entry.without(Set.of(server)));
     }
     ServerId missing = MissingDisk.of(server);
-    return new PartitionEntry(
+    return new PartitionState(
             entry.epoch() + 1,
             Stream.concat(entry.replicas().stream(), Stream.of(missing)).distinct().toList(),
             List.of(missing))
@@ -129,7 +129,7 @@ public final class RestoreDetection {
    * newest that the answering servers have saved. A later primary would be one of its replicas, and
    * would have saved the next entry before it served.
    */
-  public boolean isDecided(PartitionEntry newest, Set<ServerId> answering) {
+  public boolean isDecided(PartitionState newest, Set<ServerId> answering) {
     return answering.containsAll(MissingDisk.without(newest.replicas()))
         || !rules.has(SafetyRule.RECOVERY_HEARS_ALL_REPLICAS);
   }
@@ -138,10 +138,10 @@ public final class RestoreDetection {
    * Returns the entry for a rebuilt catalog. Servers that didn't answer leave the in-sync set,
    * unless that would empty it. If they may have continued alone, that counts as a loss.
    */
-  public PartitionEntry recovered(PartitionEntry newest, Set<ServerId> answering) {
+  public PartitionState recovered(PartitionState newest, Set<ServerId> answering) {
     List<ServerId> set = newest.inSync().stream().filter(answering::contains).toList();
-    PartitionEntry recovered =
-        new PartitionEntry(
+    PartitionState recovered =
+        new PartitionState(
             newest.epoch() + RECOVERY_INCREMENT, newest.replicas(), set.isEmpty() ? newest.inSync() : set);
     if (!isDecided(newest, answering)) {
       return afterDroppedHistory(recovered);
@@ -152,7 +152,7 @@ public final class RestoreDetection {
   }
 
   /** Counts the loss of a history that a recovery drops, and any losses that it may have had. */
-  public PartitionEntry afterDroppedHistory(PartitionEntry entry) {
+  public PartitionState afterDroppedHistory(PartitionState entry) {
     return entry.withMoreLosses(RECOVERY_LOSS_INCREMENT);
   }
 
@@ -160,7 +160,7 @@ public final class RestoreDetection {
    * Keeps a blank entry blank: its remaining members may have no record, and otherwise couldn't
    * become primary.
    */
-  private PartitionEntry blankLike(PartitionEntry before, PartitionEntry after) {
+  private PartitionState blankLike(PartitionState before, PartitionState after) {
     return before.isBlank() && rules.has(SafetyRule.RECOVERIES_KEEP_ENTRIES_BLANK)
         ? after.blank()
         : after;

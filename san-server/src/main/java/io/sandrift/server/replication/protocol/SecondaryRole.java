@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.ReplicaStorage.Durability;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -276,7 +276,7 @@ final class SecondaryRole {
    * epoch shows whether the release is outdated: if this replica follows a later term of the same
    * server, it has a newer entry.
    */
-  private void releaseAnyLink(ServerId from, PartitionEntry entry, boolean hasReaders) {
+  private void releaseAnyLink(ServerId from, PartitionState entry, boolean hasReaders) {
     replica.learn(entry);
     if (following == null
         || !following.primary.server().equals(from)

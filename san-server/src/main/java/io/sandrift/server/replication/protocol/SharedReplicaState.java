@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.function.Consumer;
 
 /**
@@ -42,14 +42,14 @@ record SharedReplicaState(
    * Tells a member to take over, whatever link it follows. This server must not lead by the entry.
    */
   void release(
-      PartitionId partition, PartitionEntry entry, ServerId member, Consumer<Answer> then) {
+      PartitionId partition, PartitionState entry, ServerId member, Consumer<Answer> then) {
     boolean hasReaders = hasReadersBesides(member, partition, entry);
     environment.send(
         member, new Message.Release(partition, LinkId.NONE, entry, false, hasReaders), then);
   }
 
   /** Whether a secondary other than the next primary may hold a read lease. */
-  boolean hasReadersBesides(ServerId next, PartitionId partition, PartitionEntry entry) {
+  boolean hasReadersBesides(ServerId next, PartitionId partition, PartitionState entry) {
     return entry.inSync().stream()
         .anyMatch(
             server ->

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.StretchLevels;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,7 +75,7 @@ final class Takeover {
   private @Nullable Boolean hadCachedWrites;
 
   private long changeFrom;
-  private @Nullable PartitionEntry wanted;
+  private @Nullable PartitionState wanted;
 
   /**
    * @param unfinished the ranges of writes that the old primary sent here, and perhaps not to the
@@ -182,7 +182,7 @@ final class Takeover {
   }
 
   private void settle(@Nullable ServerId released) {
-    PartitionEntry entry = replica.entry();
+    PartitionState entry = replica.entry();
     for (ServerId server : entry.inSync()) {
       if (!server.equals(replica.self())
           && !server.equals(released)
@@ -227,7 +227,7 @@ final class Takeover {
 
   /** Whether the takeover would remove members while this server's own link is in doubt. */
   private boolean letsOthersGoFirst(long now) {
-    PartitionEntry entry = replica.entry();
+    PartitionState entry = replica.entry();
     List<ServerId> removed =
         entry.inSync().stream()
             .skip(isInvited ? 1 : 0)
@@ -286,7 +286,7 @@ final class Takeover {
         return;
       }
     }
-    PartitionEntry entry = replica.entry();
+    PartitionState entry = replica.entry();
     List<ServerId> set = new ArrayList<>(List.of(replica.self()));
     entry.inSync().stream().filter(settled::containsKey).forEach(set::add);
 
@@ -309,7 +309,7 @@ final class Takeover {
             });
   }
 
-  private PartitionEntry nextEntry(ReplicaRecord record, List<ServerId> set) {
+  private PartitionState nextEntry(ReplicaRecord record, List<ServerId> set) {
     if (mayLackWrites(record) && replica.rules().has(SafetyRule.LOSSES_ARE_COUNTED)) {
       return replica.entry().afterLoss(set);
     }
@@ -352,7 +352,7 @@ final class Takeover {
   }
 
   /** Whether this takeover wrote the entry, and not another server. */
-  boolean hasWritten(PartitionEntry entry) {
+  boolean hasWritten(PartitionState entry) {
     return entry.equals(wanted);
   }
 

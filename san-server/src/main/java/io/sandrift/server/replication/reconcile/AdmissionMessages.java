@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.server.net.peer.Topic;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,8 +16,8 @@ final class AdmissionMessages {
   static final Topic<byte[], byte[]> TOPIC = Topic.binary("replicas.admit");
 
   private static final int TRANSFER_BYTES = 2 * Long.BYTES + 3;
-  private static final List<Admission> TERMS =
-      List.of(Admission.BALANCE, Admission.REBUILD, Admission.NEED);
+  private static final List<SpaceAdmission> TERMS =
+      List.of(SpaceAdmission.BALANCE, SpaceAdmission.REBUILD, SpaceAdmission.NEED);
 
   private AdmissionMessages() {}
 
@@ -88,8 +88,8 @@ final class AdmissionMessages {
    */
   record Answer(long roomBytes, long rebuildBytes, BitSet admitted) {
 
-    long freeBytes(Admission terms) {
-      return terms == Admission.NEED ? roomBytes : rebuildBytes;
+    long freeBytes(SpaceAdmission terms) {
+      return terms == SpaceAdmission.NEED ? roomBytes : rebuildBytes;
     }
 
     byte[] encode(Request request) {

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.reconcile;
 
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
 import java.util.List;
@@ -27,15 +27,15 @@ public record FreeSpace(List<Fullness> disks, Predicate<CopySize> isRoomy, long 
 
   /** What a plan may take; negative if the hosts' reserve is in use. */
   long unreservedBytes() {
-    return disks.stream().mapToLong(disk -> disk.roomBelow(Fullness.Level.RESERVE)).sum();
+    return disks.stream().mapToLong(disk -> disk.bytesBelow(Fullness.Level.RESERVE)).sum();
   }
 
-  long bytes(Admission terms) {
-    return Math.min(unreservedBytes(), Math.max(0, terms.room(disks) - rebuildingBytes));
+  long bytes(SpaceAdmission terms) {
+    return Math.min(unreservedBytes(), Math.max(0, terms.availableBytes(disks) - rebuildingBytes));
   }
 
   /** The limit for one partition. */
-  long oneDiskBytes(Admission terms) {
-    return Math.min(bytes(terms), disks.stream().mapToLong(terms::room).max().orElse(0));
+  long oneDiskBytes(SpaceAdmission terms) {
+    return Math.min(bytes(terms), disks.stream().mapToLong(terms::availableBytes).max().orElse(0));
   }
 }

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementTopology;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -51,7 +51,7 @@ record MissingCopies(
         volume.spec().id(), wishes, candidates, own + ledElsewhere * (own / wishes.size()));
   }
 
-  private static boolean lacksACopy(PartitionEntry entry, int wanted, ReconcileInputs cluster) {
+  private static boolean lacksACopy(PartitionState entry, int wanted, ReconcileInputs cluster) {
     PlacementTopology servers = cluster.servers();
     return servers.isPresent(entry.primary())
         && entry.replicas().stream()
@@ -64,7 +64,7 @@ record MissingCopies(
   }
 
   private static boolean dependsOn(
-      Set<ServerId> candidates, PartitionEntry entry, PlacementTopology servers) {
+      Set<ServerId> candidates, PartitionState entry, PlacementTopology servers) {
     List<ServerId> possible =
         servers.present().keySet().stream()
             .filter(id -> servers.isAvailable(id) && !entry.replicas().contains(id))

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.ReplicaStatus;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.text.Words;
@@ -33,7 +33,7 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
     if (led.abortReason().isPresent()) {
       return new MoveStatus(false, 0, led.abortReason().get());
     }
-    PartitionEntry entry = led.entry();
+    PartitionState entry = led.entry();
     if (entry.replicas().indexOf(move.from()) < wanted) {
       return new MoveStatus(false, 0, obstacle(move, entry, servers, hasNoSpace));
     }
@@ -70,7 +70,7 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
   }
 
   private static String obstacle(
-      Move move, PartitionEntry entry, PlacementTopology servers, boolean hasNoSpace) {
+      Move move, PartitionState entry, PlacementTopology servers, boolean hasNoSpace) {
     if (entry.replicas().contains(move.to())) {
       boolean hasOther =
           servers.present().keySet().stream()

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.CopySize;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,16 +54,16 @@ final class NewReplicaAdmission {
       List<Transfer> all =
           held.values().stream().flatMap(each -> each.transfers().stream()).toList();
       CopySize arriving = all.stream().map(Transfer::size).reduce(wish.size(), CopySize::plus);
-      Admission limit = wish.terms() == Admission.NEED ? Admission.NEED : Admission.REBUILD;
+      SpaceAdmission limit = wish.terms() == SpaceAdmission.NEED ? SpaceAdmission.NEED : SpaceAdmission.REBUILD;
       if (fits(arriving.bytes() + unmeasured, room.oneDiskBytes(limit))
-          && (wish.terms() != Admission.BALANCE || (isSettled && room.isRoomy().test(arriving)))
+          && (wish.terms() != SpaceAdmission.BALANCE || (isSettled && room.isRoomy().test(arriving)))
           && wish.mayArriveBeside(all, disks)) {
         own.add(wish);
         admitted.set(i);
       }
     }
     return new Answer(
-        room(request, room, Admission.NEED), room(request, room, Admission.REBUILD), admitted);
+        room(request, room, SpaceAdmission.NEED), room(request, room, SpaceAdmission.REBUILD), admitted);
   }
 
   /**
@@ -83,7 +83,7 @@ final class NewReplicaAdmission {
     return transfers.stream().mapToLong(Transfer::bytes).sum();
   }
 
-  private static long room(Request request, FreeSpace room, Admission terms) {
+  private static long room(Request request, FreeSpace room, SpaceAdmission terms) {
     long oneDisk = room.oneDiskBytes(terms);
     return request.wished().stream().anyMatch(wish -> wish.bytes() > oneDisk)
         ? oneDisk

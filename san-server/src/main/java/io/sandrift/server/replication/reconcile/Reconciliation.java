@@ -9,7 +9,7 @@ import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.ReplicaPolicy;
@@ -17,10 +17,10 @@ import io.sandrift.volume.placement.ReplicaShares;
 import io.sandrift.volume.placement.PartitionPlacementState;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,14 +64,14 @@ final class Reconciliation {
     final Map<VolumeId, Set<ServerId>> withoutSpace = new HashMap<>();
 
     boolean hasActed;
-    private @Nullable Ranking ranking;
+    private @Nullable ServerRanking ranking;
 
     Round(long now) {
       this.now = now;
     }
 
     /** The ranking of servers, which counts each wanted replica at its best candidate. Most polls don't need it. */
-    Ranking ranking() {
+    ServerRanking ranking() {
       if (ranking == null) {
         ranking = servers.ranking(space);
       }
@@ -214,7 +214,7 @@ final class Reconciliation {
     Set<ServerId> away = new HashSet<>(holders);
     away.addAll(volumes.known().holders());
     away.removeAll(present.keySet());
-    away.removeIf(MissingDisk::isOne);
+    away.removeIf(MissingDisk::isPlaceholder);
     absent = Set.copyOf(away);
     inMaintenance = cluster.inMaintenance();
     away.removeAll(inMaintenance);
@@ -257,7 +257,7 @@ final class Reconciliation {
     Set<ServerId> withoutClass = cluster.withoutClass(volume.spec());
     unsettled.forEach(
         (partition, led) -> {
-          PartitionEntry entry = map.entry(partition);
+          PartitionState entry = map.entry(partition);
           ReplicaStatus standing = standings.get(partition);
           observe(led, entry, standing == null ? Map.of() : standing.bytesToCopy(), round);
           if (standing == null || standing.isLeading()) {
@@ -272,7 +272,7 @@ final class Reconciliation {
   }
 
   private void observe(
-      UnsettledPartition led, PartitionEntry entry, Map<ServerId, Long> bytesToCopy, Round round) {
+      UnsettledPartition led, PartitionState entry, Map<ServerId, Long> bytesToCopy, Round round) {
     boolean isCopying =
         orders.isHeldBack()
             || (copiedAt.isPresent()
@@ -290,7 +290,7 @@ final class Reconciliation {
       ReplicaShares shares,
       Set<ServerId> withoutClass,
       Round round) {
-    PartitionEntry entry = led.entry();
+    PartitionState entry = led.entry();
     List<Move> moves = volume.moves(partition);
     boolean isAborted = moves.stream().anyMatch(move -> mustAbort(move, led, volume.wanted()));
     Set<ServerId> overdue = overdue(led, round.now);
@@ -369,7 +369,7 @@ final class Reconciliation {
   /**
    * Sizes cost a pass over the volume, so only partitions that may get a replica ask for theirs.
    */
-  private boolean isMisplaced(PartitionEntry entry, int wanted, Ranking ranking) {
+  private boolean isMisplaced(PartitionState entry, int wanted, ServerRanking ranking) {
     List<ServerId> replicas = entry.replicas();
     return replicas.size() < wanted
         || !Collections.disjoint(replicas, servers.removed())
@@ -378,16 +378,16 @@ final class Reconciliation {
                 .anyMatch(id -> !replicas.contains(id) && !ranking.sharesZone(id, replicas)));
   }
 
-  private Admission terms(
-      PlacementStep.Cause cause, WatchedLineage volume, int partition, PartitionEntry entry) {
+  private SpaceAdmission terms(
+      PlacementStep.Cause cause, WatchedLineage volume, int partition, PartitionState entry) {
     return switch (cause) {
-      case ZONE -> Admission.BALANCE;
-      case PLAN -> Admission.NEED;
+      case ZONE -> SpaceAdmission.BALANCE;
+      case PLAN -> SpaceAdmission.NEED;
       case REBUILD, GROWTH ->
           entry.inSync().size() == 1
                   && cluster.isFailing(control.diskOf(volume.spec().id(), partition))
-              ? Admission.NEED
-              : Admission.REBUILD;
+              ? SpaceAdmission.NEED
+              : SpaceAdmission.REBUILD;
     };
   }
 
@@ -395,7 +395,7 @@ final class Reconciliation {
   private void dropWhatCannotFit(Round round) {
     List<MissingCopies> missing = new ArrayList<>();
     round.wishes.stream()
-        .filter(wish -> wish.transfer().terms() == Admission.REBUILD)
+        .filter(wish -> wish.transfer().terms() == SpaceAdmission.REBUILD)
         .collect(Collectors.groupingBy(wish -> wish.volume().id()))
         .forEach(
             (id, wishes) ->
@@ -409,7 +409,7 @@ final class Reconciliation {
     }
     round.wishes.removeIf(
         wish ->
-            wish.transfer().terms() == Admission.REBUILD && refused.contains(wish.volume().id()));
+            wish.transfer().terms() == SpaceAdmission.REBUILD && refused.contains(wish.volume().id()));
   }
 
   private void noteWithoutSpace(VolumeId volume, Collection<ServerId> candidates, Round round) {
@@ -437,7 +437,7 @@ final class Reconciliation {
    * when a plan is paused.
    */
   private boolean mustAbort(Move move, UnsettledPartition led, int wanted) {
-    PartitionEntry entry = led.entry();
+    PartitionState entry = led.entry();
     ServerId to = move.to();
     if (move.isPending(entry)
         && entry.replicas().size() > wanted

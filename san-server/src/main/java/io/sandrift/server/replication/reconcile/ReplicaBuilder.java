@@ -6,7 +6,7 @@ import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.PlacementTopology;
 import java.util.ArrayList;
@@ -163,7 +163,7 @@ final class ReplicaBuilder {
   private void place(Build build) {
     WantedReplica wish = build.wish();
     VolumeId volume = wish.volume().id();
-    PartitionEntry entry = wish.led().entry();
+    PartitionState entry = wish.led().entry();
     LOG.atLevel(wish.transfer().bytes() == 0 ? Level.DEBUG : Level.INFO)
         .log(
             "partition {} of volume '{}' gets a replica at {} ({}): {}",

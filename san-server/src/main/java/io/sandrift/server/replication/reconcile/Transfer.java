@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.reconcile;
 
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.CopySize;
 import java.util.List;
 
@@ -13,7 +13,7 @@ import java.util.List;
  * @param terms how full the destination may get; {@code BALANCE} asks for one with ample free space
  * @param fullBytes see {@link CopySize}
  */
-record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, long fullBytes) {
+record Transfer(long bytes, boolean isUrgent, boolean isSmall, SpaceAdmission terms, long fullBytes) {
 
   /** The limit on a disk's outgoing repairs, and separately on its incoming ones. */
   static final int MAX_CONCURRENT = 2;
@@ -29,14 +29,14 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, 
 
   /** A transfer of a server of 0.5, which is judged by the free space that a plan may take. */
   Transfer(long bytes, boolean isUrgent, boolean isSmall) {
-    this(bytes, isUrgent, isSmall, Admission.NEED, 0);
+    this(bytes, isUrgent, isSmall, SpaceAdmission.NEED, 0);
   }
 
   /**
    * @param rate of the volume's plan, in bytes a second, which may make few bytes take long; 0 for
    *     none
    */
-  static Transfer of(CopySize size, boolean isUrgent, Admission terms, double rate) {
+  static Transfer of(CopySize size, boolean isUrgent, SpaceAdmission terms, double rate) {
     long bytes = size.bytes();
     boolean isQuick = rate == 0 || bytes <= rate / MAX_CONCURRENT_SMALL_MOVES;
     return new Transfer(

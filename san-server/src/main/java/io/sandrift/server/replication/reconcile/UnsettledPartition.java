@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementTopology;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,14 +44,14 @@ final class UnsettledPartition {
 
   private final Map<ServerId, Straggler> stragglers = new HashMap<>();
   private Map<ServerId, Long> toCopy = Map.of();
-  private PartitionEntry entry;
+  private PartitionState entry;
   private long changedAt;
   private long seenAt;
   private long repeatAt;
   private String abortReason = "";
   private long abortedAt;
 
-  UnsettledPartition(PartitionEntry entry, long now) {
+  UnsettledPartition(PartitionState entry, long now) {
     this.entry = entry;
     this.changedAt = now;
     this.seenAt = now;
@@ -67,7 +67,7 @@ final class UnsettledPartition {
    * @return whether a resync of this partition has progressed
    */
   boolean observe(
-      PartitionEntry current,
+      PartitionState current,
       Map<ServerId, Long> bytesToCopy,
       PlacementTopology servers,
       boolean isCopying,
@@ -105,7 +105,7 @@ final class UnsettledPartition {
     return hasProgressed;
   }
 
-  PartitionEntry entry() {
+  PartitionState entry() {
     return entry;
   }
 

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.volume.catalog.LineageSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.Move;
 import java.time.Duration;
@@ -69,7 +69,7 @@ final class WatchedLineage {
   /** The partitions that this server leads and that may need a change, by number. */
   Map<Integer, UnsettledPartition> unsettled(ServerId self, long now) {
     for (int p = 0; hasChanged && p < map.size(); p++) {
-      PartitionEntry entry = map.entry(p);
+      PartitionState entry = map.entry(p);
       if (entry.primary().equals(self)
           && (entry.isReplicated() || wanted > 1 || movesByPartition.containsKey(p))) {
         unsettled.computeIfAbsent(p, number -> new UnsettledPartition(entry, now));

@@ -8,7 +8,7 @@ import io.sandrift.server.store.StoreDamage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +71,7 @@ final class UnverifiedBlockResolver {
 
   private void resolve(VolumeId id) throws StoreException {
     for (long unit : isStopping.getAsBoolean() ? Set.<Long>of() : damage.unverifiedUnits(id)) {
-      PartitionEntry entry =
+      PartitionState entry =
           volumes.mapOf(id).map(map -> map.entry((int) (unit % map.size()))).orElse(null);
       if (entry != null
           && entry.inSync().size() == entry.replicas().size()

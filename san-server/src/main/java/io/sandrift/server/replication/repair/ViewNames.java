@@ -6,7 +6,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ final class ViewNames {
         names.add(of(branch.volume()));
       }
     }
-    for (Point point : lineage.points()) {
+    for (SnapshotPoint point : lineage.points()) {
       if (views.contains(point.number())) {
         names.add(of(point.volume()) + ":" + point.name());
       }

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.Move;
@@ -39,7 +39,7 @@ final class PlanCheck {
       if (map.isEmpty()) {
         return Optional.of("the plan is out of date: there is no volume '" + move.volume() + "'");
       }
-      PartitionEntry entry =
+      PartitionState entry =
           move.partition() < map.get().size() ? map.get().entry(move.partition()) : null;
       if (entry != null && entry.isReplicated() && isRebuilt(move, entry, standing)) {
         continue;
@@ -86,7 +86,7 @@ final class PlanCheck {
   }
 
   /** Replicas of a server that is gone don't wait for the plan that removes it. */
-  private static boolean isRebuilt(Move move, PartitionEntry entry, ClusterFacts standing) {
+  private static boolean isRebuilt(Move move, PartitionState entry, ClusterFacts standing) {
     return standing.server(move.from()).isEmpty()
         && (!move.isPending(entry) || entry.replicas().contains(move.to()));
   }

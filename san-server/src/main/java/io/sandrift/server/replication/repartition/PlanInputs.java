@@ -18,7 +18,7 @@ import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.PartitionFacts;
@@ -231,7 +231,7 @@ final class PlanInputs implements AutoCloseable {
   }
 
   /** The server that reports on a partition. A closed volume may name a primary that is gone. */
-  private static ServerId reporter(PartitionEntry entry, Set<ServerId> present) {
+  private static ServerId reporter(PartitionState entry, Set<ServerId> present) {
     return entry.inSync().stream().filter(present::contains).findFirst().orElse(entry.primary());
   }
 

@@ -17,7 +17,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.repartition.ClusterFacts;
@@ -315,7 +315,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     return moves(plan, Move::isReversible);
   }
 
-  private List<Move> moves(Plan plan, BiPredicate<Move, PartitionEntry> counts) {
+  private List<Move> moves(Plan plan, BiPredicate<Move, PartitionState> counts) {
     mirror.catchUp();
     Map<VolumeId, Optional<PartitionMap>> known = new HashMap<>();
     List<Move> made = new ArrayList<>();

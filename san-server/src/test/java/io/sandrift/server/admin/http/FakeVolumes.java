@@ -8,7 +8,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.volume.catalog.LineageSpec;
-import io.sandrift.volume.catalog.SideRecords;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.TransactionalCatalog;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -16,7 +16,7 @@ import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +50,7 @@ public final class FakeVolumes implements TransactionalCatalog, ServedVolumes, A
   }
 
   @Override
-  public Creation create(VolumeSpec spec, SideRecords records) {
+  public Creation create(VolumeSpec spec, CompanionZnodes records) {
     return create(spec);
   }
 
@@ -136,7 +136,7 @@ public final class FakeVolumes implements TransactionalCatalog, ServedVolumes, A
           volume.id(),
           0,
           Collections.nCopies(
-              volume.fixed().partitions(), PartitionEntry.first(List.of(new ServerId("alpha")))));
+              volume.fixed().partitions(), PartitionState.first(List.of(new ServerId("alpha")))));
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskShare;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,8 @@ class VolumeDiskQueryTest {
           new VolumeId(new UUID(1, 1)),
           1,
           List.of(
-              PartitionEntry.first(List.of(A, B)),
-              new PartitionEntry(2, List.of(A, B), List.of(A))));
+              PartitionState.first(List.of(A, B)),
+              new PartitionState(2, List.of(A, B), List.of(A))));
 
   private static JsonNode places(String pin, Standing standing) {
     List<DiskShare> atA =

@@ -20,7 +20,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +62,7 @@ class LostLoginsTest {
       new PartitionMap(
           volume.id(),
           0,
-          Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(List.of(HERE))));
+          Collections.nCopies(volume.fixed().partitions(), PartitionState.first(List.of(HERE))));
   private final MemoryLineage primary = new MemoryLineage(HERE, volume, map, Optional::empty);
   private final NexusEpochZnodes atOther = new NexusEpochZnodes(zookeeper, OTHER.value());
   private final PeerCalls here = peers.at(HERE);
@@ -361,7 +361,7 @@ class LostLoginsTest {
         new PartitionMap(
             volume.id(),
             0,
-            Collections.nCopies(map.size(), PartitionEntry.first(List.of(HERE, OTHER))));
+            Collections.nCopies(map.size(), PartitionState.first(List.of(HERE, OTHER))));
 
     abandoned.fenceBeforeLogin(new MemoryLineage(HERE, volume, replicated, Optional::empty), "new").get();
   }

@@ -7,7 +7,7 @@ import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
@@ -108,7 +108,7 @@ class PlacementNeedsTest {
 
   static PackedMap map(String replicas, String set) {
     return PackedMap.of(
-        new PartitionMap(VOLUME, 0, List.of(new PartitionEntry(5, ids(replicas), ids(set)))));
+        new PartitionMap(VOLUME, 0, List.of(new PartitionState(5, ids(replicas), ids(set)))));
   }
 
   static List<ServerId> ids(String letters) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.Seeds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -82,7 +82,7 @@ class EverySplitTest {
     for (int volume = 0; volume < 3; volume++) {
       cluster.addVolume(someSets(servers, random));
     }
-    Map<VolumeId, List<PartitionEntry>> before = Map.copyOf(cluster.volumes);
+    Map<VolumeId, List<PartitionState>> before = Map.copyOf(cluster.volumes);
     List<String> sets = cluster.volumes.keySet().stream().map(cluster::sets).toList();
     cluster.run(1000);
 
@@ -132,7 +132,7 @@ class EverySplitTest {
   }
 
   private static boolean hasASide(
-      SplitCluster cluster, String servers, List<PartitionEntry> volume) {
+      SplitCluster cluster, String servers, List<PartitionState> volume) {
     return IntStream.range(1, 1 << servers.length())
         .mapToObj(members -> chosen(ids(servers), members))
         .anyMatch(

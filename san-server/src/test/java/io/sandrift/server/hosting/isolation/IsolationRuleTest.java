@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.isolation.IsolationRule.ProbeResult;
 import io.sandrift.server.hosting.isolation.IsolationRule.Verdict;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -103,10 +103,10 @@ class IsolationRuleTest {
     return rule.judge(entries(partitions), Set.copyOf(servers(registered)));
   }
 
-  private static Stream<PartitionEntry> entries(String partitions) {
+  private static Stream<PartitionState> entries(String partitions) {
     return Stream.of(partitions.split(" "))
         .map(partition -> partition.split("/"))
-        .map(parts -> new PartitionEntry(1, servers(parts[0]), servers(parts[1])));
+        .map(parts -> new PartitionState(1, servers(parts[0]), servers(parts[1])));
   }
 
   private static List<ServerId> servers(String letters) {

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.isolation;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.isolation.SplitRule.SplitStatus;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ final class SplitCluster {
     private long unansweredSince = Long.MAX_VALUE;
     private Set<ServerId> seenServers;
     private SplitVerdict seenSides = SplitVerdict.ONE;
-    private Map<VolumeId, List<PartitionEntry>> seenVolumes = Map.of();
+    private Map<VolumeId, List<PartitionState>> seenVolumes = Map.of();
 
     Server(ServerId id, Set<ServerId> all) {
       this.id = id;
@@ -82,7 +82,7 @@ final class SplitCluster {
     }
 
     @Override
-    public Map<VolumeId, List<PartitionEntry>> volumes() {
+    public Map<VolumeId, List<PartitionState>> volumes() {
       return seenVolumes;
     }
 
@@ -98,7 +98,7 @@ final class SplitCluster {
   }
 
   final Map<ServerId, Server> servers = new TreeMap<>();
-  final Map<VolumeId, List<PartitionEntry>> volumes = new LinkedHashMap<>();
+  final Map<VolumeId, List<PartitionState>> volumes = new LinkedHashMap<>();
   Set<ServerId> preferred = Set.of();
   SplitVerdict sides = SplitVerdict.ONE;
 
@@ -130,7 +130,7 @@ final class SplitCluster {
   /** Takes each partition's set, as in "ac bd". */
   VolumeId addVolume(String sets) {
     VolumeId id = new VolumeId(new UUID(0, volumes.size()));
-    volumes.put(id, Stream.of(sets.split(" ")).map(set -> PartitionEntry.first(ids(set))).toList());
+    volumes.put(id, Stream.of(sets.split(" ")).map(set -> PartitionState.first(ids(set))).toList());
     return id;
   }
 
@@ -217,7 +217,7 @@ final class SplitCluster {
     connected.forEach(server -> server.contactAt = now);
     Set<ServerId> registered = new HashSet<>(servers.keySet());
     registered.removeIf(id -> now - servers.get(id).contactAt > SESSION);
-    Map<VolumeId, List<PartitionEntry>> maps = new HashMap<>(volumes);
+    Map<VolumeId, List<PartitionState>> maps = new HashMap<>(volumes);
     for (Server server : connected) {
       server.unansweredSince = Long.MAX_VALUE;
       server.seenServers = registered;
@@ -261,7 +261,7 @@ final class SplitCluster {
     }
   }
 
-  private PartitionEntry replicate(Server server, VolumeId volume, PartitionEntry entry) {
+  private PartitionState replicate(Server server, VolumeId volume, PartitionState entry) {
     if (!entry.inSync().contains(server.id)) {
       return entry;
     }
@@ -276,7 +276,7 @@ final class SplitCluster {
         leaving.add(member);
       }
     }
-    List<PartitionEntry> seen = server.seenVolumes.get(volume);
+    List<PartitionState> seen = server.seenVolumes.get(volume);
     return !leaving.isEmpty()
             && (entry.primary().equals(server.id)
                 || leaving.contains(entry.primary())

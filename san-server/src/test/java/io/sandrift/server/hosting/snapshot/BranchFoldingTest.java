@@ -9,7 +9,7 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ class BranchFoldingTest implements PeerCalls {
   private static final VolumeId LINEAGE = VolumeId.random();
 
   private final List<Boolean> finality = new ArrayList<>();
-  private PartitionEntry entry = PartitionEntry.first(List.of(A, B));
+  private PartitionState entry = PartitionState.first(List.of(A, B));
 
   /** By the server, and whether the question is the final one. */
   private BiPredicate<ServerId, Boolean> answers = (server, isFinal) -> true;

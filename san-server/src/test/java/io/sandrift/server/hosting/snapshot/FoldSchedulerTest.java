@@ -15,9 +15,9 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Instant;
 import java.util.List;
@@ -66,14 +66,14 @@ class FoldSchedulerTest {
           List.of(deletedSnapshot(1, 0), deletedSnapshot(3, 2)));
     }
 
-    private static Point deletedSnapshot(long number, long branch) {
-      return new Point(
-          number, branch, DB.id(), "", Instant.EPOCH, 1 << 20, Point.State.NAMELESS, false, "", 0);
+    private static SnapshotPoint deletedSnapshot(long number, long branch) {
+      return new SnapshotPoint(
+          number, branch, DB.id(), "", Instant.EPOCH, 1 << 20, SnapshotPoint.State.NAMELESS, false, "", 0);
     }
 
     @Override
     public Optional<KnownLineage> find(VolumeId id) {
-      PartitionMap map = new PartitionMap(id, 0, List.of(PartitionEntry.first(List.of(SELF))));
+      PartitionMap map = new PartitionMap(id, 0, List.of(PartitionState.first(List.of(SELF))));
       return Optional.of(
           new KnownLineage(LineageSpec.of(DB), PackedMap.of(map), lineage(id), Optional.empty()));
     }

@@ -11,7 +11,7 @@ import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
-import io.sandrift.volume.catalog.SideRecords;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -20,10 +20,10 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -147,7 +147,7 @@ class HoldsTest {
             .copy(
                 lineages.begin(List.of(helper), "", any -> {}),
                 helper,
-                new NewClone(spec("copy"), cloneId, SideRecords.NONE))
+                new NewClone(spec("copy"), cloneId, CompanionZnodes.NONE))
             .volume();
     sweep();
     assertThat(snapshots()).contains(helper.name());
@@ -162,8 +162,8 @@ class HoldsTest {
     lineages.copy(
         lineages.begin(List.of(helper), "", any -> {}),
         helper,
-        new NewClone(spec("db"), cloneId, SideRecords.NONE));
-    assertThat(lineages.read(db.id()).points()).extracting(Point::name).containsExactly("monday");
+        new NewClone(spec("db"), cloneId, CompanionZnodes.NONE));
+    assertThat(lineages.read(db.id()).points()).extracting(SnapshotPoint::name).containsExactly("monday");
   }
 
   @Test
@@ -194,7 +194,7 @@ class HoldsTest {
 
   private Volume copy() {
     return lineages
-        .copy(null, MONDAY, new NewClone(spec("copy"), cloneId, SideRecords.NONE))
+        .copy(null, MONDAY, new NewClone(spec("copy"), cloneId, CompanionZnodes.NONE))
         .volume();
   }
 
@@ -207,7 +207,7 @@ class HoldsTest {
   }
 
   private List<String> snapshots() {
-    return lineages.read(db.id()).snapshotsOf(db.id()).stream().map(Point::name).toList();
+    return lineages.read(db.id()).snapshotsOf(db.id()).stream().map(SnapshotPoint::name).toList();
   }
 
   private Volume placed(String name) {
@@ -215,7 +215,7 @@ class HoldsTest {
     new PartitionMaps(zookeeper)
         .findOrPlace(
             LineageSpec.of(volume),
-            () -> Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(SERVERS)));
+            () -> Collections.nCopies(volume.fixed().partitions(), PartitionState.first(SERVERS)));
     return volume;
   }
 
@@ -225,7 +225,7 @@ class HoldsTest {
 
   @Test
   void aClonesSideRecordsAreMadeInItsTransaction() throws Exception {
-    SideRecords records = id -> List.of(zookeeper.transactionOp().create().forPath("/" + id));
+    CompanionZnodes records = id -> List.of(zookeeper.transactionOp().create().forPath("/" + id));
     Volume linked =
         lineages
             .clone(MONDAY, new NewClone(spec("linked"), VolumeId.randomOfSecondKind(), records))

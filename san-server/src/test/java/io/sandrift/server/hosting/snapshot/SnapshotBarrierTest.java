@@ -15,8 +15,8 @@ import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.lineage.SnapshotPoint;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -48,8 +48,8 @@ class SnapshotBarrierTest {
           1,
           List.of(new Branch(0, 0, ID)),
           List.of(
-              new Point(
-                  1, 0, ID, "monday", Instant.EPOCH, 1 << 20, Point.State.TAKING, false, "", 1)));
+              new SnapshotPoint(
+                  1, 0, ID, "monday", Instant.EPOCH, 1 << 20, SnapshotPoint.State.TAKING, false, "", 1)));
 
   /** Its time passes only when a test says so. */
   private final EmbeddedChannel clock = new EmbeddedChannel();
@@ -171,8 +171,8 @@ class SnapshotBarrierTest {
         ID,
         epoch,
         List.of(
-            PartitionEntry.first(List.of(A)),
-            new PartitionEntry(epoch, List.of(second), List.of(second))));
+            PartitionState.first(List.of(A)),
+            new PartitionState(epoch, List.of(second), List.of(second))));
   }
 
   private final class Server implements LineageAccess, PeerCalls {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +62,6 @@ class SnapshotGcTimesTest {
         1 + deleted,
         List.of(new Branch(0, 0, ID)),
         List.of(
-            new Point(1, 0, ID, "kept", Instant.EPOCH, 1 << 20, Point.State.READY, false, "", 0)));
+            new SnapshotPoint(1, 0, ID, "kept", Instant.EPOCH, 1 << 20, SnapshotPoint.State.READY, false, "", 0)));
   }
 }

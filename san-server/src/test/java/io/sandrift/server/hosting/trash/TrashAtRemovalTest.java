@@ -13,7 +13,7 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -107,10 +107,10 @@ class TrashAtRemovalTest {
                 new VolumeName(name),
                 Json.MAPPER.createObjectNode().put("replicas", 2).put("minInSync", 2))
             .orElseThrow();
-    List<PartitionEntry> entries =
+    List<PartitionState> entries =
         new ArrayList<>(
-            Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(List.of(A, B))));
-    entries.set(0, new PartitionEntry(1, List.of(A, B), firstInSync));
+            Collections.nCopies(volume.fixed().partitions(), PartitionState.first(List.of(A, B))));
+    entries.set(0, new PartitionState(1, List.of(A, B), firstInSync));
     new PartitionMaps(zookeeper).findOrPlace(LineageSpec.of(volume), () -> entries);
     return trash.delete(volume, false, false).orElseThrow();
   }

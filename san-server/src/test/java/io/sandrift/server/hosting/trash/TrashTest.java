@@ -19,7 +19,7 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -210,7 +210,7 @@ class TrashTest {
     new PartitionMaps(zookeeper)
         .findOrPlace(
             LineageSpec.of(volume),
-            () -> Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(SERVERS)));
+            () -> Collections.nCopies(volume.fixed().partitions(), PartitionState.first(SERVERS)));
     return volume;
   }
 

@@ -9,11 +9,11 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.Redundancy;
-import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -63,7 +63,7 @@ class VolumeFindingsTest {
 
   @Test
   void aStallBeginsOnlyWhenTheServerIsNoLongerWaitedFor() {
-    Redundancy volume = lackingB(Map.of(A, Report.NOTHING, C, Report.NOTHING));
+    Redundancy volume = lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING));
     assertThat(found(volume)).containsExactly(AlertType.COPIES_MISSING);
     nowNanos = Duration.ofHours(2).toNanos();
 
@@ -72,7 +72,7 @@ class VolumeFindingsTest {
 
   @Test
   void tooFewServersAreNoStall() {
-    Redundancy volume = lackingB(Map.of(A, Report.NOTHING));
+    Redundancy volume = lackingB(Map.of(A, VolumeReplicaReport.NOTHING));
     found(volume);
     nowNanos = Duration.ofDays(1).toNanos();
 
@@ -83,16 +83,16 @@ class VolumeFindingsTest {
   void aRemovedServerIsNotWaitedFor() {
     removed = Set.of(B);
 
-    assertThat(found(lackingB(Map.of(A, Report.NOTHING, C, Report.NOTHING))))
+    assertThat(found(lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING))))
         .contains(AlertType.REBUILD_STALLED);
   }
 
   @Test
   void aRestartOfTheOtherHolderDoesNotBeginTheWaitAnew() {
-    Redundancy volume = lackingB(Map.of(A, Report.NOTHING, C, Report.NOTHING));
+    Redundancy volume = lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING));
     found(volume);
     nowNanos = Duration.ofHours(2).toNanos();
-    found(lackingB(Map.of(C, Report.NOTHING)));
+    found(lackingB(Map.of(C, VolumeReplicaReport.NOTHING)));
 
     assertThat(found(volume)).contains(AlertType.REBUILD_STALLED);
   }
@@ -101,8 +101,8 @@ class VolumeFindingsTest {
   void anOpenStallLastsUntilSomethingIsCopied() {
     open = stallOf("db");
 
-    assertThat(found(lackingB(Map.of(A, Report.NOTHING)))).contains(AlertType.REBUILD_STALLED);
-    assertThat(found(lackingB(Map.of(C, Report.NOTHING)))).contains(AlertType.REBUILD_STALLED);
+    assertThat(found(lackingB(Map.of(A, VolumeReplicaReport.NOTHING)))).contains(AlertType.REBUILD_STALLED);
+    assertThat(found(lackingB(Map.of(C, VolumeReplicaReport.NOTHING)))).contains(AlertType.REBUILD_STALLED);
     assertThat(found(copyingAt(1000))).doesNotContain(AlertType.REBUILD_STALLED);
   }
 
@@ -110,7 +110,7 @@ class VolumeFindingsTest {
   void anOpenStallDoesNotSpreadToOtherVolumes() {
     open = stallOf("mail");
 
-    assertThat(found(lackingB(Map.of(A, Report.NOTHING))))
+    assertThat(found(lackingB(Map.of(A, VolumeReplicaReport.NOTHING))))
         .containsExactly(AlertType.COPIES_MISSING);
   }
 
@@ -125,10 +125,10 @@ class VolumeFindingsTest {
   }
 
   private static Redundancy copyingAt(long bytesPerSecond) {
-    return lackingB(Map.of(A, new Report(Map.of(), 0, bytesPerSecond), B, Report.NOTHING));
+    return lackingB(Map.of(A, new VolumeReplicaReport(Map.of(), 0, bytesPerSecond), B, VolumeReplicaReport.NOTHING));
   }
 
-  private static Redundancy lackingB(Map<ServerId, Report> reports) {
+  private static Redundancy lackingB(Map<ServerId, VolumeReplicaReport> reports) {
     Volume volume =
         new Volume(
                 VolumeId.random(), VolumeSpec.of(new VolumeName("db"), 1L << 30), Instant.EPOCH, 0)
@@ -137,7 +137,7 @@ class VolumeFindingsTest {
         volume,
         PackedMap.of(
             new PartitionMap(
-                volume.id(), 0, List.of(new PartitionEntry(9, List.of(A, B), List.of(A))))),
+                volume.id(), 0, List.of(new PartitionState(9, List.of(A, B), List.of(A))))),
         reports,
         Map.of(),
         false);

@@ -10,7 +10,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Instant;
 import java.util.List;
@@ -54,7 +54,7 @@ class ProvisionedSpaceTest {
   private static PackedMap map(List<ServerId> first, List<ServerId> second) {
     return PackedMap.of(
         new PartitionMap(
-            LINEAGE, 0, List.of(PartitionEntry.first(first), PartitionEntry.first(second))));
+            LINEAGE, 0, List.of(PartitionState.first(first), PartitionState.first(second))));
   }
 
   private static Volume volume(int gib, int replicas) {

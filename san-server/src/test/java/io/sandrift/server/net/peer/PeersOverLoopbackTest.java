@@ -41,7 +41,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.net.InetAddress;
@@ -99,7 +99,7 @@ class PeersOverLoopbackTest {
       new Volume(
           VolumeId.random(), VolumeSpec.of(new VolumeName("demo"), 64L << 20), Instant.EPOCH, 0);
   private final PartitionMap map =
-      new PartitionMap(volume.id(), 0, List.of(PartitionEntry.first(List.of(B))));
+      new PartitionMap(volume.id(), 0, List.of(PartitionState.first(List.of(B))));
   private final StripeLayout layout = new StripeLayout(UNIT, 1);
   private final LineageGates owned = new LineageGates(B, layout, store, map);
   private final UnpooledByteBufAllocator buffers = new UnpooledByteBufAllocator(true, true);

@@ -22,7 +22,7 @@ import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.net.DataInFlight;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ class ServingHandlerTest {
             SELF,
             new StripeLayout(UNIT, 1),
             store,
-            new PartitionMap(volume, 0, List.of(PartitionEntry.first(List.of(SELF))))));
+            new PartitionMap(volume, 0, List.of(PartitionState.first(List.of(SELF))))));
   }
 
   @AfterEach

@@ -9,7 +9,7 @@ import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +38,7 @@ class ZoneRiskTest {
         new ZoneRisk.Stored(
             new VolumeName("db"),
             minInSync,
-            Stream.of(sets.split(" ")).map(set -> PartitionEntry.first(ids(set))).toList());
+            Stream.of(sets.split(" ")).map(set -> PartitionState.first(ids(set))).toList());
 
     assertThat(
             String.join(

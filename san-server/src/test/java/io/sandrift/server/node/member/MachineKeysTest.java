@@ -13,7 +13,7 @@ import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.Socket;
@@ -147,9 +147,9 @@ class MachineKeysTest {
   void machinesTrustANameThatTheirFileDoesNotListYet() throws Exception {
     keys.constrainAuthorityTo(List.of("another"));
 
-    Authorities.trusting(Authorities.read(directory.trusted()))
+    CertificateAuthorities.trusting(CertificateAuthorities.read(directory.trusted()))
         .checkClientTrusted(
-            Authorities.read(directory.certificate()).toArray(X509Certificate[]::new), "EC");
+            CertificateAuthorities.read(directory.certificate()).toArray(X509Certificate[]::new), "EC");
   }
 
   @Test
@@ -220,7 +220,7 @@ class MachineKeysTest {
     SSLContext anonymous = SSLContext.getInstance("TLSv1.3");
     anonymous.init(
         null,
-        new TrustManager[] {Authorities.trusting(Authorities.read(directory.trusted()))},
+        new TrustManager[] {CertificateAuthorities.trusting(CertificateAuthorities.read(directory.trusted()))},
         null);
     try (JoinListener listener = listen();
         Socket socket = anonymous.getSocketFactory().createSocket(ADDRESS, Machine.JOIN_PORT)) {

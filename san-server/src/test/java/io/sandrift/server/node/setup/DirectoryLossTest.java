@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +23,7 @@ class DirectoryLossTest {
   void onlyALastCopyCostsData(String replicas, String inSync, String words) {
     DirectoryLoss loss = new DirectoryLoss(new ServerId("a"), false);
 
-    loss.add(new VolumeName("db"), List.of(new PartitionEntry(1, ids(replicas), ids(inSync))));
+    loss.add(new VolumeName("db"), List.of(new PartitionState(1, ids(replicas), ids(inSync))));
 
     assertThat(loss.words()).startsWith(words);
   }

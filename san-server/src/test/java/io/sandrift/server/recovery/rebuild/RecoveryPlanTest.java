@@ -23,7 +23,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.partition.MapMigration;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.time.Instant;
@@ -291,7 +291,7 @@ class RecoveryPlanTest {
 
   private void countLossesOfDb(int count) {
     PartitionMap map = maps.find(DB).orElseThrow();
-    List<PartitionEntry> entries = List.of(map.entry(0).withMoreLosses(count));
+    List<PartitionState> entries = List.of(map.entry(0).withMoreLosses(count));
     assertThat(maps.replace(DB, new PartitionMap(map.volume(), map.version(), entries)))
         .isPresent();
   }
@@ -370,7 +370,7 @@ class RecoveryPlanTest {
                         .put("sizeBytes", 1 << 20)
                         .put("partitions", 1)))
             .volume();
-    maps.findOrPlace(LineageSpec.of(volume), () -> List.of(PartitionEntry.first(List.of(servers))));
+    maps.findOrPlace(LineageSpec.of(volume), () -> List.of(PartitionState.first(List.of(servers))));
     new MapMigration(zookeeper).advance(catalog.list());
     return volume;
   }
@@ -381,7 +381,7 @@ class RecoveryPlanTest {
         .isPresent();
   }
 
-  private PartitionEntry entryOfDb() {
+  private PartitionState entryOfDb() {
     return maps.find(DB).orElseThrow().entry(0);
   }
 

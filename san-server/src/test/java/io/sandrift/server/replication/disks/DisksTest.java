@@ -19,7 +19,7 @@ import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ class DisksTest {
           "",
           Locality.STRIPED);
   private static final PartitionMap MAP =
-      new PartitionMap(ID, 0, Collections.nCopies(2, PartitionEntry.first(List.of(SELF))));
+      new PartitionMap(ID, 0, Collections.nCopies(2, PartitionState.first(List.of(SELF))));
 
   /** Both partitions wait for a recovery. */
   private static final PartitionMap WAITING =
@@ -75,7 +75,7 @@ class DisksTest {
           ID,
           1,
           Collections.nCopies(
-              2, PartitionEntry.first(List.of(new ServerId("b"), SELF)).without(Set.of(SELF))));
+              2, PartitionState.first(List.of(new ServerId("b"), SELF)).without(Set.of(SELF))));
 
   @TempDir private Path directory;
   private final Map<VolumeId, Locations> saved = new HashMap<>();
@@ -216,10 +216,10 @@ class DisksTest {
   void eachDiskGetsItsShareOfThePrimaries() throws Exception {
     disks.add(opened.get(2));
     ServerId other = new ServerId("b");
-    List<PartitionEntry> entries =
+    List<PartitionState> entries =
         IntStream.range(0, 16)
             .mapToObj(
-                p -> PartitionEntry.first(p % 2 == 0 ? List.of(SELF, other) : List.of(other, SELF)))
+                p -> PartitionState.first(p % 2 == 0 ? List.of(SELF, other) : List.of(other, SELF)))
             .toList();
     LineageSpec wide =
         new LineageSpec(
@@ -445,7 +445,7 @@ class DisksTest {
   @Test
   void aCopyThatARecoveryHasNotSeenIsNeitherErasedNorMovedOver() throws Exception {
     moveAndDoubt();
-    PartitionEntry recovered = MAP.entry(1).afterLoss(List.of(SELF));
+    PartitionState recovered = MAP.entry(1).afterLoss(List.of(SELF));
 
     DiskRouter lineage =
         reopenWithTheFirstRecord(new PartitionMap(ID, 2, List.of(recovered, recovered)));

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -69,7 +69,7 @@ class FullCopyTest {
   void aWriteFindsNoSpaceRatherThanGoBelowMinInSync(int full) {
     copies.fill(0, 1, 1);
     copies.disk(copies.world.servers().get(full)).capacity = 1;
-    PartitionEntry before = copies.entry();
+    PartitionState before = copies.entry();
 
     assertThat(copies.write(5, 2, 2)).isEqualTo(RequestOutcome.NO_SPACE);
     assertThat(copies.values(b)).isEqualTo(copies.values(a));
@@ -84,7 +84,7 @@ class FullCopyTest {
   void aCompareAndWriteFindsNoSpaceRatherThanGoBelowMinInSync(int full) {
     copies.fill(0, 1, 1);
     copies.disk(copies.world.servers().get(full)).capacity = 1;
-    PartitionEntry before = copies.entry();
+    PartitionState before = copies.entry();
 
     assertThat(compareAndWrite(5, 1)).isEqualTo(RequestOutcome.NO_SPACE);
     assertThat(copies.values(b)).isEqualTo(copies.values(a));

@@ -6,7 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.LocationChoice.Catalog;
 import io.sandrift.server.replication.protocol.LocationChoice.Copy;
 import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +22,11 @@ class LocationChoiceTest {
   private static final ServerId SELF = new ServerId("a");
   private static final ServerId OTHER = new ServerId("b");
   private static final List<Integer> DISKS = List.of(0, 1, 2);
-  private static final PartitionEntry IN_SYNC = PartitionEntry.first(List.of(SELF, OTHER));
-  private static final PartitionEntry RECOVERED = IN_SYNC.afterLoss(List.of(SELF));
-  private static final PartitionEntry BEHIND = IN_SYNC.without(Set.of(SELF));
-  private static final PartitionEntry WAITING = RestoreDetection.RULES.withoutOldCopy(RECOVERED, SELF);
-  private static final PartitionEntry ELSEWHERE = PartitionEntry.first(List.of(OTHER));
+  private static final PartitionState IN_SYNC = PartitionState.first(List.of(SELF, OTHER));
+  private static final PartitionState RECOVERED = IN_SYNC.afterLoss(List.of(SELF));
+  private static final PartitionState BEHIND = IN_SYNC.without(Set.of(SELF));
+  private static final PartitionState WAITING = RestoreDetection.RULES.withoutOldCopy(RECOVERED, SELF);
+  private static final PartitionState ELSEWHERE = PartitionState.first(List.of(OTHER));
 
   private record State(Catalog catalog, List<Copy> copies) implements LocationChoice.DiskFacts {
     @Override
@@ -42,7 +42,7 @@ class LocationChoiceTest {
       return LocationChoice.RULES.judge(catalog, this, disk, false);
     }
 
-    boolean is(PartitionEntry entry) {
+    boolean is(PartitionState entry) {
       return catalog.entry().equals(entry);
     }
 
@@ -175,7 +175,7 @@ class LocationChoiceTest {
                                                 .flatMap(Optional::stream)
                                                 .toList())));
     List<Catalog> catalogs = new ArrayList<>();
-    for (PartitionEntry entry : List.of(IN_SYNC, RECOVERED, BEHIND, WAITING, ELSEWHERE)) {
+    for (PartitionState entry : List.of(IN_SYNC, RECOVERED, BEHIND, WAITING, ELSEWHERE)) {
       // The disks are alike, so one stands for all as the recorded location.
       for (int location : List.of(LocationChoice.UNKNOWN, LocationChoice.NOWHERE, 0)) {
         catalogs.add(new Catalog(entry, SELF, location, true, 0));

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +28,8 @@ class LostDiskTest {
   void aReleaseByAnOlderEntryIsIgnored() {
     scene.tellEntry(scene.b);
     scene.pass(100);
-    PartitionEntry now = scene.entry();
-    PartitionEntry earlier = new PartitionEntry(now.epoch() - 1, now.replicas(), now.inSync());
+    PartitionState now = scene.entry();
+    PartitionState earlier = new PartitionState(now.epoch() - 1, now.replicas(), now.inSync());
 
     scene.a.replicas().release(scene.replica(scene.a).partition(), earlier, scene.b.id);
     scene.pass(800);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -43,7 +43,7 @@ final class ManyGrainsFixture {
     b = world.servers().get(1);
     world.create(
         PARTITION,
-        PartitionEntry.first(world.servers().stream().map(server -> server.id).toList()));
+        PartitionState.first(world.servers().stream().map(server -> server.id).toList()));
     world.servers().forEach(server -> server.create(PARTITION, GRAINS));
     world.swallows = this::swallows;
     a.start();
@@ -73,7 +73,7 @@ final class ManyGrainsFixture {
     pass(2);
   }
 
-  PartitionEntry entry() {
+  PartitionState entry() {
     return world.entry(PARTITION);
   }
 

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -154,14 +154,14 @@ class NewVolumeTest {
 
   @Test
   void anOldDiskLeavesABlankEntryBlank() {
-    PartitionEntry after = RestoreDetection.RULES.withoutOldCopy(scene.entry(), scene.a.id);
+    PartitionState after = RestoreDetection.RULES.withoutOldCopy(scene.entry(), scene.a.id);
 
     assertThat(after).isEqualTo(scene.entry().without(Set.of(scene.a.id)).blank());
   }
 
   @Test
   void aSecondaryThatSavedOnlyTheBlankEntryKeepsItsDataInARecoveryWithoutThePrimary() {
-    PartitionEntry saved = scene.entry();
+    PartitionState saved = scene.entry();
     startBoth(scene);
     scene.awaitLead(scene.a);
     scene.write(scene.a);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ final class OnePartitionFixture {
 
   /** Two servers with a blank entry. Neither has started. */
   static OnePartitionFixture ofNewVolume(SafetyRule.Book rules) {
-    return new OnePartitionFixture(2, rules, 0.1, true, PartitionEntry::blank);
+    return new OnePartitionFixture(2, rules, 0.1, true, PartitionState::blank);
   }
 
   private OnePartitionFixture(int servers, SafetyRule.Book rules, double slower, boolean hasLeases) {
@@ -61,7 +61,7 @@ final class OnePartitionFixture {
       SafetyRule.Book rules,
       double slower,
       boolean hasLeases,
-      UnaryOperator<PartitionEntry> first) {
+      UnaryOperator<PartitionState> first) {
     check = new ProtocolInvariants(world, List.of(PARTITION), 2, hasLeases);
     register = check.register(PARTITION, 0);
     world.trouble = 0;
@@ -78,11 +78,11 @@ final class OnePartitionFixture {
     world.create(
         PARTITION,
         first.apply(
-            PartitionEntry.first(world.servers().stream().map(server -> server.id).toList())));
+            PartitionState.first(world.servers().stream().map(server -> server.id).toList())));
     world.servers().forEach(server -> server.create(PARTITION, check.grains()));
   }
 
-  void replaceEntry(PartitionEntry entry) {
+  void replaceEntry(PartitionState entry) {
     world.replace(PARTITION, entry);
   }
 
@@ -97,7 +97,7 @@ final class OnePartitionFixture {
     }
   }
 
-  PartitionEntry entry() {
+  PartitionState entry() {
     return world.entry(PARTITION);
   }
 

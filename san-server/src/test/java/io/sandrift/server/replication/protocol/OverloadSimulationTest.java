@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.Seeded;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("D7")
 class OverloadSimulationTest {
   private final List<PartitionId> partitions = new ArrayList<>();
-  private final List<PartitionEntry> seen = new ArrayList<>();
+  private final List<PartitionState> seen = new ArrayList<>();
   private SimulatedWorld world;
   private int drops;
 
@@ -79,8 +79,8 @@ class OverloadSimulationTest {
     }
     for (int i = 0; i < count; i++) {
       PartitionId partition = new PartitionId(new VolumeId(new UUID(1, 2)), i);
-      PartitionEntry entry =
-          PartitionEntry.first(List.of(servers.get(i % 3).id, servers.get((i + 1) % 3).id));
+      PartitionState entry =
+          PartitionState.first(List.of(servers.get(i % 3).id, servers.get((i + 1) % 3).id));
       partitions.add(partition);
       seen.add(entry);
       world.create(partition, entry);
@@ -94,8 +94,8 @@ class OverloadSimulationTest {
   }
 
   private void countDrops(PartitionId partition) {
-    PartitionEntry after = world.entry(partition);
-    PartitionEntry before = seen.set(partition.number(), after);
+    PartitionState after = world.entry(partition);
+    PartitionState before = seen.set(partition.number(), after);
     drops += after.inSync().containsAll(before.inSync()) ? 0 : 1;
   }
 

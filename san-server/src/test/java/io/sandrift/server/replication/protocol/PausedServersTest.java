@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +17,7 @@ class PausedServersTest {
   void aPauseThatAllServersShareDropsNoCopy(boolean isPrimaryFirst) {
     ManyGrainsFixture copies = new ManyGrainsFixture(2);
     copies.pass(5);
-    PartitionEntry before = copies.entry();
+    PartitionState before = copies.entry();
     copies.a.pause();
     copies.b.pause();
     copies.pass(3);

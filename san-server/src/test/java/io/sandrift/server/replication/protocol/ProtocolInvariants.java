@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +74,7 @@ final class ProtocolInvariants {
    * A new primary has what was acknowledged, or the entry counts a loss that hosts will hear of.
    */
   void leads(SimulatedServer server, PartitionId partition) {
-    PartitionEntry entry = world.entry(partition);
+    PartitionState entry = world.entry(partition);
     for (int i = 0; i < grains && entry.primary().equals(server.id); i++) {
       Owed last = owed.get(register(partition, i));
       if (last != null
@@ -109,7 +109,7 @@ final class ProtocolInvariants {
   /** Is there a member that has kept everything? */
   void lost(PartitionId partition) {
     for (ServerId id : world.entry(partition).inSync()) {
-      if (MissingDisk.isOne(id)) {
+      if (MissingDisk.isPlaceholder(id)) {
         fail("the only copy in sync of %d was on a disk that was put back", partition.number());
       }
       if (keeps(world.server(id), partition)) {

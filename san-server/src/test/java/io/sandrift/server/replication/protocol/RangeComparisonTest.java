@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class RangeComparisonTest {
   @ValueSource(ints = {0, 1})
   void theAdministratorCanKeepThePrimarysData(int asker) {
     ManyGrainsFixture copies = filled(2);
-    PartitionEntry before = copies.entry();
+    PartitionState before = copies.entry();
     copies.disk(copies.b).falsify(3, 9);
     copies.disk(copies.b).falsify(40, 9);
 

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +15,7 @@ class RangeRepairTest {
   private final SimulatedServer a = scene.a;
   private final SimulatedServer b = scene.b;
   private final SimulatedServer c = scene.world.servers().get(2);
-  private final PartitionEntry entry = scene.entry();
+  private final PartitionState entry = scene.entry();
 
   @Test
   void lastGoodReplicaRepairsTheOthers() {

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -89,7 +89,7 @@ final class ReplicaSimulation {
     List<ServerId> ids = world.servers().stream().map(server -> server.id).toList();
     for (PartitionId partition : partitions) {
       int replicas = Math.max(2, servers - partition.number());
-      PartitionEntry first = PartitionEntry.first(ids.subList(0, replicas));
+      PartitionState first = PartitionState.first(ids.subList(0, replicas));
       world.create(partition, isNew ? first.blank() : first);
       world.servers().forEach(server -> server.create(partition, check.grains()));
     }
@@ -277,13 +277,13 @@ final class ReplicaSimulation {
 
   private void placeBlankEntriesAnew() {
     for (PartitionId partition : partitions) {
-      PartitionEntry entry = world.entry(partition);
+      PartitionState entry = world.entry(partition);
       if (entry.isBlank() && !world.restores.isInDoubt() && world.happens(0.5)) {
         List<ServerId> servers =
             new ArrayList<>(world.servers().stream().map(each -> each.id).toList());
         Collections.rotate(servers, world.random(servers.size()));
         List<ServerId> replicas = servers.subList(0, entry.replicas().size());
-        world.replace(partition, new PartitionEntry(entry.epoch() + 1, replicas, replicas).blank());
+        world.replace(partition, new PartitionState(entry.epoch() + 1, replicas, replicas).blank());
       }
     }
   }
@@ -367,7 +367,7 @@ final class ReplicaSimulation {
   }
 
   private boolean isWell(PartitionId partition) {
-    PartitionEntry entry = world.entry(partition);
+    PartitionState entry = world.entry(partition);
     return entry.inSync().size() == entry.replicas().size()
         && world.server(entry.primary()).leading(partition) != null;
   }
@@ -481,7 +481,7 @@ final class ReplicaSimulation {
 
   /** Two replicas stay: a single copy isn't run by these classes. */
   private void addOrDrop(PartitionId partition, ServerId server) {
-    PartitionEntry entry = world.entry(partition);
+    PartitionState entry = world.entry(partition);
     List<ServerId> replicas = new ArrayList<>(entry.replicas());
     if (!replicas.remove(server)) {
       replicas.add(server);

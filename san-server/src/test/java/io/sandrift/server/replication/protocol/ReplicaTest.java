@@ -3,7 +3,7 @@ package io.sandrift.server.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ class ReplicaTest {
   @Test
   void aPrimaryWithoutMarksResumesAtOnceAndKeepsItsSet() {
     scene.pass(5000);
-    PartitionEntry before = scene.entry();
+    PartitionState before = scene.entry();
 
     scene.reopen(b);
     scene.reopen(a);

@@ -4,7 +4,7 @@ import static io.sandrift.server.replication.protocol.SimulatedCopy.range;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ final class SimulatedClient {
   private final SimulatedWorld world;
   private final ProtocolInvariants check;
   private final int number;
-  private final Map<PartitionId, PartitionEntry> map = new HashMap<>();
+  private final Map<PartitionId, PartitionState> map = new HashMap<>();
   private final List<PartitionId> partitions;
 
   /** After how long it asks again, at most. */
@@ -322,7 +322,7 @@ final class SimulatedClient {
   CompletableFuture<IoStatus> flushAll() {
     CompletableFuture<IoStatus> all = CompletableFuture.completedFuture(IoStatus.OK);
     for (PartitionId partition : partitions) {
-      CompletableFuture<PartitionEntry> one = new CompletableFuture<>();
+      CompletableFuture<PartitionState> one = new CompletableFuture<>();
       new Flush(partition, one::complete).send();
       all = all.thenCombine(one, (status, entry) -> status);
     }
@@ -332,17 +332,17 @@ final class SimulatedClient {
   /** Asks all members of the set; begins anew unless all have done it. */
   private final class Flush {
     private final PartitionId partition;
-    private final Consumer<PartitionEntry> done;
+    private final Consumer<PartitionState> done;
     private long round;
 
-    Flush(PartitionId partition, Consumer<PartitionEntry> done) {
+    Flush(PartitionId partition, Consumer<PartitionState> done) {
       this.partition = partition;
       this.done = done;
     }
 
     void send() {
       int[] acknowledged = check.acknowledged(partition);
-      PartitionEntry entry = map.get(partition);
+      PartitionState entry = map.get(partition);
       long attempt = ++round;
       int[] awaited = {entry.inSync().size()};
       Reply reply =
@@ -406,7 +406,7 @@ final class SimulatedClient {
     void send() {
       long attempt = ++attempts;
       current = attempt;
-      PartitionEntry entry = map.get(partition);
+      PartitionState entry = map.get(partition);
       sentAt = entry.epoch();
       SimulatedServer server = world.server(entry.primary());
       long run = server.run();
@@ -446,7 +446,7 @@ final class SimulatedClient {
       world.after(world.random(200 * SimulatedWorld.MILLI, timeout), () -> again(attempt));
     }
 
-    private void begin(SimulatedServer server, PartitionEntry entry, long attempt) {
+    private void begin(SimulatedServer server, PartitionState entry, long attempt) {
       if (server.leading(partition) == null) {
         answered(server, attempt, RequestOutcome.MOVED, null);
         return;

@@ -7,7 +7,7 @@ import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
 import io.sandrift.server.disks.MovePolicy.Step;
 import io.sandrift.volume.balance.BalanceMode;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -246,10 +246,10 @@ final class SimulatedDisks {
     }
     Predicate<PartitionId> isOld =
         partition -> age(records.locations.get(partition)) == RestoreDetection.Age.OLD_DISK;
-    Map<PartitionId, PartitionEntry> entries = new HashMap<>();
+    Map<PartitionId, PartitionState> entries = new HashMap<>();
     Map<PartitionId, Integer> chosen = new HashMap<>();
     for (PartitionId partition : partitions) {
-      PartitionEntry entry = world.entry(partition);
+      PartitionState entry = world.entry(partition);
       entries.put(
           partition, isOld.test(partition) ? freshness.withoutOldCopy(entry, server.id) : entry);
       chosen.put(partition, choose(partition, entries.get(partition)));
@@ -275,12 +275,12 @@ final class SimulatedDisks {
     return true;
   }
 
-  private int choose(PartitionId partition, PartitionEntry entry) {
+  private int choose(PartitionId partition, PartitionState entry) {
     disks[inUse.get(partition)].images.put(partition, imageOf(server.copy(partition)));
     return choice.location(catalog(partition, entry), facts(partition));
   }
 
-  private LocationChoice.Catalog catalog(PartitionId partition, PartitionEntry entry) {
+  private LocationChoice.Catalog catalog(PartitionId partition, PartitionState entry) {
     return new LocationChoice.Catalog(
         entry, server.id, records.locations.get(partition), true, records.lastMove);
   }
@@ -347,14 +347,14 @@ final class SimulatedDisks {
   }
 
   /** The operator continues at once from the chosen disk, which must then have all data. */
-  private PartitionEntry recovered(PartitionId partition, PartitionEntry entry) {
+  private PartitionState recovered(PartitionId partition, PartitionState entry) {
     if (!awaitsRecovery(entry) && !hasOnlyEmptyMembers(partition, entry)) {
       return entry;
     }
     world.say(
         () ->
             server.id + "  recovers " + partition.number() + " from disk " + inUse.get(partition));
-    PartitionEntry alone = world.entry(partition).afterLoss(List.of(server.id));
+    PartitionState alone = world.entry(partition).afterLoss(List.of(server.id));
     server.copy(partition).trust(alone.epoch());
     return alone;
   }
@@ -362,7 +362,7 @@ final class SimulatedDisks {
   /**
    * A newcomer can lose its disk just before it enters the set, and then be all that is left of it.
    */
-  private boolean hasOnlyEmptyMembers(PartitionId partition, PartitionEntry entry) {
+  private boolean hasOnlyEmptyMembers(PartitionId partition, PartitionState entry) {
     return !entry.isBlank()
         && !entry.inSync().contains(server.id)
         && world.entry(partition).inSync().contains(server.id)
@@ -370,7 +370,7 @@ final class SimulatedDisks {
             .allMatch(id -> world.server(id).copy(partition).record().isNone());
   }
 
-  private boolean awaitsRecovery(PartitionEntry entry) {
+  private boolean awaitsRecovery(PartitionState entry) {
     return LocationChoice.awaitsRecovery(entry, server.id);
   }
 

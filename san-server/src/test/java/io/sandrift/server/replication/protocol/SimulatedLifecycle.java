@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 
 /**
  * Keeps a replica of one partition running in a simulated process for as long as the partition's entry places one there.
@@ -10,12 +10,12 @@ final class SimulatedLifecycle {
   private final SimulatedServer server;
   private final PartitionId partition;
   private final SimulatedCopy copy;
-  private PartitionEntry entry;
+  private PartitionState entry;
   private Replica replica;
   private boolean isErasing;
   private boolean isClosed;
 
-  SimulatedLifecycle(SimulatedServer server, PartitionId partition, PartitionEntry entry) {
+  SimulatedLifecycle(SimulatedServer server, PartitionId partition, PartitionState entry) {
     this.server = server;
     this.partition = partition;
     this.copy = server.copy(partition);
@@ -27,7 +27,7 @@ final class SimulatedLifecycle {
     return replica;
   }
 
-  void follow(PartitionEntry heard) {
+  void follow(PartitionState heard) {
     if (heard.epoch() > entry.epoch()) {
       entry = heard;
     }

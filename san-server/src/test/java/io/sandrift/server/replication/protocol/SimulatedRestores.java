@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +20,7 @@ final class SimulatedRestores {
   private static final class Disk {
     long confirmed;
     long sent;
-    Map<PartitionId, PartitionEntry> entries = new HashMap<>();
+    Map<PartitionId, PartitionState> entries = new HashMap<>();
 
     Disk copy() {
       Disk copy = new Disk();
@@ -194,7 +194,7 @@ final class SimulatedRestores {
    * The operator recovers as soon as no partition is undecided, and calls all other servers off.
    */
   private void recover() {
-    Map<PartitionId, PartitionEntry> newest = new HashMap<>();
+    Map<PartitionId, PartitionState> newest = new HashMap<>();
     for (ServerId server : waiting) {
       disks
           .get(server)
@@ -305,14 +305,14 @@ final class SimulatedRestores {
 
   /** A copy that has caught up is a member, even while ZooKeeper hasn't recorded that. */
   private boolean isMember(SimulatedServer server, PartitionId partition) {
-    PartitionEntry entry = world.entry(partition);
+    PartitionState entry = world.entry(partition);
     PrimaryRole primary = world.server(entry.primary()).leading(partition);
     SecondaryLink link = primary == null ? null : primary.membership().member(server.id);
     return entry.inSync().contains(server.id) || (link != null && link.isCounted);
   }
 
   private Runnable backUpZooKeeper() {
-    List<PartitionEntry> entries = partitions.stream().map(world::entry).toList();
+    List<PartitionState> entries = partitions.stream().map(world::entry).toList();
     Map<ServerId, Long> oldCounters = Map.copyOf(counters);
     return () -> {
       // The rules trust a majority that agrees, so the backup must be contradicted by half or by
@@ -357,7 +357,7 @@ final class SimulatedRestores {
   }
 
   private boolean isKeptWithout(SimulatedServer server, PartitionId partition) {
-    PartitionEntry entry = world.entry(partition);
+    PartitionState entry = world.entry(partition);
     return entry.inSync().stream()
         .filter(id -> !id.equals(server.id))
         .anyMatch(id -> entry.isBlank() || world.server(id).copy(partition).keeps());

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.lineage.View;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -108,7 +108,7 @@ final class SimulatedServer implements ReplicaEnvironment {
     return replica == null ? null : replica.leading();
   }
 
-  void hear(PartitionId partition, PartitionEntry entry) {
+  void hear(PartitionId partition, PartitionState entry) {
     if (world.now() >= opensAt) {
       lifecycles.get(partition.number()).follow(entry);
     }
@@ -212,7 +212,7 @@ final class SimulatedServer implements ReplicaEnvironment {
     lifecycles.clear();
     for (SimulatedCopy copy : copies) {
       copy.opened();
-      PartitionEntry entry = world.entry(copy.partition);
+      PartitionState entry = world.entry(copy.partition);
       lifecycles.add(new SimulatedLifecycle(this, copy.partition, entry));
       hear(copy.partition, entry);
       if (world.now() < opensAt) {
@@ -364,9 +364,9 @@ final class SimulatedServer implements ReplicaEnvironment {
   @Override
   public void change(
       PartitionId partition,
-      PartitionEntry from,
-      PartitionEntry to,
-      Consumer<Optional<PartitionEntry>> then) {
+      PartitionState from,
+      PartitionState to,
+      Consumer<Optional<PartitionState>> then) {
     world.change(this, partition, from, to, then);
   }
 

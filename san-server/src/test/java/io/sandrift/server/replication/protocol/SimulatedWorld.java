@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -36,7 +36,7 @@ final class SimulatedWorld {
   private final boolean isRecorded;
   private final List<String> lines = new ArrayList<>();
   private final PriorityQueue<Event> events = new PriorityQueue<>();
-  private final List<PartitionEntry> entries = new ArrayList<>();
+  private final List<PartitionState> entries = new ArrayList<>();
   private final BitSet touched = new BitSet();
   private final List<SimulatedServer> servers = new ArrayList<>();
   private long now;
@@ -118,16 +118,16 @@ final class SimulatedWorld {
     throw new IllegalArgumentException("no server " + id);
   }
 
-  PartitionEntry entry(PartitionId partition) {
+  PartitionState entry(PartitionId partition) {
     return entries.get(partition.number());
   }
 
-  void create(PartitionId partition, PartitionEntry entry) {
+  void create(PartitionId partition, PartitionState entry) {
     entries.add(partition.number(), entry);
   }
 
   /** Somebody other than a replica changes an entry. */
-  void replace(PartitionId partition, PartitionEntry entry) {
+  void replace(PartitionId partition, PartitionState entry) {
     if (!entry.equals(entries.set(partition.number(), entry))) {
       say(() -> "ZooKeeper: " + partition.number() + " is " + describe(entry));
       touch(partition);
@@ -136,7 +136,7 @@ final class SimulatedWorld {
     }
   }
 
-  void restore(List<PartitionEntry> backup) {
+  void restore(List<PartitionState> backup) {
     history++;
     Collections.copy(entries, backup);
   }
@@ -289,9 +289,9 @@ final class SimulatedWorld {
   void change(
       SimulatedServer by,
       PartitionId partition,
-      PartitionEntry from,
-      PartitionEntry to,
-      Consumer<Optional<PartitionEntry>> then) {
+      PartitionState from,
+      PartitionState to,
+      Consumer<Optional<PartitionState>> then) {
     long run = by.run();
     // A primary may drop a member even after its own sync has failed.
     boolean mayChange =
@@ -320,7 +320,7 @@ final class SimulatedWorld {
               }
             }
             if (isAnswered) {
-              PartitionEntry found = entry(partition);
+              PartitionState found = entry(partition);
               after(
                   random(MILLI, 10 * MILLI),
                   () -> by.run(run, () -> then.accept(Optional.of(found))));
@@ -340,16 +340,16 @@ final class SimulatedWorld {
     }
   }
 
-  private static String describe(PartitionEntry entry) {
+  private static String describe(PartitionState entry) {
     return "epoch " + entry.epoch() + " " + entry.inSync() + " of " + entry.replicas();
   }
 
-  private void tellAll(PartitionId partition, PartitionEntry entry) {
+  private void tellAll(PartitionId partition, PartitionState entry) {
     servers.forEach(server -> tell(server, partition, entry));
   }
 
   /** Each server hears of it sooner or later. */
-  private void tell(SimulatedServer server, PartitionId partition, PartitionEntry entry) {
+  private void tell(SimulatedServer server, PartitionId partition, PartitionState entry) {
     int told = history;
     after(
         random(MILLI, 3 * SECOND),

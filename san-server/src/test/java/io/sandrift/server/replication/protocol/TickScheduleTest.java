@@ -3,7 +3,7 @@ package io.sandrift.server.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -112,7 +112,7 @@ class TickScheduleTest {
     world.trouble = 0;
     world.servers().addAll(List.of(a, b));
     for (PartitionId partition : partitions) {
-      world.create(partition, PartitionEntry.first(List.of(a.id, b.id)).blank());
+      world.create(partition, PartitionState.first(List.of(a.id, b.id)).blank());
       world.servers().forEach(server -> server.create(partition, 1));
     }
     world.servers().forEach(SimulatedServer::start);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class AdmissionMessagesTest {
   private static final Request REQUEST =
       new Request(
-          List.of(new Transfer(7, true, false, Admission.NEED, 8)),
-          List.of(new Transfer(5, false, true, Admission.BALANCE, 6)));
+          List.of(new Transfer(7, true, false, SpaceAdmission.NEED, 8)),
+          List.of(new Transfer(5, false, true, SpaceAdmission.BALANCE, 6)));
   private static final Answer ANSWER = new Answer(9, 4, BitSet.valueOf(new byte[] {1}));
 
   @Test

@@ -16,7 +16,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.Fullness;
@@ -81,7 +81,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
             .changed(JsonNodeFactory.instance.objectNode().put("replicas", wanted));
     map =
         new PartitionMap(
-            volume.id(), 0, Collections.nCopies(entries.length, PartitionEntry.first(ids("a"))));
+            volume.id(), 0, Collections.nCopies(entries.length, PartitionState.first(ids("a"))));
     hosted = new MemoryLineage(id('a'), volume, map, () -> Optional.of(map));
     IntStream.range(0, mebibytes * entries.length).forEach(unit -> hosted.write(unit, 1));
     IntStream.range(0, entries.length).forEach(p -> change(p, entries[p]));

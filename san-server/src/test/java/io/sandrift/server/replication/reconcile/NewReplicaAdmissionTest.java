@@ -3,7 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
 import java.util.List;
@@ -15,9 +15,9 @@ class NewReplicaAdmissionTest {
 
   private static final long GIB = 1L << 30;
   private static final Transfer REPAIR =
-      Transfer.of(new CopySize(GIB, GIB), true, Admission.REBUILD, 0);
+      Transfer.of(new CopySize(GIB, GIB), true, SpaceAdmission.REBUILD, 0);
   private static final Transfer MOVE =
-      Transfer.of(new CopySize(GIB, GIB), false, Admission.NEED, 0);
+      Transfer.of(new CopySize(GIB, GIB), false, SpaceAdmission.NEED, 0);
 
   private final NewReplicaAdmission admission = new NewReplicaAdmission();
   private long room = 100 * GIB;
@@ -97,7 +97,7 @@ class NewReplicaAdmissionTest {
 
   @Test
   void aCopyForTheSakeOfItsZoneNeedsASettledServerThatIsRoomyWithAllThatArrives() {
-    Transfer spread = Transfer.of(new CopySize(0, GIB), false, Admission.BALANCE, 0);
+    Transfer spread = Transfer.of(new CopySize(0, GIB), false, SpaceAdmission.BALANCE, 0);
     var request = new AdmissionMessages.Request(List.of(spread), List.of(spread, spread, spread));
     FreeSpace three = new FreeSpace(ModelPrimary.room(room, 1).disks(), size -> size.fullBytes() <= 3 * GIB);
 

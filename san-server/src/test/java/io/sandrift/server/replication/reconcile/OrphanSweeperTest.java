@@ -13,7 +13,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Instant;
 import java.util.Collections;
@@ -42,7 +42,7 @@ class OrphanSweeperTest {
           Instant.EPOCH,
           0);
   private PartitionMap map =
-      new PartitionMap(volume.id(), 0, Collections.nCopies(2, PartitionEntry.first(A)));
+      new PartitionMap(volume.id(), 0, Collections.nCopies(2, PartitionState.first(A)));
   private final MemoryLineage hosted = new MemoryLineage(id('a'), volume, map, this::newest);
   private final MemoryReplica store = hosted.extents();
   private final OrphanSweeper sweeper = new OrphanSweeper(hosted);

@@ -8,7 +8,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Instant;
 import java.util.List;
@@ -36,9 +36,9 @@ class PartitionRatesTest {
           VOLUME.id(),
           0,
           List.of(
-              PartitionEntry.first(List.of(SELF)),
-              PartitionEntry.first(List.of(SELF)),
-              PartitionEntry.first(List.of(new ServerId("other")))));
+              PartitionState.first(List.of(SELF)),
+              PartitionState.first(List.of(SELF)),
+              PartitionState.first(List.of(new ServerId("other")))));
 
   private final MemoryLineage volume = new MemoryLineage(SELF, VOLUME, MAP, () -> Optional.of(MAP));
   private final PartitionRates rates = new PartitionRates();

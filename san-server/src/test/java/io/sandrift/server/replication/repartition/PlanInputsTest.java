@@ -24,7 +24,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.PartitionFacts;
@@ -63,7 +63,7 @@ class PlanInputsTest {
       new PartitionMap(
           VOLUME.id(),
           0,
-          Stream.of(A, B, SILENT).map(owner -> PartitionEntry.first(List.of(owner))).toList());
+          Stream.of(A, B, SILENT).map(owner -> PartitionState.first(List.of(owner))).toList());
 
   private final Map<ServerId, PeerCalls.Handler> handlers = new ConcurrentHashMap<>();
   private final MemoryLineage atA = hosted(A);

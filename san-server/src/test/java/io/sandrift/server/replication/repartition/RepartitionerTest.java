@@ -16,7 +16,7 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.partition.MapMigration;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.MoveReport;
 import io.sandrift.volume.repartition.Plan;
@@ -436,7 +436,7 @@ class RepartitionerTest {
     cluster.deleteVolume();
     cluster.maps.findOrPlace(
         LineageSpec.of(cluster.catalog.create(volume.spec()).volume()),
-        () -> Collections.nCopies(2, PartitionEntry.first(List.of(b.id))));
+        () -> Collections.nCopies(2, PartitionState.first(List.of(b.id))));
     assertThat(b.repartitioner.map(volume)).as("another one of that name").isEmpty();
     assertThat(b.repartitioner.load(volume)).isEmpty();
   }

@@ -11,7 +11,7 @@ import io.sandrift.server.scsi.task.NexusListener;
 import io.sandrift.server.scsi.unit.LoneUnit;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.UnavailableException;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -146,7 +146,7 @@ class CopyCommandsTest {
   @Test
   void theHostRepeatsACopyWhoseDestinationLostPowerBeforeTheFlush() {
     second.get().server.cacheBy(CacheMode.WRITE_THROUGH);
-    second.get().map.changeBeforeFlushes(0, PartitionEntry::afterGap);
+    second.get().map.changeBeforeFlushes(0, PartitionState::afterGap);
 
     assertThat(copy(list(1, both(), segment(0, 1, 1, 0, 0)))).isEqualTo("BUSY");
   }

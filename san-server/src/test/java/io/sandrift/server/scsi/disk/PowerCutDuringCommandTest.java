@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.volume.catalog.CacheMode;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -50,21 +50,21 @@ class PowerCutDuringCommandTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COMPARE_AND_WRITE")
   void theHostRepeatsACommandWhoseFlushFollowsAPowerCut(Change change) {
-    disk.map.changeBeforeFlushes(0, PartitionEntry::afterGap);
+    disk.map.changeBeforeFlushes(0, PartitionState::afterGap);
 
     assertThat(writeThrough(change)).isEqualTo("BUSY");
   }
 
   @Test
   void aCompareAndWriteIsAbortedInstead() {
-    disk.map.changeBeforeFlushes(0, PartitionEntry::afterGap);
+    disk.map.changeBeforeFlushes(0, PartitionState::afterGap);
 
     assertThat(writeThrough(Change.COMPARE_AND_WRITE)).startsWith("ABORTED_COMMAND");
   }
 
   @Test
   void forcedUnitAccessIsCheckedWithACacheToo() {
-    disk.map.changeBeforeFlushes(0, PartitionEntry::afterGap);
+    disk.map.changeBeforeFlushes(0, PartitionState::afterGap);
 
     assertThat(disk.initiator.send("2a 08 00000000 00 0001", new byte[512]).summary())
         .isEqualTo("BUSY");
@@ -74,8 +74,8 @@ class PowerCutDuringCommandTest {
   @EnumSource
   void anEarlierPowerCutAndAFailoverFailNothing(Change change) {
     writeThrough(change);
-    disk.map.change(0, PartitionEntry::afterGap);
-    disk.map.changeBeforeFlushes(0, PartitionEntry::next);
+    disk.map.change(0, PartitionState::afterGap);
+    disk.map.changeBeforeFlushes(0, PartitionState::next);
 
     assertThat(writeThrough(change)).isEqualTo("GOOD");
   }
@@ -83,7 +83,7 @@ class PowerCutDuringCommandTest {
   @ParameterizedTest
   @EnumSource(names = {"WRITE", "COMPARE_AND_WRITE"})
   void aPowerCutOfAnotherPartitionFailsNothing(Change change) {
-    disk.map.changeBeforeFlushes(1, PartitionEntry::afterGap);
+    disk.map.changeBeforeFlushes(1, PartitionState::afterGap);
 
     assertThat(writeThrough(change)).isEqualTo("GOOD");
   }

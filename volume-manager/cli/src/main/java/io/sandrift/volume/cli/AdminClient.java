@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdminClient {
 
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
 
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
   /** How many elements of a long list are requested at once; the most that a server returns. */
-  static final int PART = 5000;
+  static final int MAX_PAGE_SIZE = 5000;
 
   /** The cause of a failure, if a server has answered with an error. */
   public static final class Refused extends Exception {
@@ -62,16 +62,16 @@ public final class AdminClient {
     }
   }
 
-  static final String USUAL_ADDRESS = "127.0.0.1:8480";
+  static final String DEFAULT_ADDRESS = "127.0.0.1:8480";
 
   private final URI server;
   private final @Nullable String token;
   private final @Nullable SSLSocketFactory tls;
-  private final Duration answerLimit;
+  private final Duration responseTimeout;
 
   private AdminClient(
-      URI server, @Nullable String token, @Nullable SSLSocketFactory tls, Duration answerLimit) {
-    this.answerLimit = answerLimit;
+      URI server, @Nullable String token, @Nullable SSLSocketFactory tls, Duration responseTimeout) {
+    this.responseTimeout = responseTimeout;
     this.server = server;
     this.token = token;
     this.tls = tls;
@@ -104,7 +104,7 @@ public final class AdminClient {
             URI.create(uri.getScheme() + "://" + uri.getHost() + ":" + uri.getPort()),
             token,
             isTls && authorityFile != null ? AdminTls.trusting(authorityFile) : null,
-            ANSWER_LIMIT);
+            RESPONSE_TIMEOUT);
       }
     } catch (IllegalArgumentException e) {
       // Reported below, like any other address that can't be used.
@@ -119,11 +119,11 @@ public final class AdminClient {
 
   /** A client for an address that a token has named, with its own trust. */
   public static AdminClient trusting(String address, String token, SSLSocketFactory tls) {
-    return new AdminClient(at(address, token, null).server, token, tls, ANSWER_LIMIT);
+    return new AdminClient(at(address, token, null).server, token, tls, RESPONSE_TIMEOUT);
   }
 
   /** Returns a client with this response timeout. */
-  public AdminClient waiting(Duration limit) {
+  public AdminClient withTimeout(Duration limit) {
     return new AdminClient(server, token, tls, limit);
   }
 
@@ -144,7 +144,7 @@ public final class AdminClient {
    * @return the answer as if it had come in one part
    */
   public JsonNode list(String path, String field) {
-    String part = path + (path.indexOf('?') < 0 ? "?" : "&") + "limit=" + PART;
+    String part = path + (path.indexOf('?') < 0 ? "?" : "&") + "limit=" + MAX_PAGE_SIZE;
     JsonNode whole = get(part);
     JsonNode next = whole.path("next");
     while (next.isTextual() && whole.path(field) instanceof ArrayNode elements) {
@@ -214,8 +214,8 @@ public final class AdminClient {
         connection.setRequestProperty("Authorization", "Bearer " + token);
       }
       connection.setRequestMethod(method);
-      connection.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
-      connection.setReadTimeout((int) answerLimit.toMillis());
+      connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
+      connection.setReadTimeout((int) responseTimeout.toMillis());
       connection.setInstanceFollowRedirects(false);
       connection.setRequestProperty("Accept", "application/json, application/problem+json");
       if (body != null) {
@@ -244,7 +244,7 @@ public final class AdminClient {
     } catch (SSLException e) {
       throw new CommandFailure(
           ExitCode.UNREACHABLE,
-          "no TLS connection to " + server + " (" + AdminTls.told(e) + ")",
+          "no TLS connection to " + server + " (" + AdminTls.describe(e) + ")",
           e);
     } catch (IOException e) {
       if (server.getScheme().equals("http")
@@ -279,11 +279,11 @@ public final class AdminClient {
     if (isOfThisMachine()) {
       return "this machine's server is stopped or still starting; see 'systemctl status sandrift-server', or run the command on another server";
     }
-    if (USUAL_ADDRESS.equals(server.getAuthority()) && LocalServerLookup.isHidden()) {
+    if (DEFAULT_ADDRESS.equals(server.getAuthority()) && LocalServerLookup.isHidden()) {
       return "only root can look up this machine's server, so repeat the command with sudo, or give --admin, --admin-ca and your --token-file";
     }
     return (server.getScheme().equals("https")
-                || (USUAL_ADDRESS.equals(server.getAuthority()) && LocalServerLookup.isInstalled())
+                || (DEFAULT_ADDRESS.equals(server.getAuthority()) && LocalServerLookup.isInstalled())
             ? "see 'systemctl status sandrift-server' there"
             : "start one with 'sandrift demo' or 'sandrift server'")
         + ", or give a running server's admin address with --admin or SANDRIFT_ADMIN";
@@ -329,7 +329,7 @@ public final class AdminClient {
           default -> ExitCode.FAILURE;
         };
     // The message may quote names or text from other users.
-    return new CommandFailure(code, Visible.line(detail), new Refused(status, type));
+    return new CommandFailure(code, ControlCharacters.escapeLine(detail), new Refused(status, type));
   }
 
   /** A further query parameter; nothing for an empty value. */

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
@@ -70,7 +70,7 @@ public class AdminMixin {
 
   /** Prints a line that is not part of the result to standard error. */
   public void note(String line) {
-    err().println(Visible.line(line));
+    err().println(ControlCharacters.escapeLine(line));
     err().flush();
   }
 

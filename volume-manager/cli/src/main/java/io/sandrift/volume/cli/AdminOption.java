@@ -71,7 +71,7 @@ public final class AdminOption {
         named == null || (token == null && trusted == null && named.strip().startsWith("https://"));
     LocalServer local = mayBeOurs ? LocalServerLookup.find().orElse(null) : null;
     if (local == null || (named != null && !LocalServerLookup.trustsOnlyItsCluster(local))) {
-      return AdminClient.at(named == null ? AdminClient.USUAL_ADDRESS : named, token, trusted);
+      return AdminClient.at(named == null ? AdminClient.DEFAULT_ADDRESS : named, token, trusted);
     }
     return AdminClient.at(
         named == null ? local.address() : named,

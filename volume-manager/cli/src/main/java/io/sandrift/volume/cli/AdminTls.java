@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli;
 
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -31,7 +31,7 @@ public final class AdminTls {
    */
   public static SSLContext context(String authorityFile) {
     try {
-      return Authorities.context(Authorities.read(Path.of(authorityFile)));
+      return CertificateAuthorities.context(CertificateAuthorities.read(Path.of(authorityFile)));
     } catch (IOException | GeneralSecurityException e) {
       throw new CommandFailure(
           ExitCode.USAGE, "--admin-ca " + authorityFile + " can't be used: " + e.getMessage(), e);
@@ -52,7 +52,7 @@ public final class AdminTls {
   }
 
   /** Describes a TLS failure for the user. */
-  static String told(SSLException failure) {
+  static String describe(SSLException failure) {
     String message = String.valueOf(failure.getMessage());
     if (message.contains("PKIX") || message.contains("trustAnchors")) {
       return "its certificate comes from an unknown authority; name that with --admin-ca FILE or"

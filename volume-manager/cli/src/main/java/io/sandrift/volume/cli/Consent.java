@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli;
 
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ public final class Consent {
     }
 
     void require(List<String> costs, PrintWriter err, Optional<Predicate<String>> terminal) {
-      costs.forEach(cost -> err.println("Warning: " + Visible.line(cost)));
+      costs.forEach(cost -> err.println("Warning: " + ControlCharacters.escapeLine(cost)));
       err.flush();
       if (!costs.isEmpty() && !isGiven) {
         terminal.ifPresent(user -> ask(user, "Continue?"));
@@ -83,7 +83,7 @@ public final class Consent {
   }
 
   private static void ask(Predicate<String> user, String question) {
-    if (!user.test(Visible.line(question))) {
+    if (!user.test(ControlCharacters.escapeLine(question))) {
       throw new CommandFailure(ExitCode.FAILURE, "nothing was changed");
     }
   }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.Labels;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -35,13 +35,13 @@ public final class LabelArguments {
       } else {
         throw new CommandFailure(
             ExitCode.USAGE,
-            "'" + Visible.line(argument) + "' is no label; write KEY=VALUE, such as tier=gold");
+            "'" + ControlCharacters.escapeLine(argument) + "' is no label; write KEY=VALUE, such as tier=gold");
       }
     }
     try {
       Labels.of(changes);
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, Visible.line(String.valueOf(e.getMessage())), e);
+      throw new CommandFailure(ExitCode.USAGE, ControlCharacters.escapeLine(String.valueOf(e.getMessage())), e);
     }
     return changes;
   }

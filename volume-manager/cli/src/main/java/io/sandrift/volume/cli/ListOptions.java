@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
  * The search and pagination options of the commands that print long lists.
  */
 public final class ListOptions {
-  private static final int USUAL_PAGE = 100;
+  private static final int DEFAULT_PAGE_SIZE = 100;
 
   @Option(names = "--reverse", description = "Reverse the order.")
   private boolean isReversed;
@@ -44,9 +44,9 @@ public final class ListOptions {
     parameters.put(
         "sort", (isReversed != sort.startsWith("-") ? "-" : "") + sort.replaceFirst("^-", ""));
     if (isPaged()) {
-      if (size() < 1 || size() > AdminClient.PART || number() < 1) {
+      if (size() < 1 || size() > AdminClient.MAX_PAGE_SIZE || number() < 1) {
         throw new CommandFailure(
-            ExitCode.USAGE, "--limit must be 1 to " + AdminClient.PART + ", and --page 1 or more");
+            ExitCode.USAGE, "--limit must be 1 to " + AdminClient.MAX_PAGE_SIZE + ", and --page 1 or more");
       }
       parameters.put("limit", Integer.toString(size()));
       parameters.put("offset", offset() == 0 ? "" : Long.toString(offset()));
@@ -62,7 +62,7 @@ public final class ListOptions {
   }
 
   /** Says beneath a table which part of the list it shows, unless that is all. */
-  public void tellPosition(JsonNode answer, String field, AdminMixin shared) {
+  public void printPosition(JsonNode answer, String field, AdminMixin shared) {
     int shown = answer.path(field).size();
     int total = answer.path("total").asInt();
     if (!shared.isTable() || !isPaged() || shown >= total) {
@@ -80,7 +80,7 @@ public final class ListOptions {
   }
 
   private int size() {
-    return limit == null ? USUAL_PAGE : limit;
+    return limit == null ? DEFAULT_PAGE_SIZE : limit;
   }
 
   private int number() {

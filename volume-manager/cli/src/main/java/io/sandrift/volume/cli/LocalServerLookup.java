@@ -13,7 +13,7 @@ public final class LocalServerLookup {
 
   private static Path directory() {
     return Path.of(
-        System.getenv().getOrDefault("SANDRIFT_CLUSTER_DIR", LocalServer.USUAL_DIRECTORY));
+        System.getenv().getOrDefault("SANDRIFT_CLUSTER_DIR", LocalServer.DEFAULT_DIRECTORY));
   }
 
   /** Whether this machine may have a server that only root can find. */

@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -32,7 +32,7 @@ public final class OperationWatch {
   public JsonNode untilDone(String path) {
     for (long pause = STEP_NANOS / 8; ; pause = Math.min(2 * pause, STEP_NANOS)) {
       JsonNode operation = client.get(path);
-      tell(operation);
+      printProgress(operation);
       switch (operation.path("state").asText()) {
         case "running", "paused" -> LockSupport.parkNanos(pause);
         case "done" -> {
@@ -50,10 +50,10 @@ public final class OperationWatch {
    * purpose.
    */
   private static String detail(JsonNode operation) {
-    return Visible.line(operation.path("detail").asText());
+    return ControlCharacters.escapeLine(operation.path("detail").asText());
   }
 
-  private void tell(JsonNode operation) {
+  private void printProgress(JsonNode operation) {
     String line = operation.path("state").asText() + ": " + detail(operation);
     if (!line.equals(last)) {
       err.println(line);

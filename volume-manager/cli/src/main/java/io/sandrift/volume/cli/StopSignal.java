@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class StopSignal implements AutoCloseable {
 
-  private final Duration cleanupLimit;
+  private final Duration cleanupTimeout;
   private final CountDownLatch signalled = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  public StopSignal(Duration cleanupLimit) {
-    this.cleanupLimit = cleanupLimit;
+  public StopSignal(Duration cleanupTimeout) {
+    this.cleanupTimeout = cleanupTimeout;
   }
 
   /** Returns at the signal. The process exits with 0 if this is closed within the limit. */
@@ -36,7 +36,7 @@ public final class StopSignal implements AutoCloseable {
   private void stop() {
     signalled.countDown();
     try {
-      if (closed.await(cleanupLimit.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (closed.await(cleanupTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
         Runtime.getRuntime().halt(ExitCode.OK);
       }
     } catch (InterruptedException e) {

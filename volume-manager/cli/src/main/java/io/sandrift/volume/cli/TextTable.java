@@ -1,6 +1,6 @@
 package io.sandrift.volume.cli;
 
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +44,7 @@ public final class TextTable {
     if (cells.length != columns) {
       throw new IllegalArgumentException(cells.length + " cells, " + columns + " columns");
     }
-    rows.add(Arrays.stream(cells).map(Visible::line).toList());
+    rows.add(Arrays.stream(cells).map(ControlCharacters::escapeLine).toList());
     return this;
   }
 
@@ -91,7 +91,7 @@ public final class TextTable {
       String last = hidden.contains(columns - 1) ? "" : row.get(columns - 1);
       int width = Math.max(MIN_WRAPPED_WIDTH, MAX_WIDTH - line.length());
       String start = line.toString();
-      for (String part : wraps ? Sentences.wrap(last, width) : List.of(last)) {
+      for (String part : wraps ? LineWrapper.wrap(last, width) : List.of(last)) {
         out.println((start + part).stripTrailing());
         start = " ".repeat(start.length());
       }

@@ -83,7 +83,7 @@ public final class VolumeImports {
   }
 
   /** Removes whatever mark there is. */
-  public void giveUp() {
+  public void abandon() {
     server.get().delete(path);
   }
 }

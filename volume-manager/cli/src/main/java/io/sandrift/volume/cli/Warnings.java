@@ -1,7 +1,7 @@
 package io.sandrift.volume.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 
 /**
@@ -11,11 +11,11 @@ public final class Warnings {
   private Warnings() {}
 
   /** Prints them after a table; other formats have them in the field {@code warnings}. */
-  public static void tell(JsonNode answer, OutputFormat format, PrintWriter out) {
+  public static void print(JsonNode answer, OutputFormat format, PrintWriter out) {
     if (format == OutputFormat.table) {
       answer
           .path("warnings")
-          .forEach(warning -> out.println("Warning: " + Visible.line(warning.asText())));
+          .forEach(warning -> out.println("Warning: " + ControlCharacters.escapeLine(warning.asText())));
       out.flush();
     }
   }

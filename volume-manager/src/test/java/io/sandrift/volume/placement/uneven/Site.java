@@ -15,7 +15,7 @@ import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.placement.FreeSpaceByClass;
@@ -32,11 +32,11 @@ import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.ServerFacts;
 import io.sandrift.volume.repartition.VolumeFacts;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
-import io.sandrift.volume.space.Ranking;
+import io.sandrift.volume.space.ServerRanking;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,13 +67,13 @@ final class Site {
 
   static final class Lineage {
     final LineageSpec spec;
-    final List<PartitionEntry> entries;
+    final List<PartitionState> entries;
     final Map<Integer, Move> moves = new HashMap<>();
 
     /** Of each partition. */
     long bytes;
 
-    Lineage(LineageSpec spec, List<PartitionEntry> entries) {
+    Lineage(LineageSpec spec, List<PartitionState> entries) {
       this.spec = spec;
       this.entries = new ArrayList<>(entries);
     }
@@ -88,7 +88,7 @@ final class Site {
           + " of "
           + bytes
           + " at "
-          + entries.stream().map(PartitionEntry::inSync).toList();
+          + entries.stream().map(PartitionState::inSync).toList();
     }
 
     boolean isWhole() {
@@ -118,7 +118,7 @@ final class Site {
 
   private static int copiesAt(ServerId server, Lineage volume) {
     int copies = 0;
-    for (PartitionEntry entry : volume.entries) {
+    for (PartitionState entry : volume.entries) {
       copies += entry.replicas().contains(server) ? 1 : 0;
     }
     return copies;
@@ -244,12 +244,12 @@ final class Site {
     volumes.removeAll(stopped);
     for (Lineage volume : volumes) {
       long bytes = lost.get(volume).size() * volume.bytes;
-      if (bytes <= Admission.REBUILD.room(new Fullness(servers.get(server).capacity, used))) {
+      if (bytes <= SpaceAdmission.REBUILD.availableBytes(new Fullness(servers.get(server).capacity, used))) {
         used += bytes;
         copiedBytes += bytes;
       } else {
         for (int partition : lost.get(volume)) {
-          PartitionEntry entry = volume.entries.get(partition);
+          PartitionState entry = volume.entries.get(partition);
           volume.entries.set(partition, entry.without(Set.of(server)).resignedBy(server));
         }
       }
@@ -260,7 +260,7 @@ final class Site {
   /** Drains a working disk to the server's others. Returns false if they lack the space. */
   boolean removeDisk(ServerId server) {
     Server after = servers.get(server).withoutADisk();
-    boolean fits = Admission.NEED.hasRoom(new Fullness(after.capacity, 0), used(server));
+    boolean fits = SpaceAdmission.NEED.hasSpace(new Fullness(after.capacity, 0), used(server));
     if (fits) {
       servers.put(server, after);
     }
@@ -319,8 +319,8 @@ final class Site {
   private boolean reconcile() {
     PlacementTopology topology = topology();
     ClusterSpace space = space();
-    Ranking exact = topology.ranking(space);
-    Map<ServerId, Ranking> ofPrimaries = new HashMap<>();
+    ServerRanking exact = topology.ranking(space);
+    Map<ServerId, ServerRanking> ofPrimaries = new HashMap<>();
     Map<ServerId, Integer> begun = new HashMap<>();
     boolean hasChanged = false;
     for (Lineage volume :
@@ -328,8 +328,8 @@ final class Site {
       ReplicaShares shares = new ReplicaShares(volume.map(), volume.spec.replicas(), topology, space);
       CopySize size = volume.spec.copyOf(volume.bytes);
       for (int partition = 0; partition < PARTITIONS; partition++) {
-        PartitionEntry entry = volume.entries.get(partition);
-        Ranking ranking =
+        PartitionState entry = volume.entries.get(partition);
+        ServerRanking ranking =
             ofPrimaries.computeIfAbsent(entry.primary(), first -> topology.ranking(space));
         PartitionPlacementState situation =
             new PartitionPlacementState(
@@ -343,7 +343,7 @@ final class Site {
                 Set.of(),
                 size);
         PlacementStep step = ReplicaPolicy.next(situation, topology, shares, ranking);
-        PartitionEntry next = entry;
+        PartitionState next = entry;
         if (step instanceof PlacementStep.HandOver handOver) {
           next =
               entry.next(
@@ -374,11 +374,11 @@ final class Site {
 
   /** The destination's own verdict. */
   private static boolean admits(
-      Ranking exact, ServerId to, CopySize size, PlacementStep.Build build) {
+      ServerRanking exact, ServerId to, CopySize size, PlacementStep.Build build) {
     return switch (build.cause()) {
       case ZONE -> exact.isRoomy(to, size);
-      case PLAN -> exact.admits(to, size, Admission.NEED);
-      case REBUILD, GROWTH -> exact.admits(to, size, Admission.REBUILD);
+      case PLAN -> exact.admits(to, size, SpaceAdmission.NEED);
+      case REBUILD, GROWTH -> exact.admits(to, size, SpaceAdmission.REBUILD);
     };
   }
 
@@ -412,7 +412,7 @@ final class Site {
           List<CopyLoad> copies = new ArrayList<>();
           for (Lineage volume : outcome.wantsCopies() ? volumes : List.<Lineage>of()) {
             for (int partition = 0; partition < PARTITIONS; partition++) {
-              PartitionEntry entry = volume.entries.get(partition);
+              PartitionState entry = volume.entries.get(partition);
               if (entry.replicas().contains(id)) {
                 copies.add(
                     new CopyLoad(

@@ -41,7 +41,7 @@ public final class Cluster {
    */
   public Cluster(List<AdminClient> servers, String id, String prefix) {
     this.prefix = prefix;
-    this.servers = servers.stream().map(server -> server.waiting(ANSWER_LIMIT)).toList();
+    this.servers = servers.stream().map(server -> server.withTimeout(ANSWER_LIMIT)).toList();
     this.id = new AtomicReference<>(id);
   }
 

@@ -1,7 +1,7 @@
 package io.sandrift.server.monitoring.notify.policy;
 
 import io.sandrift.server.monitoring.alert.Alert;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -65,7 +65,7 @@ public record Channel(
     }
     if (label.isBlank()
         || label.length() > MAX_LABEL_CHARACTERS
-        || !Visible.line(label).equals(label)) {
+        || !ControlCharacters.escapeLine(label).equals(label)) {
       throw new IllegalArgumentException(
           "a label is one line of 1 to " + MAX_LABEL_CHARACTERS + " characters");
     }

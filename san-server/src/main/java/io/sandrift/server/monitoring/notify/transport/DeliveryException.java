@@ -1,6 +1,6 @@
 package io.sandrift.server.monitoring.notify.transport;
 
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -12,7 +12,7 @@ import javax.net.ssl.SSLException;
  */
 public final class DeliveryException extends Exception {
   public DeliveryException(String message) {
-    super(Visible.line(Words.shortened(message, 400)));
+    super(ControlCharacters.escapeLine(Words.shortened(message, 400)));
   }
 
   /** Explains a failure of the network or of TLS. */

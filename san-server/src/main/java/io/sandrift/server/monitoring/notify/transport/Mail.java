@@ -3,8 +3,8 @@ package io.sandrift.server.monitoring.notify.transport;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
-import io.sandrift.volume.files.Authorities;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.files.CertificateAuthorities;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import jakarta.mail.AuthenticationFailedException;
 import jakarta.mail.MessagingException;
@@ -79,7 +79,7 @@ public final class Mail {
       throw new IllegalArgumentException(
           "without TLS the password could be read on the way; use TLS, or send without a user");
     }
-    if (!Visible.line(user).equals(user) || user.length() > 320) {
+    if (!ControlCharacters.escapeLine(user).equals(user) || user.length() > 320) {
       throw new IllegalArgumentException("the user is one line of at most 320 characters");
     }
     if (to.isEmpty() || to.size() > MAX_RECIPIENTS) {
@@ -99,7 +99,7 @@ public final class Mail {
     try {
       InternetAddress parsed = new InternetAddress(text, true);
       if (ADDRESS.matcher(parsed.getAddress()).matches()
-          && Visible.line(text).equals(text)
+          && ControlCharacters.escapeLine(text).equals(text)
           && text.length() <= 400) {
         return new InternetAddress(parsed.getAddress(), parsed.getPersonal(), "UTF-8");
       }
@@ -108,7 +108,7 @@ public final class Mail {
     }
     throw new IllegalArgumentException(
         "'"
-            + Visible.line(Words.shortened(text, 60))
+            + ControlCharacters.escapeLine(Words.shortened(text, 60))
             + "' is no mail address, such as ops@example.com");
   }
 
@@ -193,7 +193,7 @@ public final class Mail {
     properties.put("mail.smtp.ssl.enable", Boolean.toString(smtp.tls() == Channel.Tls.IMPLICIT));
     properties.put("mail.smtp.ssl.checkserveridentity", "true");
     properties.put(
-        "mail.smtp.ssl.socketFactory", Authorities.context(authority).getSocketFactory());
+        "mail.smtp.ssl.socketFactory", CertificateAuthorities.context(authority).getSocketFactory());
     properties.put("mail.smtp.socketFactory.fallback", "false");
     properties.put("mail.smtp.auth", Boolean.toString(!smtp.user().isEmpty()));
     properties.put("mail.smtp.sendpartial", "true");

@@ -3,7 +3,7 @@ package io.sandrift.server.monitoring.notify.transport;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.notify.policy.Message;
 import io.sandrift.volume.dashboard.Manual;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,8 +55,8 @@ record MessageText(String subject, List<String> lines) {
     }
     lines.add("As of " + time(message.atMillis()) + ", sent by server " + courier.sender() + ".");
     return new MessageText(
-        Visible.line("[" + label + "] " + headline(message)),
-        lines.stream().map(Visible::line).toList());
+        ControlCharacters.escapeLine("[" + label + "] " + headline(message)),
+        lines.stream().map(ControlCharacters::escapeLine).toList());
   }
 
   private static String headline(Message message) {

@@ -4,7 +4,7 @@ import io.sandrift.load.json.Json;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.proxy.Proxies;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -70,7 +70,7 @@ public final class Webhook {
       String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
       connection = open(URI.create(origin() + url.getRawPath() + query), System.getenv());
       if (connection instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(Authorities.context(channel.authority()).getSocketFactory());
+        secure.setSSLSocketFactory(CertificateAuthorities.context(channel.authority()).getSocketFactory());
       }
       connection.setConnectTimeout((int) timeout.toMillis());
       connection.setReadTimeout((int) timeout.toMillis());

@@ -163,11 +163,11 @@ final class DirectoryStore implements ObjectStore {
         || text.contains("Permission denied")
         || text.contains("Read-only file system")) {
       return TargetException.refused(
-          FileFailure.told(e)
+          FileFailure.describe(e)
               + "; the server's user needs access, and under systemd its unit needs ReadWritePaths="
               + root
               + otherOwner());
     }
-    return TargetException.transientFailure(FileFailure.told(e));
+    return TargetException.transientFailure(FileFailure.describe(e));
   }
 }

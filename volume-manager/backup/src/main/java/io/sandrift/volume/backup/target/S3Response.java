@@ -2,7 +2,7 @@ package io.sandrift.volume.backup.target;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +70,7 @@ record S3Response(int status, Map<String, List<String>> headers, byte[] content)
   TargetException failure(String endpoint, String bucket) {
     String message = message();
     String told =
-        Visible.line(
+        ControlCharacters.escapeLine(
             (endpoint + " answered " + status + " " + code()).strip()
                 + (message.isEmpty() ? "" : ": " + message));
     if (status == 507

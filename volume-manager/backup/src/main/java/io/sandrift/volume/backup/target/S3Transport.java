@@ -1,7 +1,7 @@
 package io.sandrift.volume.backup.target;
 
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
-import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.proxy.Proxies;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
     proxy.ifPresent(its -> builder.proxy(ProxySelector.of(its.address())));
     this.http =
-        (authority.isEmpty() ? builder : builder.sslContext(Authorities.context(authority)))
+        (authority.isEmpty() ? builder : builder.sslContext(CertificateAuthorities.context(authority)))
             .build();
     this.proxy = proxy;
   }

@@ -99,7 +99,7 @@ final class AccessChapCommand implements Runnable {
 
   static String secret(Path file) {
     try {
-      return SecretFile.fresh(file);
+      return SecretFile.newSecret(file);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, "--secret-file: " + e.getMessage(), e);
     }

@@ -2,7 +2,7 @@ package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Option;
 
@@ -33,7 +33,7 @@ final class DisconnectOption {
     if (!access.path("sessions").isEmpty()) {
       shared.note(remaining(access));
     }
-    Silent.tell(access, shared.err());
+    MissingServersWarning.print(access, shared.err());
   }
 
   /** Describes the remaining sessions that the list no longer allows. */

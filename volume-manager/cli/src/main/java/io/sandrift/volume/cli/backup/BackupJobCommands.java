@@ -122,7 +122,7 @@ final class BackupJobCommands {
     @Override
     public void run() {
       JsonNode answer = shared.connect().delete("/v1/backup-losses/" + volume);
-      shared.tell(
+      shared.printResult(
           answer,
           answer.path("jobs").isEmpty()
               ? "No loss of '" + volume + "' waits for a decision now."
@@ -168,7 +168,7 @@ final class BackupJobCommands {
                   + ApiPaths.encoded(volume)
                   + "/"
                   + ApiPaths.encoded(backup));
-      shared.tell(BackupMixin.object().put("deleted", backup), "Backup " + backup + " is deleted.");
+      shared.printResult(BackupMixin.object().put("deleted", backup), "Backup " + backup + " is deleted.");
     }
   }
 
@@ -187,7 +187,7 @@ final class BackupJobCommands {
     public void run() {
       AdminClient server = shared.connect();
       JsonNode job = server.post(BackupMixin.target(target) + "/collections", BackupMixin.object());
-      JobOptions.tellDone(shared, JobOptions.watch(shared, server, job));
+      JobOptions.printDone(shared, JobOptions.watch(shared, server, job));
     }
   }
 
@@ -208,7 +208,7 @@ final class BackupJobCommands {
     @Override
     public void run() {
       shared.connect().delete("/v1/backup-jobs/" + ApiPaths.encoded(job));
-      shared.tell(BackupMixin.object().put("cancelled", job), "The job is told to end.");
+      shared.printResult(BackupMixin.object().put("cancelled", job), "The job is told to end.");
     }
   }
 }

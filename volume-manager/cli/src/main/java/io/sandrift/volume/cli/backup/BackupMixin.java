@@ -7,7 +7,7 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class BackupMixin extends AdminMixin {
   static final String STATUS = "/v1/backups";
 
   /** The timeout of requests for which the server reads the root of every backup at a target, which may be slow to reach. */
-  static final Duration READING_LIMIT = Duration.ofMinutes(15);
+  static final Duration READ_TIMEOUT = Duration.ofMinutes(15);
 
   static String target(String name) {
     return "/v1/backup-targets/" + ApiPaths.encoded(name);
@@ -58,9 +58,9 @@ final class BackupMixin extends AdminMixin {
   }
 
   /** Prints a result, or a sentence in place of a table. */
-  void tell(JsonNode result, String sentence) {
+  void printResult(JsonNode result, String sentence) {
     if (isTable()) {
-      out().println(Visible.line(sentence));
+      out().println(ControlCharacters.escapeLine(sentence));
       out().flush();
     } else {
       format().stream(out(), result);

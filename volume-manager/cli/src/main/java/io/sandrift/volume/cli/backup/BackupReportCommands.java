@@ -169,7 +169,7 @@ final class BackupReportCommands {
       JsonNode answer =
           shared
               .connect()
-              .waiting(BackupMixin.READING_LIMIT)
+              .withTimeout(BackupMixin.READ_TIMEOUT)
               .get(BackupMixin.target(shared.orOnlyTarget(target)) + "/backups" + query);
       TextTable table =
           TextTable.headed(

@@ -186,7 +186,7 @@ final class BackupRestoreCommands {
 
     @Override
     public void run() {
-      AdminClient server = shared.connect().waiting(BackupMixin.READING_LIMIT);
+      AdminClient server = shared.connect().withTimeout(BackupMixin.READ_TIMEOUT);
       String path = "/v1/backup-standbys/" + volume + "/promotion?now=" + isNow;
       JsonNode answer = server.post(path, BackupMixin.object());
       while (answer.has("links")) {
@@ -201,7 +201,7 @@ final class BackupRestoreCommands {
       if (answer.has("lastError")) {
         shared.warn("there may be a newer backup: " + answer.path("lastError").asText());
       }
-      shared.tell(
+      shared.printResult(
           answer,
           "Volume '%s' is open to hosts, and equals backup %s of %s, made %s."
               .formatted(

@@ -256,7 +256,7 @@ final class BackupScheduleCommand implements Runnable {
     public void run() {
       shared.requireNothingBefore("all options");
       shared.connect().delete("/v1/backup-schedules/" + ApiPaths.encoded(schedule));
-      shared.tell(
+      shared.printResult(
           BackupMixin.object().put("removed", schedule),
           "The schedule is removed. Its backups stay.");
     }

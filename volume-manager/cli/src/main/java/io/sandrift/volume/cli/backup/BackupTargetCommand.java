@@ -159,7 +159,7 @@ final class BackupTargetCommand {
       try {
         add(shared.connect(), body());
       } catch (IOException e) {
-        throw new CommandFailure(ExitCode.USAGE, FileFailure.told(e), e);
+        throw new CommandFailure(ExitCode.USAGE, FileFailure.describe(e), e);
       }
     }
 
@@ -281,7 +281,7 @@ final class BackupTargetCommand {
     @Override
     public void run() {
       shared.connect().delete(BackupMixin.target(name));
-      shared.tell(
+      shared.printResult(
           BackupMixin.object().put("removed", name),
           "Target '" + name + "' is removed. Its backups stay.");
     }

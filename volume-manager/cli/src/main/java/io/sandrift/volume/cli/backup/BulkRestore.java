@@ -35,7 +35,7 @@ final class BulkRestore {
     this.server = shared.connect();
     this.path = path;
     this.plan =
-        server.waiting(BackupMixin.READING_LIMIT).get(path + "?label=" + ApiPaths.encoded(labels));
+        server.withTimeout(BackupMixin.READ_TIMEOUT).get(path + "?label=" + ApiPaths.encoded(labels));
     if (plan.path("volumes").isEmpty()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND, "the target has no such backup; 'sandrift backup list' shows all");

@@ -39,7 +39,7 @@ final class JobOptions {
 
   void run(BackupMixin shared, String path, ObjectNode body) {
     AdminClient server = shared.connect();
-    JsonNode job = server.waiting(BackupMixin.READING_LIMIT).post(path, withRate(body));
+    JsonNode job = server.withTimeout(BackupMixin.READ_TIMEOUT).post(path, withRate(body));
     JsonNode from = job.path("from");
     if (from.isObject()) {
       shared.note(
@@ -62,10 +62,10 @@ final class JobOptions {
     }
     job.path("warnings").forEach(warning -> shared.warn(warning.asText()));
     if (isDetached) {
-      shared.tell(job, "Began " + job.path("id").asText() + ".");
+      shared.printResult(job, "Began " + job.path("id").asText() + ".");
     } else {
       ObjectNode done = (ObjectNode) watch(shared, server, job);
-      tellDone(shared, job.has("before") ? done.set("before", job.path("before")) : done);
+      printDone(shared, job.has("before") ? done.set("before", job.path("before")) : done);
     }
   }
 
@@ -73,8 +73,8 @@ final class JobOptions {
     return new OperationWatch(server, shared.err()).untilDone(job.at("/links/self").asText());
   }
 
-  static void tellDone(BackupMixin shared, JsonNode job) {
-    shared.tell(
+  static void printDone(BackupMixin shared, JsonNode job) {
+    shared.printResult(
         job,
         job.has("backup") ? "Backup " + job.path("backup").asText() + " is complete." : "Done.");
   }

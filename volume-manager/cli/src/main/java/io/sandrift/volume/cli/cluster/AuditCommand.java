@@ -5,7 +5,7 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.PeriodOptions;
-import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.Terminal;
 import io.sandrift.volume.cli.TextTable;
 import java.time.Instant;
@@ -81,7 +81,7 @@ public final class AuditCommand implements Runnable {
     if (shared.isTable() && audit.path("entries").size() == limit) {
       shared.err().println("There may be more; raise --limit, or go back with --until.");
     }
-    Silent.tell(audit, shared.err());
+    MissingServersWarning.print(audit, shared.err());
   }
 
   private JsonNode ask(String path) {

@@ -9,11 +9,11 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.SizeConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.Warnings;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -62,20 +62,20 @@ final class ClusterCapacityCommand implements Runnable {
     AdminClient server = shared.connect();
     if (without != null) {
       JsonNode loss = server.get("/v1/capacity/without/" + ApiPaths.encoded(without));
-      shared.print(loss, () -> LossViews.servers(loss));
-      tell(LossViews.effects(loss));
+      shared.print(loss, () -> CapacityViews.servers(loss));
+      printLines(CapacityViews.effects(loss));
       return;
     }
     JsonNode capacity = server.get("/v1/capacity?addBytes=" + more.bytes());
     shared.print(capacity, () -> withClasses(table(capacity), server));
-    tell(LossViews.writable(capacity));
-    Warnings.tell(capacity, shared.format(), shared.out());
-    Silent.tell(capacity, shared.err());
+    printLines(CapacityViews.writable(capacity));
+    Warnings.print(capacity, shared.format(), shared.out());
+    MissingServersWarning.print(capacity, shared.err());
   }
 
-  private void tell(List<String> lines) {
+  private void printLines(List<String> lines) {
     if (shared.isTable()) {
-      lines.forEach(line -> shared.out().println(Visible.line(line)));
+      lines.forEach(line -> shared.out().println(ControlCharacters.escapeLine(line)));
       shared.out().flush();
     }
   }

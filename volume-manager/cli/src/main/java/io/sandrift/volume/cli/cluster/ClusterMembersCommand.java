@@ -3,7 +3,7 @@ package io.sandrift.volume.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -27,7 +27,7 @@ final class ClusterMembersCommand implements Runnable {
           ensemble.path("managed").asBoolean()
               ? ensemble.path("problem").asText(ensemble.path("summary").asText())
               : "This cluster's ZooKeeper is embedded or external; 'sandrift cluster init' didn't start it.";
-      shared.out().println("\n" + Visible.line(words));
+      shared.out().println("\n" + ControlCharacters.escapeLine(words));
       shared.out().flush();
     }
   }

@@ -10,7 +10,7 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +85,7 @@ public final class ClusterRecoverCommand implements Runnable {
     }
     shared.note(preview.path("reason").asText() + ".");
     if (preview.has("obstacle")) {
-      throw new CommandFailure(ExitCode.CONFLICT, Visible.line(preview.path("obstacle").asText()));
+      throw new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.path("obstacle").asText()));
     }
     if (!consent.isGiven()) {
       shared.note(

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.Sentences;
+import io.sandrift.volume.cli.LineWrapper;
 import io.sandrift.volume.cli.Terminal;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class ClusterStatusCommand implements Runnable {
     // Scripts search for whole sentences, so these are wrapped only at a terminal.
     int width = Terminal.console().isPresent() ? TextTable.MAX_WIDTH : Integer.MAX_VALUE;
     health(cluster, shared.isWide())
-        .forEach(line -> Sentences.wrap(line, width).forEach(out::println));
+        .forEach(line -> LineWrapper.wrap(line, width).forEach(out::println));
     out.println();
   }
 
@@ -83,7 +83,7 @@ public final class ClusterStatusCommand implements Runnable {
       lines.add("Volumes: " + counts(cluster.path("volumes")));
     }
     cluster.path("notes").forEach(note -> lines.add("  - " + note.asText()));
-    return lines.stream().map(Visible::line).toList();
+    return lines.stream().map(ControlCharacters::escapeLine).toList();
   }
 
   static TextTable servers(JsonNode cluster) {
@@ -153,6 +153,6 @@ public final class ClusterStatusCommand implements Runnable {
         counts.add(state.getValue().size() + " " + state.getKey());
       }
     }
-    return Visible.line(counts.toString());
+    return ControlCharacters.escapeLine(counts.toString());
   }
 }

@@ -12,7 +12,7 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -70,7 +70,7 @@ final class ClusterZonesCommand implements Runnable {
       }
       zones
           .path("notes")
-          .forEach(note -> shared.out().println("note: " + Visible.line(note.asText())));
+          .forEach(note -> shared.out().println("note: " + ControlCharacters.escapeLine(note.asText())));
       shared.out().flush();
     }
   }

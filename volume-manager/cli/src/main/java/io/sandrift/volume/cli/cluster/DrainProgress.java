@@ -10,7 +10,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.Terminal;
 import io.sandrift.volume.cli.repartition.RepartitionCommand;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.List;
@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 /** The shared options of the commands that drain a server. Also waits until its sessions have moved, and offers to move the data that exist only there. */
 final class DrainProgress {
 
-  private static final long LOOK_MILLIS = 500;
-  private static final int LOOKS_AFTER_PLAN = 120;
+  private static final long POLL_MILLIS = 500;
+  private static final int POLLS_AFTER_PLAN = 120;
 
   @Option(names = "--no-wait", description = "Only begin; 'server list' shows what is left.")
   private boolean isImpatient;
@@ -56,32 +56,32 @@ final class DrainProgress {
     out = report;
     String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server);
     JsonNode drained = awaitSessions(client, path, begun);
-    tellWhoNeedsIt(drained);
+    printStopImpact(drained);
     new MachineRemoval(client, server)
         .find()
         .map(machine -> machine.path("stopCost").textValue())
-        .ifPresent(this::tell);
+        .ifPresent(this::printLine);
     JsonNode volumes = drained.path("onlyCopyOf");
     if (volumes.isEmpty()) {
       return drained;
     }
     if (!wantsMove()) {
-      tell("'sandrift server drain " + server + " --move-data' moves them to other servers");
+      printLine("'sandrift server drain " + server + " --move-data' moves them to other servers");
       return drained;
     }
     ObjectNode plan = JsonNodeFactory.instance.objectNode().set("volumes", volumes);
     plan.putArray("remove").add(server);
     long id = client.post(RepartitionCommand.PLANS, plan).path("id").asLong();
-    tell("plan " + id + " moves them; 'sandrift repartition status' shows it");
+    printLine("plan " + id + " moves them; 'sandrift repartition status' shows it");
     if (!isImpatient) {
       new OperationWatch(client, err).untilDone("/v1/operations/repartition-" + id);
       drained = client.get(path);
       // The last copies leave the maps a moment after the plan has ended.
-      for (int look = 0; look < LOOKS_AFTER_PLAN && !drained.path("onlyCopyOf").isEmpty(); look++) {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+      for (int poll = 0; poll < POLLS_AFTER_PLAN && !drained.path("onlyCopyOf").isEmpty(); poll++) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         drained = client.get(path);
       }
-      tellWhoNeedsIt(drained);
+      printStopImpact(drained);
     }
     return drained;
   }
@@ -106,18 +106,18 @@ final class DrainProgress {
         && Terminal.user().filter(user -> user.test("Move them to other servers now?")).isPresent();
   }
 
-  private void tellWhoNeedsIt(JsonNode drained) {
+  private void printStopImpact(JsonNode drained) {
     List<String> costs = StopCheck.costsToVolumes(drained);
-    costs.forEach(this::tell);
+    costs.forEach(this::printLine);
     if (drained.has("jointStopCost")) {
-      tell(drained.path("jointStopCost").asText());
+      printLine(drained.path("jointStopCost").asText());
     } else if (costs.isEmpty() && drained.has("onlyCopyOf")) {
-      tell("no volume depends on " + server + ": its stop takes no data away");
+      printLine("no volume depends on " + server + ": its stop takes no data away");
     }
   }
 
-  private void tell(String line) {
-    out.println(Visible.line(line));
+  private void printLine(String line) {
+    out.println(ControlCharacters.escapeLine(line));
     out.flush();
   }
 
@@ -129,7 +129,7 @@ final class DrainProgress {
     while (true) {
       long left = answer.path("sessions").asLong();
       if (left != before) {
-        tell(
+        printLine(
             left == 0
                 ? server + " is drained: it serves no sessions and takes no new ones"
                 : server + " is being drained: " + left + " sessions are left");
@@ -143,7 +143,7 @@ final class DrainProgress {
             ExitCode.FAILURE, left + " sessions are left; draining continues in the background");
       }
       try {
-        Thread.sleep(LOOK_MILLIS);
+        Thread.sleep(POLL_MILLIS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return answer;

@@ -15,7 +15,7 @@ import java.util.stream.StreamSupport;
  */
 final class MachineRemoval {
 
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private final AdminClient client;
@@ -40,9 +40,9 @@ final class MachineRemoval {
   }
 
   /** Waits until the ensemble can do without the machine. */
-  void awaitVoteGivenUp() {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!hasGivenUpVote()) {
+  void awaitNonVoting() {
+    long end = System.nanoTime() + TIMEOUT.toNanos();
+    while (!isNonVoting()) {
       if (System.nanoTime() - end > 0) {
         throw new CommandFailure(
             ExitCode.CONFLICT,
@@ -53,7 +53,7 @@ final class MachineRemoval {
     }
   }
 
-  private boolean hasGivenUpVote() {
+  private boolean isNonVoting() {
     try {
       return find()
           .map(

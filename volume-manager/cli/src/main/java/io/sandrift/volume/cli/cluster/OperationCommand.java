@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.OperationWatch;
-import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,7 +72,7 @@ public final class OperationCommand {
     public void run() {
       JsonNode answer = shared.connect().get(OPERATIONS + (isRunning ? "?state=running" : ""));
       shared.print(answer, () -> table(answer));
-      Silent.tell(answer, shared.err());
+      MissingServersWarning.print(answer, shared.err());
     }
 
     private static TextTable table(JsonNode answer) {

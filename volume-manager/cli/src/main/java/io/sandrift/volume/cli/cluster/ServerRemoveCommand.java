@@ -76,7 +76,7 @@ public final class ServerRemoveCommand implements Runnable {
       machine.begin();
     }
     if (member.isPresent()) {
-      machine.awaitVoteGivenUp();
+      machine.awaitNonVoting();
       out.println(
           server
               + " has no data and no vote; if it runs, it erases its keys and stops within a minute");

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     footer = {"  sandrift server undrain server-2"})
 public final class ServerUndrainCommand implements Runnable {
 
-  private static final Duration START_LIMIT = Duration.ofMinutes(1);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
   @Parameters(index = "0", paramLabel = "ID", description = "The server.")
   private String server = "";
@@ -48,7 +48,7 @@ public final class ServerUndrainCommand implements Runnable {
   }
 
   private void awaitStart(AdminClient client) {
-    long end = System.nanoTime() + START_LIMIT.toNanos();
+    long end = System.nanoTime() + START_TIMEOUT.toNanos();
     for (boolean isFirst = true; System.nanoTime() - end < 0; isFirst = false) {
       try {
         client.get(ServerListCommand.SERVERS);

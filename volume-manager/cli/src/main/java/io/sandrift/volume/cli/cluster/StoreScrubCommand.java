@@ -14,7 +14,7 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
 final class StoreScrubCommand implements Runnable {
 
   private static final String PATH = "/v1/scrub";
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   @Parameters(
       index = "0",
@@ -85,7 +85,7 @@ final class StoreScrubCommand implements Runnable {
               + (keepsPrimary ? "--keep-primary" : "--rate"));
     }
     AdminClient client = admin.connect();
-    JsonNode first = onlyShows ? look(client) : begin(client);
+    JsonNode first = onlyShows ? fetchStatus(client) : begin(client);
     JsonNode scrub = onlyShows || isImpatient ? first : awaitEnd(client, first);
     admin.print(scrub, () -> servers(scrub));
     if (admin.isTable()) {
@@ -129,13 +129,13 @@ final class StoreScrubCommand implements Runnable {
     return client.post(PATH, rate == null ? body : body.put("bytesPerSecond", rate.bytes()));
   }
 
-  private JsonNode look(AdminClient client) {
+  private JsonNode fetchStatus(AdminClient client) {
     return client.get(server.isEmpty() ? PATH : PATH + "?server=" + ApiPaths.encoded(server));
   }
 
   private JsonNode awaitEnd(AdminClient client, JsonNode first) {
     String told = "";
-    for (JsonNode scrub = first; ; scrub = look(client)) {
+    for (JsonNode scrub = first; ; scrub = fetchStatus(client)) {
       StringJoiner busy = new StringJoiner(", ");
       for (JsonNode each : scrub.path("servers")) {
         if (!each.path("state").asText().equals("idle")) {
@@ -149,7 +149,7 @@ final class StoreScrubCommand implements Runnable {
         told = busy.toString();
         admin.note(told);
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
@@ -162,7 +162,7 @@ final class StoreScrubCommand implements Runnable {
       }
     }
     if (!reasons.isEmpty()) {
-      throw new CommandFailure(ExitCode.FAILURE, Visible.line(String.join("; ", reasons)));
+      throw new CommandFailure(ExitCode.FAILURE, ControlCharacters.escapeLine(String.join("; ", reasons)));
     }
   }
 

@@ -68,7 +68,7 @@ public final class SupportBundleCommand implements Runnable {
       shared.print(result, () -> table(result));
     } catch (IOException e) {
       throw new CommandFailure(
-          ExitCode.FAILURE, "the bundle is not saved: " + FileFailure.told(e), e);
+          ExitCode.FAILURE, "the bundle is not saved: " + FileFailure.describe(e), e);
     }
   }
 

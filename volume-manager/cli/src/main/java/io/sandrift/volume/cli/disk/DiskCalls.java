@@ -13,7 +13,7 @@ import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DiskCalls {
   public static final String DISKS = "/v1/disks";
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** A move that has failed is tried again, so only a lasting problem ends the wait. */
-  private static final Duration PATIENCE = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   private final AdminMixin admin;
   private final Supplier<AdminClient> server;
@@ -104,7 +104,7 @@ public final class DiskCalls {
       if (disk.isMissingNode() || now.equals("drained")) {
         return answer;
       }
-      String advice = Visible.line(disk.path("advice").asText());
+      String advice = ControlCharacters.escapeLine(disk.path("advice").asText());
       if (!now.equals(state)) {
         throw new CommandFailure(
             ExitCode.FAILURE,
@@ -126,12 +126,12 @@ public final class DiskCalls {
         admin.note(line);
         told = line;
       }
-      if (System.nanoTime() - progressAt > PATIENCE.toNanos()) {
+      if (System.nanoTime() - progressAt > TIMEOUT.toNanos()) {
         throw new CommandFailure(
             ExitCode.FAILURE,
             advice + "; the server keeps trying, and 'sandrift disk undrain' stops it");
       }
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 

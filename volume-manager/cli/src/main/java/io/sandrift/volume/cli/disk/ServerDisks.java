@@ -54,22 +54,22 @@ public record ServerDisks(AdminClient client, String server) {
   }
 
   /** Drains the data directory if the other disks stay under half full. Returns false if not. */
-  public boolean spareDataDirectory() {
-    long room = 0;
+  public boolean drainDataDirectoryIfPossible() {
+    long freeBytes = 0;
     for (JsonNode disk : list().values()) {
       boolean isInUse = disk.path("state").asText().equals("ok");
       if (!disk.path("name").asText().equals(DATA_DIRECTORY)) {
-        room += isInUse ? disk.path("capacityBytes").asLong() / 2 : 0;
+        freeBytes += isInUse ? disk.path("capacityBytes").asLong() / 2 : 0;
       } else if (!isInUse) {
         return true;
       }
-      room -= disk.path("usedBytes").asLong();
+      freeBytes -= disk.path("usedBytes").asLong();
     }
-    if (room > 0) {
+    if (freeBytes > 0) {
       client.post(
           DiskCalls.pathOf(server + ":" + DATA_DIRECTORY, "drain"),
           JsonNodeFactory.instance.objectNode());
     }
-    return room > 0;
+    return freeBytes > 0;
   }
 }

@@ -183,7 +183,7 @@ final class NotifyAddCommand implements Runnable {
             .put("from", from)
             .put("tls", tls)
             .put("user", user)
-            .put("password", passwordFile == null ? null : SecretFile.fresh(passwordFile))
+            .put("password", passwordFile == null ? null : SecretFile.newSecret(passwordFile))
             .put("label", label)
             .put("onlyCritical", onlyCritical ? Boolean.TRUE : null)
             .put("authority", authority == null ? null : TextFile.read(authority));

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Terminal;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +61,7 @@ final class PlanWatch {
       line.append(", ").append(plan.path("secondsLeft").asText()).append(" s left");
     }
     if (plan.has("obstacle")) {
-      line.append("; ").append(Visible.line(plan.path("obstacle").asText()));
+      line.append("; ").append(ControlCharacters.escapeLine(plan.path("obstacle").asText()));
     }
     if (isTerminal) {
       err.print("\r" + line + "\u001b[K");

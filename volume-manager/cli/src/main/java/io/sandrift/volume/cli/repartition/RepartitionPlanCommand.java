@@ -52,7 +52,7 @@ final class RepartitionPlanCommand implements Runnable {
         Files.writeString(save, plan.toPrettyString() + System.lineSeparator());
       } catch (IOException e) {
         throw new CommandFailure(
-            ExitCode.FAILURE, "the plan can't be written: " + FileFailure.told(e), e);
+            ExitCode.FAILURE, "the plan can't be written: " + FileFailure.describe(e), e);
       }
     }
     if (shared.isTable()) {

@@ -93,7 +93,7 @@ final class RepartitionRunCommand implements Runnable {
       return plan;
     } catch (IOException e) {
       throw new CommandFailure(
-          ExitCode.USAGE, "the plan " + file + " can't be read: " + FileFailure.told(e), e);
+          ExitCode.USAGE, "the plan " + file + " can't be read: " + FileFailure.describe(e), e);
     }
   }
 }

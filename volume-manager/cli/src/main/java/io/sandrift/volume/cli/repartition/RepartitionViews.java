@@ -3,7 +3,7 @@ package io.sandrift.volume.cli.repartition;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
@@ -21,7 +21,7 @@ public final class RepartitionViews {
   static void plan(PrintWriter out, JsonNode plan) {
     JsonNode moves = plan.path("moves");
     if (moves.isEmpty()) {
-      out.println("Nothing has to move (" + Visible.line(plan.path("purpose").asText()) + ").");
+      out.println("Nothing has to move (" + ControlCharacters.escapeLine(plan.path("purpose").asText()) + ").");
       out.flush();
       return;
     }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.cli.UnusedClass;
+import io.sandrift.volume.cli.UnusedClassWarning;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -59,7 +59,7 @@ final class PolicySetCommand implements Runnable {
     JsonNode answer =
         shared.connect().put(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service), body);
     shared.print(answer, () -> table(answer));
-    UnusedClass.tell(service, shared.connect(), shared.err());
+    UnusedClassWarning.print(service, shared.connect(), shared.err());
   }
 
   static TextTable table(JsonNode policy) {

@@ -3,7 +3,7 @@ package io.sandrift.volume.cli.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.UnusedClass;
+import io.sandrift.volume.cli.UnusedClassWarning;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,6 +25,6 @@ final class PolicyShowCommand implements Runnable {
     JsonNode answer =
         shared.connect().get(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service));
     shared.print(answer, () -> PolicySetCommand.table(answer));
-    UnusedClass.tell(answer.path("serviceClass").asText(), shared.connect(), shared.err());
+    UnusedClassWarning.print(answer.path("serviceClass").asText(), shared.connect(), shared.err());
   }
 }

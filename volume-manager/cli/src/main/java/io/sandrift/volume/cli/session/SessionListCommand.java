@@ -3,7 +3,7 @@ package io.sandrift.volume.cli.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ListOptions;
-import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.MissingServersWarning;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +48,7 @@ final class SessionListCommand implements Runnable {
             sort,
             Map.of("server", server, "volume", volume));
     shared.print(answer, () -> SessionViews.list(answer.path("sessions")));
-    options.tellPosition(answer, "sessions", shared);
-    Silent.tell(answer, shared.err());
+    options.printPosition(answer, "sessions", shared);
+    MissingServersWarning.print(answer, shared.err());
   }
 }

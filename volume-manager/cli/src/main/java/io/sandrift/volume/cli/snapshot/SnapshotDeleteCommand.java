@@ -43,12 +43,12 @@ final class SnapshotDeleteCommand implements Runnable {
     String dryRun = deletion + "&dryRun=true";
     if (isDryRun) {
       JsonNode found = server.delete(dryRun);
-      shared.tell(found, SnapshotViews.deletion(found));
+      shared.printResult(found, SnapshotViews.deletion(found));
       return;
     }
     consent.require(() -> SnapshotViews.deletion(server.delete(dryRun)) + " Delete it?");
     server.delete(deletion);
-    shared.tell(
+    shared.printResult(
         JsonNodeFactory.instance.objectNode().put("deleted", snapshot.name().toString()),
         "Snapshot '" + snapshot.name() + "' is deleted.");
   }

@@ -13,7 +13,7 @@ final class SnapshotMixin extends AdminMixin {
   static final String CONFLICT_LINE = "4:it exists already, is in use, or a limit is reached";
 
   /** Prints a result, as a sentence in the table format. */
-  void tell(JsonNode result, String sentence) {
+  void printResult(JsonNode result, String sentence) {
     print(result, () -> TextTable.headed(sentence));
   }
 

@@ -65,7 +65,7 @@ final class SnapshotRollbackCommand implements Runnable {
                     + (acceptsLoss ? "&acceptLoss=true" : "")
                     + (dropsStateBefore ? "&keep=false" : ""),
                 JsonNodeFactory.instance.objectNode());
-    shared.tell(
+    shared.printResult(
         answer,
         "Volume '%s' is rolled back to '%s'.".formatted(snapshot.name().volume(), snapshot.name())
             + (answer.has("damaged") ? " It is damaged: it may have lost data." : "")

@@ -23,7 +23,7 @@ final class SnapshotUnpublishCommand implements Runnable {
 
   @Override
   public void run() {
-    shared.tell(
+    shared.printResult(
         shared.connect().delete(snapshot.path() + "/target?force=" + force),
         "Snapshot '" + snapshot.name() + "' isn't published any more.");
   }

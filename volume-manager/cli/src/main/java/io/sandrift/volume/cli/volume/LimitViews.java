@@ -94,6 +94,6 @@ final class LimitViews {
   }
 
   private static String shown(VolumeProperty property, JsonNode limits) {
-    return property.shown(limits.path(property.field()));
+    return property.format(limits.path(property.field()));
   }
 }

@@ -40,7 +40,7 @@ final class PropertyOptions {
         command.addOption(
             option(property)
                 .negatable(property.isSwitch())
-                .description(property.words() + ".")
+                .description(property.description() + ".")
                 .build());
       }
       return command;
@@ -52,7 +52,7 @@ final class PropertyOptions {
     @Override
     public CommandSpec transform(CommandSpec command) {
       for (VolumeProperty property : VolumeProperties.LIMITS) {
-        command.addOption(option(property).description(property.words() + ".").build());
+        command.addOption(option(property).description(property.description() + ".").build());
       }
       return command;
     }
@@ -90,7 +90,7 @@ final class PropertyOptions {
         name.equals("--size") ? OptionSpec.builder("-s", name) : OptionSpec.builder(name);
     option.order(FIRST);
     if (property.isSwitch()) {
-      return option.type(boolean.class).fallbackValue("true").description(property.words() + ".");
+      return option.type(boolean.class).fallbackValue("true").description(property.description() + ".");
     }
     String form = property.schema().path("pattern").asText().replaceAll("[$()^]", "");
     if (form.matches("[a-z|-]+")) {
@@ -102,7 +102,7 @@ final class PropertyOptions {
         .converters(new TextConverter<>(property::parse))
         .paramLabel(label(property))
         .description(
-            property.words()
+            property.description()
                 + (hasNoDefault ? "." : " (default " + property.defaultInWords() + ")."));
   }
 

@@ -16,7 +16,7 @@ import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.cli.snapshot.SnapshotArgument;
 import io.sandrift.volume.cli.snapshot.SnapshotCommand;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -104,7 +104,7 @@ final class VolumeCreateCommand implements Runnable {
             shared.isWide()
                 ? VolumeViews.one(created)
                 : VolumeViews.created(created, access(server)));
-    Warnings.tell(begun, shared.format(), shared.err());
+    Warnings.print(begun, shared.format(), shared.err());
     if (shared.isTable()) {
       shared.note(
           "Next: 'sandrift attachment token %s' lets a Linux host mount it.".formatted(name));
@@ -125,7 +125,7 @@ final class VolumeCreateCommand implements Runnable {
     JsonNode volume = begun;
     String told = "";
     while (volume.has("copy")) {
-      String detail = Visible.line(volume.at("/copy/detail").asText());
+      String detail = ControlCharacters.escapeLine(volume.at("/copy/detail").asText());
       if (volume.at("/copy/state").asText().equals("failed")) {
         throw new CommandFailure(ExitCode.FAILURE, detail);
       }

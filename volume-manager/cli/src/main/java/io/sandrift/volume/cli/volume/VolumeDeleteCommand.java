@@ -79,11 +79,11 @@ final class VolumeDeleteCommand implements Runnable {
             + (now ? "&now=true" : ""));
     spec.commandLine().getErr().println("Volume '" + name + "' is deleted.");
     if (!now) {
-      tellOfTrash(server);
+      printTrashNote(server);
     }
   }
 
-  private void tellOfTrash(AdminClient server) {
+  private void printTrashNote(AdminClient server) {
     JsonNode trash;
     try {
       trash = server.get(TrashCommand.PATH + "?volume=" + name);

@@ -8,8 +8,8 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.NameConverter;
-import io.sandrift.volume.cli.Silent;
-import io.sandrift.volume.cli.UnusedClass;
+import io.sandrift.volume.cli.MissingServersWarning;
+import io.sandrift.volume.cli.UnusedClassWarning;
 import io.sandrift.volume.cli.VolumeMixin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +74,11 @@ final class VolumeLimitCommand implements Runnable {
             .err()
             .println("sandrift: a burst has no effect without --max-iops or --max-bandwidth");
       }
-      Silent.tell(volume, shared.err());
+      MissingServersWarning.print(volume, shared.err());
     } else if (name == null && serviceClass != null) {
       JsonNode one = send(CLASSES + "/" + checked(serviceClass), changes);
       shared.print(one, () -> LimitViews.ofClasses(List.of(one)));
-      UnusedClass.tell(one.path("serviceClass").asText(), shared.connect(), shared.err());
+      UnusedClassWarning.print(one.path("serviceClass").asText(), shared.connect(), shared.err());
     } else if (name == null && changes.isEmpty()) {
       JsonNode all = shared.connect().get(CLASSES);
       shared.print(all, () -> LimitViews.ofClasses(all.path("classes")));

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 final class VolumeListCommand implements Runnable {
 
   /** How many volumes get a warning of their own beneath the table. */
-  private static final int MOST_WARNINGS = 20;
+  private static final int MAX_WARNINGS = 20;
 
   @Option(
       names = "--state",
@@ -101,7 +101,7 @@ final class VolumeListCommand implements Runnable {
     shared.print(answer, () -> table);
     if (shared.isTable()) {
       warn(answer.path("volumes"));
-      options.tellPosition(answer, "volumes", shared);
+      options.printPosition(answer, "volumes", shared);
       shared.err().flush();
     }
   }
@@ -112,7 +112,7 @@ final class VolumeListCommand implements Runnable {
       JsonNode redundancy = volume.path("redundancy");
       if (!redundancy.isMissingNode()
           && !VolumeViews.isComplete(redundancy)
-          && ++incomplete <= MOST_WARNINGS) {
+          && ++incomplete <= MAX_WARNINGS) {
         shared.note(
             "%s: %s; %s"
                 .formatted(
@@ -121,7 +121,7 @@ final class VolumeListCommand implements Runnable {
                     redundancy.at("/nextLoss/summary").asText()));
       }
     }
-    if (incomplete > MOST_WARNINGS) {
+    if (incomplete > MAX_WARNINGS) {
       shared.note(incomplete + " of these lack copies; 'sandrift volume show NAME' says why.");
     }
   }

@@ -11,7 +11,7 @@ import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -77,7 +77,7 @@ final class VolumeRecoverCommand implements Runnable {
                 + (off.isEmpty() ? "" : "&isOff=" + ApiPaths.encoded(String.join(",", off))));
     show(preview);
     if (preview.has("obstacle")) {
-      throw new CommandFailure(ExitCode.CONFLICT, Visible.line(preview.path("obstacle").asText()));
+      throw new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.path("obstacle").asText()));
     }
     confirm();
     ObjectNode request =

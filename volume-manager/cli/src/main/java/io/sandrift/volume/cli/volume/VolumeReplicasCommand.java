@@ -10,7 +10,7 @@ import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.cli.Warnings;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  sandrift volume replicas db 3", "  sandrift volume replicas db 2 --no-wait"})
 final class VolumeReplicasCommand implements Runnable {
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Mixin private NameArgument name = new NameArgument();
 
@@ -70,7 +70,7 @@ final class VolumeReplicasCommand implements Runnable {
     JsonNode changed =
         client.put(
             path + "/properties", JsonNodeFactory.instance.objectNode().put("replicas", replicas));
-    Warnings.tell(changed, shared.format(), shared.err());
+    Warnings.print(changed, shared.format(), shared.err());
     if (changed.has("relatives")) {
       shared.note("This holds for its relatives too: " + VolumeViews.relatives(changed));
     }
@@ -98,7 +98,7 @@ final class VolumeReplicasCommand implements Runnable {
       String line =
           isComplete
               ? "dropping copies of " + Words.counted(surplus, "partition")
-              : Visible.line(redundancy.path("summary").asText("it isn't open at this server yet"));
+              : ControlCharacters.escapeLine(redundancy.path("summary").asText("it isn't open at this server yet"));
       if (!line.equals(last)) {
         shared.note(line);
         last = line;
@@ -109,10 +109,10 @@ final class VolumeReplicasCommand implements Runnable {
             "nothing has advanced for %d s, and the servers keep trying; %s"
                 .formatted(
                     timeoutSeconds,
-                    Visible.line(
+                    ControlCharacters.escapeLine(
                         redundancy.path("advice").asText("see 'sandrift cluster status'"))));
       }
-      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 }

@@ -59,7 +59,7 @@ final class VolumeResizeCommand implements Runnable {
         server.put(
             path + "/size", JsonNodeFactory.instance.objectNode().put("sizeBytes", wanted.bytes()));
     shared.print(volume, () -> VolumeViews.one(volume));
-    Warnings.tell(volume, shared.format(), shared.err());
+    Warnings.print(volume, shared.format(), shared.err());
   }
 
   static final class Converter extends TextConverter<NewSize> {

@@ -41,6 +41,6 @@ final class VolumeSetCommand implements Runnable {
     }
     JsonNode volume = shared.connect().put(name.path() + "/properties", changes);
     shared.print(volume, () -> VolumeViews.one(volume));
-    Warnings.tell(volume, shared.format(), shared.err());
+    Warnings.print(volume, shared.format(), shared.err());
   }
 }

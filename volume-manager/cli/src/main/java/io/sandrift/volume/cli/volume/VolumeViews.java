@@ -8,7 +8,7 @@ import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.util.Arrays;
 import java.util.Set;
@@ -112,8 +112,8 @@ final class VolumeViews {
         .filter(property -> volume.has(property.field()) && !property.isLimit())
         .filter(property -> !property.field().equals("replicas"))
         .forEach(
-            property -> table.row(property.title(), property.shown(volume.path(property.field()))));
-    PlaceViews.addTo(table, volume);
+            property -> table.row(property.title(), property.format(volume.path(property.field()))));
+    PlacementViews.addTo(table, volume);
     LimitViews.addTo(table, volume);
     if (!volume.has("redundancy")) {
       table.row("Copies", volume.path("replicas").asText());
@@ -148,7 +148,7 @@ final class VolumeViews {
               "Content",
               "incomplete, and closed to hosts: an import began at %s, and hasn't ended"
                   .formatted(volume.at("/import/began").asText()))
-          .row("Import from", Visible.line(volume.at("/import/source").asText()))
+          .row("Import from", ControlCharacters.escapeLine(volume.at("/import/source").asText()))
           .row(
               "If it was cut off",
               "repeat it, roll back to an earlier snapshot, or 'sandrift volume import %s --give-up'"

@@ -2,7 +2,7 @@ package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.NameArgument;
-import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.MissingServersWarning;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.cli.Warnings;
@@ -35,8 +35,8 @@ final class VolumeWhyCommand implements Runnable {
   public void run() {
     JsonNode why = shared.connect().get(name.path() + "/why?seconds=" + seconds);
     shared.print(why, () -> table(why));
-    Warnings.tell(why, shared.format(), shared.out());
-    Silent.tell(why, shared.err());
+    Warnings.print(why, shared.format(), shared.out());
+    MissingServersWarning.print(why, shared.err());
   }
 
   private static TextTable table(JsonNode why) {

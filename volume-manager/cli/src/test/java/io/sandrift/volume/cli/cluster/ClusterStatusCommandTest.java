@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.volume.cli.Sentences;
+import io.sandrift.volume.cli.LineWrapper;
 import io.sandrift.volume.cli.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -64,7 +64,7 @@ class ClusterStatusCommandTest {
 
   @Test
   void wrappingKeepsACommandOnOneLine() {
-    assertThat(Sentences.wrap("  - b is down; run 'sandrift server remove b' now", 32))
+    assertThat(LineWrapper.wrap("  - b is down; run 'sandrift server remove b' now", 32))
         .containsExactly("  - b is down; run", "    'sandrift server remove b'", "    now");
   }
 
