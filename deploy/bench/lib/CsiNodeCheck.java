@@ -10,8 +10,8 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Calls;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -68,13 +68,13 @@ final class CsiNodeCheck {
         Csi.VolumeCapability.newBuilder().setAccessMode(Csi.AccessMode.newBuilder().setMode(1));
     use =
         (type.equals("block")
-                ? capability.setBlock(Identity.EMPTY)
+                ? capability.setBlock(IdentityService.EMPTY)
                 : capability.setMount(Csi.MountVolume.newBuilder().setFsType(type)))
             .build();
     volume =
         twice(
                 controller,
-                Calls.CREATE_VOLUME,
+                CsiMethods.CREATE_VOLUME,
                 Csi.CreateVolumeRequest.newBuilder()
                     .setName(type + "-" + System.nanoTime())
                     .setCapacityRange(size(mebibytes))
@@ -97,21 +97,21 @@ final class CsiNodeCheck {
 
     twice(
         controller,
-        Calls.EXPAND_VOLUME,
+        CsiMethods.EXPAND_VOLUME,
         Csi.ExpandVolumeRequest.newBuilder()
             .setVolumeId(volume)
             .setCapacityRange(size(1024))
             .build());
     twice(
         node,
-        Calls.NODE_EXPAND,
+        CsiMethods.NODE_EXPAND,
         Csi.NodeExpandRequest.newBuilder()
             .setVolumeId(volume)
             .setVolumePath(POD)
             .setStagingTargetPath(STAGE)
             .setCapacityRange(size(1024))
             .build());
-    long total = twice(node, Calls.STATS, at(POD)).getUsage(0).getTotal();
+    long total = twice(node, CsiMethods.STATS, at(POD)).getUsage(0).getTotal();
     if (total < 900 * MIB) {
       throw new IOException("the pod sees only " + total + " bytes");
     }
@@ -185,7 +185,7 @@ final class CsiNodeCheck {
   private void delete() {
     twice(
         controller,
-        Calls.DELETE_VOLUME,
+        CsiMethods.DELETE_VOLUME,
         Csi.VolumeRequest.newBuilder().setVolumeId(volume).build());
   }
 
@@ -193,16 +193,16 @@ final class CsiNodeCheck {
     Map<String, String> context =
         twice(
                 controller,
-                Calls.ATTACH,
+                CsiMethods.ATTACH,
                 Csi.PublishVolumeRequest.newBuilder()
                     .setVolumeId(volume)
-                    .setNodeId(Identity.nodeId("guest"))
+                    .setNodeId(IdentityService.nodeId("guest"))
                     .setVolumeCapability(use)
                     .build())
             .getPublishContextMap();
     twice(
         node,
-        Calls.STAGE,
+        CsiMethods.STAGE,
         Csi.NodeStageRequest.newBuilder()
             .setVolumeId(volume)
             .putAllPublishContext(context)
@@ -211,7 +211,7 @@ final class CsiNodeCheck {
             .build());
     twice(
         node,
-        Calls.PUBLISH,
+        CsiMethods.PUBLISH,
         Csi.NodePublishRequest.newBuilder()
             .setVolumeId(volume)
             .setStagingTargetPath(STAGE)
@@ -221,8 +221,8 @@ final class CsiNodeCheck {
   }
 
   private void remove() throws IOException {
-    twice(node, Calls.UNPUBLISH, at(POD));
-    twice(node, Calls.UNSTAGE, at(STAGE));
+    twice(node, CsiMethods.UNPUBLISH, at(POD));
+    twice(node, CsiMethods.UNSTAGE, at(STAGE));
     detach();
     shell(
         "test -z \"$(ls /sys/class/iscsi_session; grep /mnt/ /proc/mounts; multipath -l; find /etc/iscsi -path '*sandrift*')\"");
@@ -231,7 +231,7 @@ final class CsiNodeCheck {
   private void detach() {
     twice(
         controller,
-        Calls.DETACH,
+        CsiMethods.DETACH,
         Csi.UnpublishVolumeRequest.newBuilder().setVolumeId(volume).build());
   }
 

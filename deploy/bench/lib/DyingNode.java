@@ -3,7 +3,7 @@ import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.linux.OpenIscsi;
 import io.sandrift.deploy.csi.wire.ChapKey;
-import io.sandrift.deploy.csi.wire.Endpoint;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class DyingNode implements Host {
     NodeService node =
         new NodeService(
             "guest", host, new OpenIscsi(host), socket.getParent().toString(), Optional.of(key));
-    Endpoint endpoint = new Endpoint();
+    GrpcEndpoint endpoint = new GrpcEndpoint();
     node.serve(endpoint);
     endpoint.listen(socket);
     while (true) {
@@ -49,8 +49,8 @@ final class DyingNode implements Host {
   }
 
   @Override
-  public Result runBeside(String daemon, Duration limit, List<String> command) {
-    return unlessFirst(command, host.runBeside(daemon, limit, command));
+  public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
+    return unlessFirst(command, host.runInNamespacesOf(daemon, limit, command));
   }
 
   @Override

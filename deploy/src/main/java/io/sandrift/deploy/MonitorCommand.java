@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
 final class MonitorCommand implements Runnable {
 
   private static final Duration SESSION = Duration.ofSeconds(10);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_PORT = 65_535;
 
   @Option(
@@ -101,7 +101,7 @@ final class MonitorCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     Ensemble ensemble = ensemble();
     // Ending the ZooKeeper session removes the node's report.
-    try (StopSignal stop = new StopSignal(STOP_LIMIT);
+    try (StopSignal stop = new StopSignal(STOP_TIMEOUT);
         CuratorFramework client = ensemble.client(SESSION)) {
       client.start();
       try (NodeMonitor monitor = new NodeMonitor(name, address, client, Clock.systemUTC())) {

@@ -125,7 +125,7 @@ public final class FaultyDisk {
       }
     }
     delete(control.resolve("undo"));
-    GrainMarks.wipe(data);
+    ResyncBitmapFile.wipe(data);
     return pages;
   }
 

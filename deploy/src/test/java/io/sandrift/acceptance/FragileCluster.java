@@ -13,7 +13,7 @@ import java.util.function.Function;
  * on leases, the second doesn't; all time limits are the defaults.
  */
 public record FragileCluster(
-    RunningCluster running, Map<String, FaultyDisk> disks, GroupAddress group, Copies copies)
+    RunningCluster running, Map<String, FaultyDisk> disks, GroupAddress group, ReplicaInspector copies)
     implements AutoCloseable {
 
   /** Java flags that make a server log its replicas' roles. */
@@ -38,7 +38,7 @@ public record FragileCluster(
           return variables;
         };
     RunningCluster running = RunningCluster.startCuttable(LOG_ROLES, environment, SERVERS, home);
-    return new FragileCluster(running, disks, group, new Copies(running));
+    return new FragileCluster(running, disks, group, new ReplicaInspector(running));
   }
 
   public List<Server> servers() {
@@ -73,7 +73,7 @@ public record FragileCluster(
 
   public void reconnect(Server server) {
     running.wayToZooKeeper(number(server)).repair();
-    others(server).forEach(other -> running.mendLink(number(server), number(other)));
+    others(server).forEach(other -> running.repairLink(number(server), number(other)));
   }
 
   public List<Server> others(Server server) {

@@ -25,7 +25,7 @@ import org.awaitility.core.ConditionFactory;
  * Lets test harnesses wait until servers have joined or left the partitions' in-sync sets. It reads the sets from ZooKeeper, since a server's own view may be from before a fault. Safe for all threads.
  */
 public final class InSyncSets implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private record Partition(VolumeId lineage, int number) {}
 
@@ -128,7 +128,7 @@ public final class InSyncSets implements AutoCloseable {
   }
 
   private static ConditionFactory patiently(String what) {
-    return await(what).atMost(LIMIT).pollInSameThread().dontCatchUncaughtExceptions();
+    return await(what).atMost(TIMEOUT).pollInSameThread().dontCatchUncaughtExceptions();
   }
 
   @Override

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Reads a server's metrics. */
 public final class Metrics {
-  private static final int LIMIT_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private Metrics() {}
 
@@ -19,7 +19,7 @@ public final class Metrics {
    */
   public static long sum(String admin, String name) throws IOException {
     URLConnection connection = URI.create("http://" + admin + "/metrics").toURL().openConnection();
-    connection.setReadTimeout(LIMIT_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
     try (InputStream in = connection.getInputStream()) {
       String page = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       return page.lines()

@@ -27,7 +27,7 @@ import org.awaitility.core.ThrowingRunnable;
  * for a recovery.
  */
 public final class RestartableNode implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   public final Path data;
   private final String id;
@@ -103,7 +103,7 @@ public final class RestartableNode implements AutoCloseable {
   }
 
   public void awaitStarted() throws Exception {
-    started.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    started.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   public void start() throws Exception {
@@ -200,7 +200,7 @@ public final class RestartableNode implements AutoCloseable {
   private void waitFor(ThrowingRunnable assertion) {
     try {
       await()
-          .atMost(LIMIT)
+          .atMost(TIMEOUT)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(250))
           .failFast((ThrowingRunnable) () -> started.getNow(null))

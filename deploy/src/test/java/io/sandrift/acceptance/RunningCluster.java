@@ -469,7 +469,7 @@ public final class RunningCluster implements AutoCloseable {
     return proxies.get("server-" + number);
   }
 
-  /** Cuts the connections between two servers, numbered from 1, until {@link #mendLink}. */
+  /** Cuts the connections between two servers, numbered from 1, until {@link #repairLink}. */
   public void cutLink(int one, int other) {
     peerProxies.get("server-" + one).cut("server-" + other);
     peerProxies.get("server-" + other).cut("server-" + one);
@@ -486,7 +486,7 @@ public final class RunningCluster implements AutoCloseable {
     peerProxies.values().forEach(proxy -> proxy.delay(time));
   }
 
-  public void mendLink(int one, int other) {
+  public void repairLink(int one, int other) {
     peerProxies.get("server-" + one).repair();
     peerProxies.get("server-" + other).repair();
   }
@@ -520,7 +520,7 @@ public final class RunningCluster implements AutoCloseable {
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-Djava.net.preferIPv4Stack=true",
-            Sensors.CALM));
+            LoadSensorOptions.CALM));
     command.addAll(jvm);
     List<String> arguments = new ArrayList<>();
     arguments.addAll(

@@ -66,9 +66,9 @@ public final class RunningServer implements AutoCloseable {
     return launch(measuring(), dataDirectory, arguments);
   }
 
-  /** The options of Java for a server with real {@link Sensors}. */
+  /** The options of Java for a server with real {@link LoadSensorOptions}. */
   public static List<String> measuring() {
-    return Stream.concat(Stream.of(Sensors.REAL), ClassArchive.options().stream()).toList();
+    return Stream.concat(Stream.of(LoadSensorOptions.REAL), ClassArchive.options().stream()).toList();
   }
 
   /** Starts {@code sandrift server}, on the data of a demo that was there before. */
@@ -91,7 +91,7 @@ public final class RunningServer implements AutoCloseable {
       throws Exception {
     List<String> command = new ArrayList<>();
     command.add(ClassArchive.JAVA);
-    command.addAll(List.of("-Xmx512m", "-XX:MaxDirectMemorySize=512m", Sensors.CALM));
+    command.addAll(List.of("-Xmx512m", "-XX:MaxDirectMemorySize=512m", LoadSensorOptions.CALM));
     command.addAll(jvm);
     command.add("io.sandrift.deploy.Sandrift");
     command.addAll(arguments);

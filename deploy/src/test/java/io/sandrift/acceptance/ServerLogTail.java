@@ -9,13 +9,13 @@ import org.junit.platform.launcher.TestIdentifier;
 /** Prints what the servers have logged last when a test fails. JUnit loads it as a service. */
 public final class ServerLogTail implements TestExecutionListener {
 
-  private static final int MOST_LINES = 80;
+  private static final int MAX_LINES = 80;
   private static final Queue<String> LINES = new ArrayDeque<>();
 
   static void add(String server, String line) {
     synchronized (LINES) {
       LINES.add(server + " " + line);
-      if (LINES.size() > MOST_LINES) {
+      if (LINES.size() > MAX_LINES) {
         LINES.remove();
       }
     }

@@ -194,7 +194,7 @@ final class BenchCommand implements Runnable {
   private Measured measure(BlockDevice device, long places, int duration) {
     int length = (int) blockSize.bytes();
     Histogram latency = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(5), 3);
-    Semaphore room = new Semaphore(queueDepth);
+    Semaphore freeSlots = new Semaphore(queueDepth);
     AtomicLong done = new AtomicLong();
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     ByteBuffer random = ByteBuffer.allocateDirect(length);
@@ -209,8 +209,8 @@ final class BenchCommand implements Runnable {
     long began = System.nanoTime();
     long end = began + TimeUnit.SECONDS.toNanos(duration);
     for (long begun = 0; System.nanoTime() < end && failure.get() == null; begun++) {
-      long due = awaitTurn(began, begun);
-      room.acquireUninterruptibly();
+      long due = awaitDueTime(began, begun);
+      freeSlots.acquireUninterruptibly();
       ByteBuffer buffer = Objects.requireNonNull(buffers.poll());
       long place =
           pattern.isRandom() ? ThreadLocalRandom.current().nextLong(places) : next++ % places;
@@ -226,10 +226,10 @@ final class BenchCommand implements Runnable {
               failure.compareAndSet(null, thrown);
             }
             buffers.add(buffer);
-            room.release();
+            freeSlots.release();
           });
     }
-    room.acquireUninterruptibly(queueDepth);
+    freeSlots.acquireUninterruptibly(queueDepth);
     double took = (System.nanoTime() - began) / 1e9;
     Throwable failed = failure.get();
     if (failed != null) {
@@ -244,7 +244,7 @@ final class BenchCommand implements Runnable {
    *
    * @return the time it became due; oversleeping is not counted against the device
    */
-  private long awaitTurn(long began, long number) {
+  private long awaitDueTime(long began, long number) {
     if (rate == 0) {
       return began;
     }

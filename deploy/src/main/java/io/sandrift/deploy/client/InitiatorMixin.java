@@ -154,7 +154,7 @@ public final class InitiatorMixin {
   }
 
   /** Whether the user specified a login identity, or an engine that can't authenticate. */
-  public boolean isSomebody() {
+  public boolean hasExplicitIdentity() {
     return initiatorName != null
         || chapUser != null
         || targetChapUser != null

@@ -28,8 +28,8 @@ import java.util.Optional;
  */
 record AdminRequests(HostPort admin) {
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
-  private static final Duration PROBE_LIMIT = Duration.ofSeconds(1);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * Whether the server answers a request. Connecting isn't enough, because a paused server accepts
@@ -37,7 +37,7 @@ record AdminRequests(HostPort admin) {
    */
   boolean answers() {
     try {
-      HttpURLConnection request = open("/health/live", PROBE_LIMIT);
+      HttpURLConnection request = open("/health/live", PROBE_TIMEOUT);
       try {
         return request.getResponseCode() == HttpURLConnection.HTTP_OK;
       } finally {
@@ -111,21 +111,21 @@ record AdminRequests(HostPort admin) {
   }
 
   /** The servers that are saturated or impaired, in words. */
-  List<String> strains() throws IOException {
-    List<String> strains = new ArrayList<>();
+  List<String> overloadedServers() throws IOException {
+    List<String> overloadedServers = new ArrayList<>();
     for (JsonNode server : get("/v1/load").path("servers")) {
       if (server.hasNonNull("impairment")) {
-        strains.add(server.at("/impairment/summary").asText());
+        overloadedServers.add(server.at("/impairment/summary").asText());
       } else if (server.path("pressure").asDouble() > 1) {
-        strains.add(server.path("server").asText() + " is saturated");
+        overloadedServers.add(server.path("server").asText() + " is saturated");
       }
     }
-    return strains;
+    return overloadedServers;
   }
 
   /** Returns all problems and warnings that the dashboard shows. */
   List<String> troubles() throws IOException {
-    List<String> troubles = strains();
+    List<String> troubles = overloadedServers();
     JsonNode cluster = get("/v1/cluster");
     cluster.path("problems").forEach(problem -> troubles.add(problem.asText()));
     cluster.path("warnings").forEach(warning -> troubles.add(warning.asText()));
@@ -133,7 +133,7 @@ record AdminRequests(HostPort admin) {
   }
 
   private JsonNode get(String path) throws IOException {
-    HttpURLConnection request = open(path, ANSWER_LIMIT);
+    HttpURLConnection request = open(path, RESPONSE_TIMEOUT);
     try (InputStream answer = request.getInputStream()) {
       return Json.MAPPER.readTree(answer);
     } catch (SocketTimeoutException e) {
@@ -154,7 +154,7 @@ record AdminRequests(HostPort admin) {
   }
 
   private void send(String method, String path, String json) throws IOException {
-    HttpURLConnection request = open(path, ANSWER_LIMIT);
+    HttpURLConnection request = open(path, RESPONSE_TIMEOUT);
     try {
       request.setRequestMethod(method);
       request.setRequestProperty("Content-Type", "application/json");
@@ -182,7 +182,7 @@ record AdminRequests(HostPort admin) {
   private IOException silence(String method, String path, IOException cause) {
     return new IOException(
         "%s didn't answer %s %s within %d s"
-            .formatted(admin, method, path, ANSWER_LIMIT.toSeconds()),
+            .formatted(admin, method, path, RESPONSE_TIMEOUT.toSeconds()),
         cause);
   }
 

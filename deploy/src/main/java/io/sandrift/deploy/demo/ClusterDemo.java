@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterDemo implements VolumeListener {
 
-  private static final Duration DRAIN_LIMIT = Duration.ofMinutes(2);
-  private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(5);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);
 
   /** The load average per processor at which a failure may be caused by an overloaded machine. */
   private static final int OVERLOAD = 4;
@@ -45,7 +45,7 @@ final class ClusterDemo implements VolumeListener {
    * @param exits whether the demo ends after its scene
    * @param restartAfter the delay before a server that has exited is restarted
    */
-  record Wishes(
+  record DemoOptions(
       int servers,
       HostPort portal,
       HostPort admin,
@@ -54,7 +54,7 @@ final class ClusterDemo implements VolumeListener {
       boolean exits,
       Duration restartAfter) {}
 
-  private final Wishes wishes;
+  private final DemoOptions wishes;
   private final DemoDirectory directory;
   private final HostPort group;
   private final HostPort admin;
@@ -68,14 +68,14 @@ final class ClusterDemo implements VolumeListener {
   private final Set<VolumeId> told = ConcurrentHashMap.newKeySet();
 
   private String startStep = "";
-  private volatile @Nullable SlowDiskShow show;
+  private volatile @Nullable SlowDiskScene show;
   private volatile boolean isStopping;
 
   /** Whether a signal ends the demo with exit code 0: the demo is ready, and no scene's result is pending. */
   private volatile boolean mayStop;
 
   private ClusterDemo(
-      Wishes wishes, DemoDirectory directory, HostPort group, HostPort admin, PrintWriter out)
+      DemoOptions wishes, DemoDirectory directory, HostPort group, HostPort admin, PrintWriter out)
       throws IOException, InterruptedException, SetupException {
     this.wishes = wishes;
     this.directory = directory;
@@ -83,7 +83,7 @@ final class ClusterDemo implements VolumeListener {
     this.admin = admin;
     this.out = out;
     this.files = new DemoFiles(Files.createDirectories(directory.path().resolve("scene")));
-    this.marker = SlowDiskShow.marker(directory);
+    this.marker = SlowDiskScene.marker(directory);
     for (Path leftOver : List.of(marker, files.link(), files.requestedScene())) {
       Files.deleteIfExists(leftOver);
     }
@@ -92,7 +92,7 @@ final class ClusterDemo implements VolumeListener {
         new ArrayList<>(
             List.of(files.javaOption(), "-D" + SimulatedSlowDisk.PROPERTY + "=" + marker));
     if (wishes.scene().equals(Optional.of(Scene.STORY))) {
-      javaOptions.add(Story.QUICK_START);
+      javaOptions.add(StoryScene.QUICK_START);
     }
     begin("Starting ZooKeeper");
     this.cluster =
@@ -100,7 +100,7 @@ final class ClusterDemo implements VolumeListener {
   }
 
   /** Runs until the process ends, or until the scene does if {@code --exit} was given. */
-  static void run(String version, DemoDirectory directory, Wishes wishes, PrintWriter out)
+  static void run(String version, DemoDirectory directory, DemoOptions wishes, PrintWriter out)
       throws IOException, InterruptedException, SetupException {
     if (!wishes.admin().resolve().getAddress().isLoopbackAddress()) {
       throw new IOException(
@@ -134,7 +134,7 @@ final class ClusterDemo implements VolumeListener {
       throw new IOException(
           "the step '%s' has failed: %s\n%s".formatted(startStep, e.getMessage(), advice()), e);
     }
-    cluster.revive(wishes.restartAfter(), narrator::detail);
+    cluster.restartOnExit(wishes.restartAfter(), narrator::detail);
   }
 
   private void begin(String step) {
@@ -164,8 +164,8 @@ final class ClusterDemo implements VolumeListener {
   /** Waits until an older demo's data have moved to the new disks, because the user is about to kill servers. */
   private void awaitDrains() throws IOException, InterruptedException {
     tell("Waiting for the data to move to new disks.");
-    if (!Patience.within(DRAIN_LIMIT, new AdminRequests(admin)::hasEndedDrains)
-        || !Patience.within(DemoCluster.REPLICAS_LIMIT, cluster::isSettled)) {
+    if (!Polling.within(DRAIN_TIMEOUT, new AdminRequests(admin)::hasEndedDrains)
+        || !Polling.within(DemoCluster.REPLICAS_TIMEOUT, cluster::isSettled)) {
       tell("That hasn't ended. Look at 'sandrift cluster status' before you kill a server.");
     }
   }
@@ -175,13 +175,13 @@ final class ClusterDemo implements VolumeListener {
     if (cluster.catalog().find(name).isEmpty()) {
       // Placement uses the reported capacities, and would put too little on the server whose disks were added last.
       for (HostPort server : cluster.admins()) {
-        Patience.within(
-            ANNOUNCEMENT_LIMIT,
+        Polling.within(
+            ANNOUNCEMENT_TIMEOUT,
             () -> new AdminRequests(server).knowsEqualCapacities(cluster.admins().size()));
       }
       cluster.create(name, wishes.volume().live().sizeBytes(), Map.of());
     } else if (cluster.isReplicated(name)) {
-      Patience.within(DemoCluster.REPLICAS_LIMIT, () -> cluster.isRedundant(name));
+      Polling.within(DemoCluster.REPLICAS_TIMEOUT, () -> cluster.isRedundant(name));
     }
   }
 
@@ -210,11 +210,11 @@ final class ClusterDemo implements VolumeListener {
   }
 
   private List<String> invitation() throws IOException {
-    return new Invitation(wishes, cluster, directory.path(), group, admin).lines();
+    return new DemoSuggestions(wishes, cluster, directory.path(), group, admin).lines();
   }
 
   private void playScenes() throws IOException, InterruptedException {
-    Scene scene = wishes.scene().isPresent() ? wishes.scene().get() : awaitWish();
+    Scene scene = wishes.scene().isPresent() ? wishes.scene().get() : awaitSceneRequest();
     while (true) {
       boolean hasPassed = play(scene);
       if (wishes.exits()) {
@@ -230,15 +230,15 @@ final class ClusterDemo implements VolumeListener {
         new CountDownLatch(1).await();
       }
       tell(String.join("\n", invitation()));
-      scene = awaitWish();
+      scene = awaitSceneRequest();
     }
   }
 
   /** Offers the scenes on the dashboard, and waits for a button. */
-  private Scene awaitWish() throws IOException, InterruptedException {
+  private Scene awaitSceneRequest() throws IOException, InterruptedException {
     Files.deleteIfExists(files.requestedScene());
     narrator.offer(List.of(Scene.values()));
-    Patience.within(Duration.ofNanos(Long.MAX_VALUE), () -> Files.exists(files.requestedScene()));
+    Polling.within(Duration.ofNanos(Long.MAX_VALUE), () -> Files.exists(files.requestedScene()));
     String word = Files.readString(files.requestedScene());
     return Stream.of(Scene.values()).filter(each -> each.word.equals(word)).findAny().orElseThrow();
   }
@@ -248,9 +248,9 @@ final class ClusterDemo implements VolumeListener {
     try {
       switch (scene) {
         case STORY ->
-            new Story(cluster, new AdminRequests(admin), narrator, files.link()).play(group);
+            new StoryScene(cluster, new AdminRequests(admin), narrator, files.link()).play(group);
         case SLOW_DISK -> {
-          SlowDiskShow started = new SlowDiskShow(marker, new AdminRequests(admin), narrator);
+          SlowDiskScene started = new SlowDiskScene(marker, new AdminRequests(admin), narrator);
           show = started;
           started.play(cluster, group);
         }
@@ -258,7 +258,7 @@ final class ClusterDemo implements VolumeListener {
       narrator.end(true);
       return true;
     } catch (IOException e) {
-      Optional.ofNullable(show).ifPresent(SlowDiskShow::close);
+      Optional.ofNullable(show).ifPresent(SlowDiskScene::close);
       narrator.say("This step has FAILED: %s.\n%s.", String.valueOf(e.getMessage()), advice());
       narrator.end(false);
       return false;
@@ -288,7 +288,7 @@ final class ClusterDemo implements VolumeListener {
 
   @Override
   public void added(Volume volume) {
-    boolean isOfScene = Set.of(Story.VOLUME, SlowDiskShow.VOLUME).contains(volume.name());
+    boolean isOfScene = Set.of(StoryScene.VOLUME, SlowDiskScene.VOLUME).contains(volume.name());
     if (told.add(volume.id()) && !isOfScene) {
       tell(line(volume));
     }
@@ -312,7 +312,7 @@ final class ClusterDemo implements VolumeListener {
   /** Runs as the JVM's shutdown hook. */
   private void stop() {
     isStopping = true;
-    Optional.ofNullable(show).ifPresent(SlowDiskShow::close);
+    Optional.ofNullable(show).ifPresent(SlowDiskScene::close);
     cluster.close();
     if (mayStop) {
       Runtime.getRuntime().halt(ExitCode.OK);

@@ -30,10 +30,10 @@ import org.apache.curator.framework.CuratorFramework;
 final class DemoCluster implements AutoCloseable {
 
   static final int REPLICAS = 2;
-  static final Duration REPLICAS_LIMIT = Duration.ofSeconds(30);
+  static final Duration REPLICAS_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration READY_LIMIT = Duration.ofSeconds(90);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(12);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(12);
   private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(30);
 
   private final DemoDirectory directory;
@@ -88,8 +88,8 @@ final class DemoCluster implements AutoCloseable {
   /** This process learns of a server's registration a moment after the server is ready. */
   private void awaitRegistered(DemoServer server, Consumer<String> tell)
       throws IOException, InterruptedException {
-    server.awaitReady(READY_LIMIT, tell);
-    Patience.within(READY_LIMIT, () -> isClosed || membership.find(server.id()).isPresent());
+    server.awaitReady(READY_TIMEOUT, tell);
+    Polling.within(READY_TIMEOUT, () -> isClosed || membership.find(server.id()).isPresent());
   }
 
   /** The options of {@code sandrift server} for the server with this number. */
@@ -108,19 +108,19 @@ final class DemoCluster implements AutoCloseable {
   }
 
   /** From now on, restarts each server that exits, after a pause, and reports it. */
-  void revive(Duration pause, Consumer<String> tell) {
+  void restartOnExit(Duration pause, Consumer<String> tell) {
     ThreadFactory threads = new DefaultThreadFactory("demo-revival", true);
-    servers.forEach(server -> threads.newThread(() -> revive(server, pause, tell)).start());
+    servers.forEach(server -> threads.newThread(() -> restartOnExit(server, pause, tell)).start());
   }
 
-  private void revive(DemoServer server, Duration pause, Consumer<String> tell) {
+  private void restartOnExit(DemoServer server, Duration pause, Consumer<String> tell) {
     while (!isClosed) {
       try {
         server.process().waitFor();
         if (isClosed) {
           return;
         }
-        Duration away = server.takeAbsence(pause);
+        Duration away = server.takeRestartDelay(pause);
         tell.accept(server.id() + " has ended, and is started again in " + away.toSeconds() + " s");
         TimeUnit.MILLISECONDS.sleep(away.toMillis());
         server.startAgain();
@@ -185,7 +185,7 @@ final class DemoCluster implements AutoCloseable {
     for (HostPort server : admins()) {
       new AdminRequests(server).create(name, sizeBytes, properties);
     }
-    Patience.within(REPLICAS_LIMIT, () -> isRedundant(name));
+    Polling.within(REPLICAS_TIMEOUT, () -> isRedundant(name));
   }
 
   boolean isReplicated(VolumeName name) {
@@ -218,7 +218,7 @@ final class DemoCluster implements AutoCloseable {
     isClosed = true;
     CompletableFuture.allOf(
             servers.stream()
-                .map(server -> server.stop(STOP_LIMIT))
+                .map(server -> server.stop(STOP_TIMEOUT))
                 .toArray(CompletableFuture[]::new))
         .join();
     catalog.close();

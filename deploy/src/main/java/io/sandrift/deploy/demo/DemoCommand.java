@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
     })
 public final class DemoCommand implements Runnable {
 
-  static final int MOST_SERVERS = 9;
+  static final int MAX_SERVERS = 9;
 
   private static final int LAST_PORT = 65_535;
 
@@ -145,9 +145,9 @@ public final class DemoCommand implements Runnable {
   @Override
   public void run() {
     VolumeSpec wanted;
-    if (servers < 1 || servers > MOST_SERVERS) {
+    if (servers < 1 || servers > MAX_SERVERS) {
       throw new ParameterException(
-          spec.commandLine(), "--servers " + servers + " is not from 1 to " + MOST_SERVERS);
+          spec.commandLine(), "--servers " + servers + " is not from 1 to " + MAX_SERVERS);
     }
     try {
       wanted =
@@ -209,7 +209,7 @@ public final class DemoCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     try (DemoDirectory directory = DemoDirectory.open(path, servers)) {
       if (servers == 1) {
-        new LoneDemo(version, directory).run(settings, wanted, out);
+        new SingleServerDemo(version, directory).run(settings, wanted, out);
       } else {
         ClusterDemo.run(version, directory, wishes(settings, wanted), out);
       }
@@ -226,7 +226,7 @@ public final class DemoCommand implements Runnable {
     }
   }
 
-  private ClusterDemo.Wishes wishes(NodeSettings settings, VolumeSpec wanted) {
+  private ClusterDemo.DemoOptions wishes(NodeSettings settings, VolumeSpec wanted) {
     List<HostPort> portals = settings.get(ServerSettings.PORTALS);
     HostPort api = settings.get(ServerSettings.ADMIN_ADDRESS);
     if (portals.size() > 1 || Math.max(portals.get(0).port(), api.port()) + servers > LAST_PORT) {
@@ -234,7 +234,7 @@ public final class DemoCommand implements Runnable {
           spec.commandLine(),
           "--portal and --admin take one address each, with " + servers + " ports after it");
     }
-    return new ClusterDemo.Wishes(
+    return new ClusterDemo.DemoOptions(
         servers, portals.get(0), api, wanted, scene(), exit, Duration.ofSeconds(restartAfter));
   }
 }

@@ -17,7 +17,7 @@ import java.time.Duration;
 final class DemoDirectory implements AutoCloseable {
 
   /** Longer than the servers of a killed demo take to stop. */
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final Path path;
   private final FileChannel lock;
@@ -41,7 +41,7 @@ final class DemoDirectory implements AutoCloseable {
           .write(StandardCharsets.US_ASCII.encode(Long.toString(ProcessHandle.current().pid())));
       for (int number = 1; number <= servers; number++) {
         Path its = dataOf(path, number).resolve("lock");
-        if (!Patience.within(STOP_LIMIT, () -> isFree(its))) {
+        if (!Polling.within(STOP_TIMEOUT, () -> isFree(its))) {
           throw inUse(its);
         }
       }

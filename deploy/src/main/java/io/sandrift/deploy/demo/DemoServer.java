@@ -34,7 +34,7 @@ final class DemoServer {
   private Process process;
   private long logBegin;
   private boolean isStopped;
-  private @Nullable Duration absence;
+  private @Nullable Duration restartDelay;
 
   private DemoServer(ServerId id, Path log, ProcessBuilder builder, Process process) {
     this.id = id;
@@ -76,20 +76,20 @@ final class DemoServer {
 
   /** Kills the process as {@code kill -9} does, and returns it. It will be restarted after the given delay. */
   synchronized Process kill(Duration away) {
-    absence = away;
+    restartDelay = away;
     return process.destroyForcibly();
   }
 
   /** Returns the delay before the exited process is restarted. */
-  synchronized Duration takeAbsence(Duration usual) {
-    Duration away = Objects.requireNonNullElse(absence, usual);
-    absence = null;
+  synchronized Duration takeRestartDelay(Duration usual) {
+    Duration away = Objects.requireNonNullElse(restartDelay, usual);
+    restartDelay = null;
     return away;
   }
 
   /** Whether its latest process has printed its banner. */
   boolean isReady() throws IOException {
-    return said().contains("'" + id + "' is ready");
+    return logText().contains("'" + id + "' is ready");
   }
 
   /** Call after the process has exited. Does nothing after {@link #stop}. */
@@ -107,19 +107,19 @@ final class DemoServer {
    * @throws IOException with the end of the server's log, if no banner appears
    */
   void awaitReady(Duration limit, Consumer<String> tell) throws IOException, InterruptedException {
-    Patience.Condition isOver = () -> !process().isAlive() || isReady();
+    Polling.Condition isOver = () -> !process().isAlive() || isReady();
     boolean isInTime =
-        Patience.within(limit, () -> isOver.holds() || RECOVERY.matcher(said()).find());
-    Matcher advice = RECOVERY.matcher(said());
+        Polling.within(limit, () -> isOver.holds() || RECOVERY.matcher(logText()).find());
+    Matcher advice = RECOVERY.matcher(logText());
     if (advice.find() && !isOver.holds()) {
       tell.accept(
           id
               + " waits, because ZooKeeper's catalog is lost or older than the data. The demo continues once you have run this in another terminal:\n  "
               + advice.group());
-      isInTime = Patience.within(Duration.ofNanos(Long.MAX_VALUE), isOver);
+      isInTime = Polling.within(Duration.ofNanos(Long.MAX_VALUE), isOver);
     }
     if (!isInTime || !process().isAlive()) {
-      List<String> lines = said().lines().toList();
+      List<String> lines = logText().lines().toList();
       throw new IOException(
           "server '"
               + id
@@ -146,7 +146,7 @@ final class DemoServer {
         .thenCompose(asked -> asked.destroyForcibly().onExit());
   }
 
-  private synchronized String said() throws IOException {
+  private synchronized String logText() throws IOException {
     try (InputStream in = Files.newInputStream(log)) {
       in.skipNBytes(logBegin);
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);

@@ -11,16 +11,16 @@ import java.util.OptionalLong;
 final class SteadyRate {
 
   private static final int STEADY_ROUNDS = 3;
-  private static final double LEAST_SHARE = 0.85;
+  private static final double MIN_SHARE = 0.85;
 
-  private final int mostRounds;
+  private final int maxRounds;
   private final List<Long> rates = new ArrayList<>();
 
   /**
-   * @param mostRounds after which any rate above 0 counts, since a busy machine never settles
+   * @param maxRounds after which any rate above 0 counts, since a busy machine never settles
    */
-  SteadyRate(int mostRounds) {
-    this.mostRounds = mostRounds;
+  SteadyRate(int maxRounds) {
+    this.maxRounds = maxRounds;
   }
 
   /** Notes a round, and returns the mean of the last ones if the wait is over. */
@@ -32,8 +32,8 @@ final class SteadyRate {
             .mapToLong(Long::longValue)
             .summaryStatistics();
     boolean isSteady =
-        last.getCount() == STEADY_ROUNDS && last.getMin() >= LEAST_SHARE * last.getMax();
-    return rate > 0 && (isSteady || rates.size() >= mostRounds)
+        last.getCount() == STEADY_ROUNDS && last.getMin() >= MIN_SHARE * last.getMax();
+    return rate > 0 && (isSteady || rates.size() >= maxRounds)
         ? OptionalLong.of(Math.round(last.getAverage()))
         : OptionalLong.empty();
   }

@@ -56,8 +56,8 @@ final class StoryHosts implements AutoCloseable {
     InitiatorOptions options =
         InitiatorOptions.DEFAULT.withInitiatorName(
             new IscsiName("iqn.2026-11.io.sandrift.demo:host-%02d".formatted(number + 1)));
-    return Patience.retry(
-        Patience.LOGIN_LIMIT,
+    return Polling.retry(
+        Polling.LOGIN_TIMEOUT,
         () -> {
           BlockDevice device = initiator.open(DeviceUrl.parse(url), () -> options);
           String portal = device.info().portal();

@@ -63,7 +63,7 @@ public final class CompletionCommand implements Runnable {
     if (typed != null) {
       // Bash replaces only what follows the last colon of a word.
       int kept = shell == Shell.bash ? typed.replaceFirst(".*[ =]", "").lastIndexOf(':') + 1 : 0;
-      Candidates.after(spec.root(), typed).forEach(value -> out.println(value.substring(kept)));
+      CompletionCandidates.after(spec.root(), typed).forEach(value -> out.println(value.substring(kept)));
       out.flush();
       return;
     }

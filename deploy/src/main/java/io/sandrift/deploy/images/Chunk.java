@@ -50,7 +50,7 @@ public record Chunk(long offset, long length, @Nullable ByteBuffer data, boolean
   }
 
   /** Splits this chunk into runs of data and runs of zeros. */
-  List<Chunk> thinned() {
+  List<Chunk> splitAtZeros() {
     if (data == null) {
       return List.of(this);
     }

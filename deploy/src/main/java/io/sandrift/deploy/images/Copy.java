@@ -33,7 +33,7 @@ public final class Copy {
   }
 
   /** Copies from the checkpoint to the end, and updates the checkpoint periodically. The checkpoint never passes a damaged range, so that the run which finishes the copy lists all such ranges. */
-  public void resume(Endpoint from, Endpoint to, Checkpoint checkpoint, Damage damage)
+  public void resume(CopyEndpoint from, CopyEndpoint to, Checkpoint checkpoint, DamagedRanges damage)
       throws IOException {
     long begin = checkpoint.done();
     if (begin > 0) {
@@ -51,8 +51,8 @@ public final class Copy {
   }
 
   /** Compares what the source gives with what the endpoint has, zeros too. */
-  public void verify(Source source, Endpoint endpoint, long totalBytes) throws IOException {
-    scan(source, new Comparison(endpoint), new Progress(err, "verified", totalBytes));
+  public void verify(Source source, CopyEndpoint endpoint, long totalBytes) throws IOException {
+    scan(source, new VerifyingSink(endpoint), new Progress(err, "verified", totalBytes));
   }
 
   /** Reads a source to its end, so that it runs its own integrity checks. */
@@ -74,14 +74,14 @@ public final class Copy {
   private void move(Source source, Sink sink, long totalBytes, @Nullable Checkpoint checkpoint)
       throws IOException {
     Progress progress = new Progress(err, "copied", totalBytes);
-    Pace pace = new Pace(bytesPerSecond);
+    CopyRateLimiter pace = new CopyRateLimiter(bytesPerSecond);
     long done = 0;
     long read = 0;
     long data = 0;
     long noted = 0;
     boolean isIntact = true;
     for (Chunk chunk = source.next(); chunk != null; chunk = source.next()) {
-      for (Chunk run : chunk.thinned()) {
+      for (Chunk run : chunk.splitAtZeros()) {
         sink.put(run);
         data += run.dataBytes();
       }

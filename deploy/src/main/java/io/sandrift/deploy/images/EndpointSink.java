@@ -8,23 +8,23 @@ import java.nio.ByteBuffer;
  */
 public final class EndpointSink implements Sink {
 
-  private final Endpoint endpoint;
+  private final CopyEndpoint endpoint;
   private final TransferWindow writes = new TransferWindow(Copy.DEPTH, buffer -> {});
   private boolean mustClear;
   private boolean isCleared;
 
-  private EndpointSink(Endpoint endpoint, boolean mustClear) {
+  private EndpointSink(CopyEndpoint endpoint, boolean mustClear) {
     this.endpoint = endpoint;
     this.mustClear = mustClear;
   }
 
   /** Returns a sink that replaces everything from the first chunk's offset to the end. It changes nothing before that chunk arrives. */
-  public static Sink replacing(Endpoint endpoint) {
+  public static Sink replacing(CopyEndpoint endpoint) {
     return new EndpointSink(endpoint, true);
   }
 
   /** Leaves what lies between the chunks as it is. */
-  public static Sink updating(Endpoint endpoint) {
+  public static Sink updating(CopyEndpoint endpoint) {
     return new EndpointSink(endpoint, false);
   }
 
@@ -38,7 +38,7 @@ public final class EndpointSink implements Sink {
     if (data != null) {
       writes.add(endpoint.write(chunk.offset(), data), data);
     } else if (!isCleared) {
-      int step = endpoint.mostZeroBytes();
+      int step = endpoint.maxZeroBytes();
       for (long at = chunk.offset(); at < chunk.end(); at += step) {
         writes.add(endpoint.zero(at, (int) Math.min(step, chunk.end() - at)), Chunk.zeroBytes(0));
       }

@@ -18,20 +18,20 @@ public final class EndpointSource implements Source {
 
   private record Read(Chunk chunk, CompletableFuture<Void> filled) {}
 
-  private final Endpoint endpoint;
+  private final CopyEndpoint endpoint;
   private final Ranges ranges;
-  private final @Nullable Damage damage;
+  private final @Nullable DamagedRanges damage;
   private final ArrayDeque<Read> ahead = new ArrayDeque<>();
 
   /** The parts of a failed read. They are returned before the chunks that were read ahead. */
   private final ArrayDeque<Chunk> salvaged = new ArrayDeque<>();
 
   /** Creates a source that fails at the first unreadable block. */
-  public EndpointSource(Endpoint endpoint, Ranges ranges) {
+  public EndpointSource(CopyEndpoint endpoint, Ranges ranges) {
     this(endpoint, ranges, null);
   }
 
-  public EndpointSource(Endpoint endpoint, Ranges ranges, @Nullable Damage damage) {
+  public EndpointSource(CopyEndpoint endpoint, Ranges ranges, @Nullable DamagedRanges damage) {
     this.endpoint = endpoint;
     this.ranges = ranges;
     this.damage = damage;
@@ -53,7 +53,7 @@ public final class EndpointSource implements Source {
     }
     Chunk part = salvaged.remove();
     if (part.isLost()) {
-      String cause = Damage.bytes(part.offset(), part.length()) + " can't be read: medium error";
+      String cause = DamagedRanges.bytes(part.offset(), part.length()) + " can't be read: medium error";
       if (damage == null) {
         throw new IOException(cause);
       }

@@ -52,15 +52,15 @@ public final class Ranges {
   }
 
   /** Returns the next range, or null after the last. A range of data is limited to the given length; a range of zeros is not. */
-  @Nullable Range next(int mostDataBytes) throws IOException {
+  @Nullable Range next(int maxDataBytes) throws IOException {
     if (isEmpty()) {
       return null;
     }
     Range range = fetched.remove();
     long length = Math.min(range.end(), end) - range.offset();
-    if (!range.isZero() && length > mostDataBytes) {
-      fetched.addFirst(new Range(range.offset() + mostDataBytes, length - mostDataBytes, false));
-      length = mostDataBytes;
+    if (!range.isZero() && length > maxDataBytes) {
+      fetched.addFirst(new Range(range.offset() + maxDataBytes, length - maxDataBytes, false));
+      length = maxDataBytes;
     }
     return new Range(range.offset(), length, range.isZero());
   }

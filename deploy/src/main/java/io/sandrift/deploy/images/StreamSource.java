@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamSource implements Source {
 
   private final BufferedInputStream in;
-  private final Endpoint destination;
+  private final CopyEndpoint destination;
   private final boolean dropsVhdFooter;
   private long done;
 
@@ -20,7 +20,7 @@ public final class StreamSource implements Source {
    * @param destination the disk that the image must fit on
    * @param dropsVhdFooter whether it may turn out to be a fixed VHD
    */
-  public StreamSource(BufferedInputStream in, Endpoint destination, boolean dropsVhdFooter) {
+  public StreamSource(BufferedInputStream in, CopyEndpoint destination, boolean dropsVhdFooter) {
     this.in = in;
     this.destination = destination;
     this.dropsVhdFooter = dropsVhdFooter;

@@ -16,11 +16,11 @@ public final class TransferWindow {
     void accept(ByteBuffer buffer) throws IOException;
   }
 
-  private record UnderWay(CompletableFuture<Void> request, ByteBuffer buffer) {}
+  private record InFlight(CompletableFuture<Void> request, ByteBuffer buffer) {}
 
   private final int depth;
   private final Ended ended;
-  private final ArrayDeque<UnderWay> window = new ArrayDeque<>();
+  private final ArrayDeque<InFlight> window = new ArrayDeque<>();
 
   public TransferWindow(int depth, Ended ended) {
     this.depth = depth;
@@ -29,7 +29,7 @@ public final class TransferWindow {
 
   /** Adds a request; waits for the oldest one when there are enough. */
   public void add(CompletableFuture<Void> request, ByteBuffer buffer) throws IOException {
-    window.add(new UnderWay(request, buffer));
+    window.add(new InFlight(request, buffer));
     if (window.size() >= depth) {
       endOldest();
     }
@@ -43,7 +43,7 @@ public final class TransferWindow {
   }
 
   private void endOldest() throws IOException {
-    UnderWay oldest = window.remove();
+    InFlight oldest = window.remove();
     await(oldest.request);
     ended.accept(oldest.buffer);
   }

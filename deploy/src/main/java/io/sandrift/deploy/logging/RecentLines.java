@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /** Keeps the end of the log in memory, for support bundles. Safe for all threads. */
 public final class RecentLines extends AppenderBase<ILoggingEvent> {
-  static final int MOST_CHARACTERS = 1 << 20;
-  private static final int MOST_ENTRY_CHARACTERS = 16 << 10;
+  static final int MAX_CHARACTERS = 1 << 20;
+  private static final int MAX_ENTRY_CHARACTERS = 16 << 10;
 
   /** Guarded by this, like the count of their characters. */
   private final Deque<String> entries = new ArrayDeque<>();
@@ -53,9 +53,9 @@ public final class RecentLines extends AppenderBase<ILoggingEvent> {
                     ("\n" + ThrowableProxyUtil.asString(event.getThrowableProxy()).strip())
                         .replace("\t", "  ")
                         .replace("\n", "\n  ")));
-    entries.addLast(Words.shortened(entry, MOST_ENTRY_CHARACTERS) + "\n");
+    entries.addLast(Words.shortened(entry, MAX_ENTRY_CHARACTERS) + "\n");
     characters += entries.getLast().length();
-    while (characters > MOST_CHARACTERS) {
+    while (characters > MAX_CHARACTERS) {
       characters -= entries.removeFirst().length();
     }
   }

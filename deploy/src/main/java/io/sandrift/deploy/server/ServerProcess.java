@@ -32,7 +32,7 @@ public final class ServerProcess {
 
   private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
 
-  private static final int MOST_IN_BANNER = 100;
+  private static final int MAX_IN_BANNER = 100;
 
   private final NodeSettings settings;
   private final PrintWriter out;
@@ -49,14 +49,14 @@ public final class ServerProcess {
    * @param out where the banner and the volumes' lines go
    */
   public ServerProcess(NodeSettings settings, String version, PrintWriter out) {
-    this(settings, version, out, new Alone(settings, version));
+    this(settings, version, out, new DefaultGreeting(settings, version));
   }
 
   /** With a custom startup greeting. */
   public ServerProcess(NodeSettings settings, String version, PrintWriter out, Greeting greeting) {
     this.settings = settings;
     this.out = out;
-    this.node = new Node(settings, version, this::tell);
+    this.node = new Node(settings, version, this::announceVolume);
     this.greeting = greeting;
   }
 
@@ -74,7 +74,7 @@ public final class ServerProcess {
   }
 
   /** The default banner, of a server that runs as its own command. */
-  private record Alone(NodeSettings settings, String version) implements Greeting {
+  private record DefaultGreeting(NodeSettings settings, String version) implements Greeting {
 
     @Override
     public List<String> banner(Running running) {
@@ -136,14 +136,14 @@ public final class ServerProcess {
     List<Volume> volumes = volumesOf(started);
     greeting.banner(started).forEach(out::println);
     running = started;
-    for (Volume volume : volumes.subList(0, Math.min(MOST_IN_BANNER, volumes.size()))) {
+    for (Volume volume : volumes.subList(0, Math.min(MAX_IN_BANNER, volumes.size()))) {
       inBanner.add(volume.id());
       print(started, volume);
     }
-    if (volumes.size() > MOST_IN_BANNER) {
+    if (volumes.size() > MAX_IN_BANNER) {
       out.println(
           "  and "
-              + (volumes.size() - MOST_IN_BANNER)
+              + (volumes.size() - MAX_IN_BANNER)
               + " more; 'sandrift volume list' shows them");
       out.flush();
     }
@@ -162,7 +162,7 @@ public final class ServerProcess {
   }
 
   /** A volume came online, which happens once. */
-  private synchronized void tell(Volume volume) {
+  private synchronized void announceVolume(Volume volume) {
     Running now = running;
     if (now != null && !inBanner.remove(volume.id())) {
       print(now, volume);

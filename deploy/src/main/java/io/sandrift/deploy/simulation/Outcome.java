@@ -44,7 +44,7 @@ record Outcome(
     int late,
     int failed,
     int unserved,
-    Satisfaction satisfaction,
+    ServedDemand satisfaction,
     double seconds) {
 
   /** Returns a copy with another name, such as a name that includes the parameters. */

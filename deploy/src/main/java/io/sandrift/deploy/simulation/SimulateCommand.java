@@ -199,7 +199,7 @@ public final class SimulateCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     if (svg != null && TextFile.isStandard(svg)) {
       // Print only the picture, so that another program can read it.
-      out.print(Picture.draw(scenario, outcomes));
+      out.print(OutcomeChart.draw(scenario, outcomes));
       out.flush();
       return;
     }
@@ -207,7 +207,7 @@ public final class SimulateCommand implements Runnable {
     Path file = svg;
     if (file != null) {
       try {
-        Files.writeString(file, Picture.draw(scenario, outcomes));
+        Files.writeString(file, OutcomeChart.draw(scenario, outcomes));
       } catch (IOException e) {
         throw new CommandFailure(
             ExitCode.FAILURE, "the picture can't be written: " + FileFailure.describe(e), e);

@@ -68,16 +68,16 @@ final class SimulatedServer {
     impairments = new ImpairmentDetector(PressureFormula.DEFAULT, 0);
   }
 
-  void fallSick(Bottleneck cause) {
+  void degrade(Bottleneck cause) {
     fault = cause;
   }
 
-  boolean isSick() {
+  boolean isDegraded() {
     return fault != null;
   }
 
-  Service service(double demand) {
-    return Service.of(fault, demand / capacity);
+  ServiceModel service(double demand) {
+    return ServiceModel.of(fault, demand / capacity);
   }
 
   /** Returns the sample with the server's diagnosis of itself, computed as on a real server. */

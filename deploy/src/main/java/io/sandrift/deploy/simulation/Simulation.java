@@ -58,12 +58,12 @@ final class Simulation {
 
   private final Scenario scenario;
   private final PolicySpec spec;
-  private final Agenda agenda = new Agenda();
+  private final SimulatedEventQueue agenda = new SimulatedEventQueue();
   private final List<SimulatedServer> servers = new ArrayList<>();
   private final Map<ServerId, SimulatedServer> byId = new HashMap<>();
-  private final Clients clients;
-  private final Gossip gossip;
-  private final Decider decider;
+  private final SimulatedClients clients;
+  private final SimulatedGossip gossip;
+  private final PolicyRunner decider;
   private final SplittableRandom random;
   private final int[] tries;
   private final int[] addresses;
@@ -92,7 +92,7 @@ final class Simulation {
     SplittableRandom world = seeds.split();
     this.random = seeds.split();
     this.clients =
-        new Clients(scenario.clients(), scenario.servers(), scenario.noise(), seeds.split());
+        new SimulatedClients(scenario.clients(), scenario.servers(), scenario.noise(), seeds.split());
     double[] relative = new double[scenario.servers()];
     for (int i = 0; i < relative.length; i++) {
       relative[i] = scenario.hardware().get(world.nextInt(scenario.hardware().size()));
@@ -110,15 +110,15 @@ final class Simulation {
       ids.add(server.id);
     }
     this.gossip =
-        new Gossip(
+        new SimulatedGossip(
             ids, scenario.gossipDelay().toMillis(), scenario.gossipLoss(), ORIGIN, seeds.split());
-    this.decider = new Decider(spec, scenario.hasMaster(), SERVICE, seeds.split());
+    this.decider = new PolicyRunner(spec, scenario.hasMaster(), SERVICE, seeds.split());
     this.tries = new int[scenario.clients()];
     this.answeredAt = new long[scenario.clients()];
     this.movedFrom = new int[scenario.clients()];
     this.movedAt = new long[scenario.clients()];
     Arrays.fill(movedFrom, -1);
-    this.addresses = new int[scenario.clients() * Clients.ADDRESSES];
+    this.addresses = new int[scenario.clients() * SimulatedClients.ADDRESSES];
     for (int i = 0; i < addresses.length; i++) {
       addresses[i] = world.nextInt(scenario.servers());
     }
@@ -177,7 +177,7 @@ final class Simulation {
     for (int i = 0; i < scenario.faults().among(servers.size()); i++) {
       SimulatedServer server = healthy.remove(world.nextInt(healthy.size()));
       Bottleneck kind = kinds.get(i % kinds.size());
-      agenda.at(scenario.sickFrom(), () -> server.fallSick(kind));
+      agenda.at(scenario.sickFrom(), () -> server.degrade(kind));
     }
   }
 
@@ -202,17 +202,17 @@ final class Simulation {
 
   private void want(int client) {
     answeredAt[client] = -1;
-    tries[client] = random.nextInt(Clients.ADDRESSES);
+    tries[client] = random.nextInt(SimulatedClients.ADDRESSES);
     attempt(client);
   }
 
   private void attempt(int client) {
-    int address = tries[client]++ % Clients.ADDRESSES;
-    SimulatedServer reached = servers.get(addresses[client * Clients.ADDRESSES + address]);
+    int address = tries[client]++ % SimulatedClients.ADDRESSES;
+    SimulatedServer reached = servers.get(addresses[client * SimulatedClients.ADDRESSES + address]);
     if (reached.isUp()) {
       arrive(client, reached, false);
     } else {
-      boolean all = tries[client] % Clients.ADDRESSES == 0;
+      boolean all = tries[client] % SimulatedClients.ADDRESSES == 0;
       agenda.in(all ? 1_000 + random.nextInt(2_000) : 200, () -> attempt(client));
     }
   }
@@ -398,7 +398,7 @@ final class Simulation {
     for (SimulatedServer server : servers) {
       count += server.count();
       // A sick server should have less than the others, so it doesn't count for the imbalance.
-      if (server.isUp() && !server.isSick()) {
+      if (server.isUp() && !server.isDegraded()) {
         double pressure = server.averaged(demand[server.index]);
         sum += pressure;
         max = Math.max(max, pressure);
@@ -411,7 +411,7 @@ final class Simulation {
   }
 
   private Sample sample(SimulatedServer server, double demand) {
-    Service service = server.service(demand);
+    ServiceModel service = server.service(demand);
     double inFlight = server.pressure(demand * service.visible()) * server.knee();
     double answers = OPERATIONS * service.answered();
     List<SessionLoad> listed = List.of();
@@ -507,7 +507,7 @@ final class Simulation {
         late,
         failed,
         clients.count - served[windows - 1],
-        Satisfaction.of(wanted, got),
+        ServedDemand.of(wanted, got),
         seconds);
   }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String TARGET = "iqn.2026-11.io.sandrift:guarded";
   private static final String HOST = "iqn.2026-11.com.example:host1";
   private static final ChapCredentials ALICE = user("alice");
@@ -52,7 +52,7 @@ class AccessIT {
           "access", "chap", "guarded", "--user", name, "--secret-file", secret.toString());
     }
     for (Server server : cluster.servers()) {
-      await().atMost(PATIENCE).until(() -> access(server).path("chapUsers").size() == 2);
+      await().atMost(TIMEOUT).until(() -> access(server).path("chapUsers").size() == 2);
     }
   }
 
@@ -94,7 +94,7 @@ class AccessIT {
             "iqn.2026-11.mallory*");
     assertThat(list).contains("mallory, for iqn.2026-11.mallory* alone");
     for (Server server : cluster.servers()) {
-      await().atMost(PATIENCE).until(() -> access(server).has("chapInitiators"));
+      await().atMost(TIMEOUT).until(() -> access(server).has("chapInitiators"));
     }
     try (RawLogin asAnother = login(1, 8, MALLORY);
         RawLogin asItself =
@@ -104,7 +104,7 @@ class AccessIT {
     }
     cluster.sandrift("access", "chap", "guarded", "--user", "mallory", "--initiator", "");
     for (Server server : cluster.servers()) {
-      await().atMost(PATIENCE).until(() -> !access(server).has("chapInitiators"));
+      await().atMost(TIMEOUT).until(() -> !access(server).has("chapInitiators"));
     }
   }
 

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class AdminApiIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String PREFIX = "iqn.2026-11.com.example:";
@@ -79,7 +79,7 @@ class AdminApiIT {
             "4s");
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(
               () -> json(server, "/v1/load").findValuesAsText("liveness"),
@@ -106,13 +106,13 @@ class AdminApiIT {
     assertThat(operation).isEqualTo("/v1/operations/remove-server-2");
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> json(server, operation).path("state").asText().equals("done"));
     }
     assertThat(json(cluster.server(2), operation).path("detail").asText())
         .contains("server-2 serves no sessions");
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> json(cluster.server(1), "/v1/operations/drain-server-2").has("ended"));
     assertThat(json(cluster.server(1), "/v1/operations/drain-server-2").path("by").asText())
         .isEqualTo("local");
@@ -123,7 +123,7 @@ class AdminApiIT {
     JsonNode plan =
         JSON.readTree(send(2, "POST", "/v1/repartition/plans", "{\"add\":[\"server-2\"]}").body());
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 json(cluster.server(1), "/v1/repartition/plans/" + plan.path("id"))
@@ -178,7 +178,7 @@ class AdminApiIT {
       assertThat(begun.statusCode()).as(begun.body()).isEqualTo(202);
       String operation = begun.headers().firstValue("Location").orElseThrow();
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> json(cluster.server(2), operation).path("state").asText().equals("done"));
       device.read(0, ByteBuffer.allocate(4096));
     }
@@ -192,7 +192,7 @@ class AdminApiIT {
     for (Server server : cluster.servers()) {
       // A busy server may miss one request, and is then left out of the answer.
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> {
                 JsonNode audit = json(server, "/v1/audit?action=policies&limit=2");
@@ -270,7 +270,7 @@ class AdminApiIT {
       // Some logins are served by the other server, which sees them come from the relaying
       // server.
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(
@@ -310,7 +310,7 @@ class AdminApiIT {
         secretFile("disk", targets));
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> json(server, "/v1/volumes/chapped/access").has("mutualUser"));
     }
     try (Initiator alice =
@@ -445,7 +445,7 @@ class AdminApiIT {
     String drain = "/v1/servers/{id}/drain";
     wrong.addAll(exchanged(check, "post", drain, "/v1/servers/server-2/drain", "{}", 202));
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> send(1, "GET", "/v1/operations/drain-server-2", null).statusCode() == 200);
     wrong.addAll(
         exchanged(check, "get", "/v1/operations/{id}", "/v1/operations/drain-server-2", null, 200));
@@ -510,7 +510,7 @@ class AdminApiIT {
     assertThat(made.statusCode()).as(made.body()).isEqualTo(201);
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(
               () ->
@@ -523,7 +523,7 @@ class AdminApiIT {
   private static void awaitRules(String volume, int count) {
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   json(server, "/v1/volumes/" + volume + "/access").path("rules").size() == count);
@@ -552,7 +552,7 @@ class AdminApiIT {
   /** Returns that initiator's session, once all servers know of it. */
   private static JsonNode session(String name) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> json(cluster.server(1), "/v1/sessions?client=" + PREFIX + name).at("/sessions/0"),
             JsonNode::isObject);
@@ -568,14 +568,14 @@ class AdminApiIT {
    */
   private static void awaitSaid(String words, String... command) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(cluster.sandrift(command)).contains(words));
   }
 
   /** Waits until a server's log lines with this trace contain all the given texts. */
   private static void awaitTraced(Server server, String trace, String... words) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               List<String> lines =
@@ -610,7 +610,7 @@ class AdminApiIT {
 
   private static HttpRequest.Builder request(int server, String path) {
     return HttpRequest.newBuilder(URI.create("http://" + cluster.server(server).admin() + path))
-        .timeout(PATIENCE)
+        .timeout(TIMEOUT)
         .header("Content-Type", "application/json");
   }
 }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class AuditIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
@@ -124,7 +124,7 @@ class AuditIT {
       disk.flush();
       JsonNode session =
           await()
-              .atMost(PATIENCE)
+              .atMost(TIMEOUT)
               .until(() -> get("/v1/sessions").at("/sessions/0"), JsonNode::isObject);
 
       cluster.sandrift("session", "disconnect", session.path("id").asText());
@@ -209,7 +209,7 @@ class AuditIT {
     JsonNode send(String token) throws Exception {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://" + cluster.liveAdmin() + path))
-              .timeout(PATIENCE)
+              .timeout(TIMEOUT)
               .header("Authorization", "Bearer " + token)
               .header("Content-Type", "application/json")
               .method(method, BodyPublishers.ofString(body.toString()))

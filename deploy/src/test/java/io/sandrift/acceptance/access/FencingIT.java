@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class FencingIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String HOST = "iqn.2026-11.com.example:host1";
   private static final String OTHER_HOST = "iqn.2026-11.com.example:host2";
   private static final String GOOD = "00";
@@ -141,7 +141,7 @@ class FencingIT {
       for (int i = 0; i < 2; i++) {
         lost.get(i).begin(writeCommand(blocks[i]), filled(2));
       }
-      await().pollDelay(pause).atMost(PATIENCE).until(() -> true);
+      await().pollDelay(pause).atMost(TIMEOUT).until(() -> true);
       for (int i = 0; i < 2; i++) {
         write(others.get(i), blocks[i], 3);
       }
@@ -152,7 +152,7 @@ class FencingIT {
       await().pollDelay(Duration.ofSeconds(4)).until(() -> true);
       assertThat(List.of(read(others.get(0), blocks[0]), read(others.get(1), blocks[1])))
           .containsExactly(3, 3);
-      await().atMost(PATIENCE).until(() -> paused.output().contains("clock has missed"));
+      await().atMost(TIMEOUT).until(() -> paused.output().contains("clock has missed"));
     } finally {
       paused.setVariable("LD_PRELOAD", "");
       restart(paused);
@@ -190,7 +190,7 @@ class FencingIT {
 
     hung.pause();
     denied.begin(writeCommand(block), filled(2));
-    await().atMost(PATIENCE).until(() -> deny("denied").statusCode() == 200);
+    await().atMost(TIMEOUT).until(() -> deny("denied").statusCode() == 200);
     hung.resume();
 
     awaitNoSession(hung, "denied");
@@ -216,7 +216,7 @@ class FencingIT {
 
     assertThat(answer.statusCode()).isEqualTo(503);
     assertThat(answer.body()).contains("may still land", hung.id());
-    await().atMost(PATIENCE).until(() -> deny("single").statusCode() == 200);
+    await().atMost(TIMEOUT).until(() -> deny("single").statusCode() == 200);
   }
 
   @Test
@@ -251,7 +251,7 @@ class FencingIT {
     Server other = cluster.server(hung.equals(cluster.server(1)) ? 2 : 1);
     RawLogin destination = login(other, "to", HOST);
     write(replaced, 0, 1);
-    await().atMost(PATIENCE).until(() -> copy(replaced, replaced, destination).equals(GOOD));
+    await().atMost(TIMEOUT).until(() -> copy(replaced, replaced, destination).equals(GOOD));
     byte[] list = copyList(replaced, destination);
 
     hung.pause();
@@ -275,7 +275,7 @@ class FencingIT {
 
     hung.pause();
     former.begin(writeCommand(block), filled(2));
-    await().atMost(PATIENCE).until(() -> detach("moved", "host1").statusCode() == 204);
+    await().atMost(TIMEOUT).until(() -> detach("moved", "host1").statusCode() == 204);
     RawLogin next = login(cluster.server(1), "moved", attach("moved", "host2"));
     write(next, block, 3);
     hung.resume();
@@ -296,7 +296,7 @@ class FencingIT {
     old.begin(writeCommand(0), filled(2));
     String initiator =
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .ignoreExceptionsInstanceOf(AssertionError.class)
             .until(() -> attach("outlived", "host2"), Objects::nonNull);
     RawLogin attached = login(cluster.server(1), "outlived", initiator);
@@ -334,7 +334,7 @@ class FencingIT {
     assertThat(detached).isEqualTo(503);
     assertThat(deletion.body()).contains("disconnect-uncertain");
     assertThat(second.body()).contains("attached-elsewhere", "host1");
-    await().atMost(PATIENCE).until(() -> detach("stuck", "host1").statusCode() == 204);
+    await().atMost(TIMEOUT).until(() -> detach("stuck", "host1").statusCode() == 204);
   }
 
   @Test
@@ -422,7 +422,7 @@ class FencingIT {
     server.resume();
     server.terminate();
     server.restart();
-    cluster.awaitOutput("server list", "(?m)^" + server.id() + " +alive", PATIENCE);
+    cluster.awaitOutput("server list", "(?m)^" + server.id() + " +alive", TIMEOUT);
   }
 
   private static LoginStatus firstAnswer(String volume, String initiator) throws Exception {
@@ -455,13 +455,13 @@ class FencingIT {
 
   private static boolean isPrimaryOf(String volume, Server server) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> primaries(volume), Objects::nonNull)
         .contains(server.id());
   }
 
   private static void create(String volume, int copies, boolean isMultipath) throws Exception {
-    cluster.awaitOutput("server list", "(?s)server-1.*server-2.*server-3", PATIENCE);
+    cluster.awaitOutput("server list", "(?s)server-1.*server-2.*server-3", TIMEOUT);
     cluster.createVolume(volume, PARTITIONS, copies, "multipath", isMultipath);
     cluster.awaitWhole(volume);
   }
@@ -489,7 +489,7 @@ class FencingIT {
   private static void awaitNoSession(Server server, String volume) {
     String path = "/v1/sessions?volume=" + volume + "&server=" + server.id();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               JsonNode list = new ObjectMapper().readTree(cluster.get(server, path));
@@ -510,7 +510,7 @@ class FencingIT {
     String target = "iqn.2026-11.io.sandrift:" + volume;
     RawLogin login =
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .ignoreExceptions()
             .until(() -> RawLogin.to(server.portal(), target, host, 1), Objects::nonNull);
     logins.put(login, new Way(server, target, host));
@@ -534,7 +534,7 @@ class FencingIT {
     Way way = logins.get(host);
     String cutOff = way.target() + " closed: this server is cut off";
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(
             () -> {

@@ -117,7 +117,7 @@ class OffsiteBackupIT {
 
   @Test
   @Tag("long")
-  void damageIsNamedSkippedOnRequestAndMendedByTheNextBackup() throws Exception {
+  void damageIsNamedSkippedOnRequestAndRepairedByTheNextBackup() throws Exception {
     // With half of the third piece zeroed, the second is the largest object.
     try (var disk = site.mount("db")) {
       disk.write(2 * MIB, ByteBuffer.allocate(MIB / 2));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.RawLogin;
-import io.sandrift.acceptance.Rot;
+import io.sandrift.acceptance.BitRot;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
@@ -194,7 +194,7 @@ class RestoreIT {
 
   @Test
   void aBlockThatCannotBeReadIsReplaced() throws Exception {
-    assertThat(Rot.flip(files.resolve("first"), backedUp, MIB)).isTrue();
+    assertThat(BitRot.flip(files.resolve("first"), backedUp, MIB)).isTrue();
 
     assertThat(site.json(RESTORE + " --force").path("readBytes").asLong()).isEqualTo(MIB);
 

@@ -128,7 +128,7 @@ class S3BackupIT {
   }
 
   @Test
-  void aBackupGoesOnThroughCutsAnAbsentTargetAndTheDeathOfItsLeader() throws Exception {
+  void aBackupContinuesThroughCutsAnAbsentTargetAndTheDeathOfItsLeader() throws Exception {
     run(0, addTarget(RunningS3.BUCKET, RunningS3.ACCESS_KEY, RunningS3.SECRET_KEY));
     cluster.createVolume("db", Map.of("sizeBytes", SIZE, "partitions", 4, "replicas", 2));
     byte[] content = new byte[SIZE];

@@ -195,7 +195,7 @@ class SnapshotBackupIT {
   }
 
   @Test
-  void aRawCopyDoesNotGoOnAfterARollback() throws Exception {
+  void aRawCopyDoesNotContinueAfterARollback() throws Exception {
     cluster.createVolume("undone", 16 * MIB, 2);
     succeed("snapshot create undone:empty");
     byte[] image = random(16 * MIB).array();

@@ -94,7 +94,7 @@ class EnsembleIT {
 
   @Test
   @Tag("S12")
-  void aVolumeUnderLoadGoesOnWhenTheEnsemblesLeaderIsKilled() throws Exception {
+  void aVolumeUnderLoadContinuesWhenTheEnsemblesLeaderIsKilled() throws Exception {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice device = initiator.open(DeviceUrl.parse(cluster.server(1).url("loaded")));
         VerifiedLoad load = VerifiedLoad.start(device, 1).paced()) {

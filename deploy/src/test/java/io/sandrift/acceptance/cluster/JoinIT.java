@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class JoinIT {
 
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String LAUNCHER = "sandrift.launcher";
   private static final ByteBuffer BLOCK =
       ByteBuffer.wrap("data".repeat(1024).getBytes(StandardCharsets.US_ASCII));
@@ -237,7 +237,7 @@ class JoinIT {
     assertIntact(b);
 
     assertThat(a.admin("server remove c")).contains("without c, the cluster has no failover");
-    await().atMost(LIMIT).until(() -> c.process("zookeeper").isEmpty());
+    await().atMost(TIMEOUT).until(() -> c.process("zookeeper").isEmpty());
     assertThat(c.cluster.resolve("authority.key")).doesNotExist();
     eventually(
         () -> assertThat(a.admin("cluster members")).contains("Only ").doesNotContain(c.address));
@@ -260,7 +260,7 @@ class JoinIT {
 
   private static void eventually(ThrowingRunnable check) {
     await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
         .ignoreException(IOException.class)
         .untilAsserted(check);

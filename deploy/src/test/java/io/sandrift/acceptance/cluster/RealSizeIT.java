@@ -26,12 +26,12 @@ class RealSizeIT {
   private static final int BLOCKS = 100;
 
   /** Both copies of each block's stripe unit, twice, and the classes of a server that starts. */
-  private static final int MOST_MIB_READ = 4 * BLOCKS + 200;
+  private static final int MAX_MIB_READ = 4 * BLOCKS + 200;
 
   /** After a crash, each of twelve disks reads its whole write log, to find damage in it. */
   private static final int MIB_OF_WRITE_LOGS = 12 * 65;
 
-  private static final int MOST_MIB_OF_HEAP = 96;
+  private static final int MAX_MIB_OF_HEAP = 96;
 
   @TempDir Path directory;
 
@@ -63,10 +63,10 @@ class RealSizeIT {
           step.group(1).startsWith("kill -9") || step.group(1).startsWith("power cut");
       assertThat(Long.parseLong(step.group(2)))
           .as("MiB read to %s, in%s", step.group(1), table)
-          .isLessThan(MOST_MIB_READ + (isCrash ? MIB_OF_WRITE_LOGS : 0));
+          .isLessThan(MAX_MIB_READ + (isCrash ? MIB_OF_WRITE_LOGS : 0));
       assertThat(Long.parseLong(step.group(3)))
           .as("MiB of heap to %s, in%s", step.group(1), table)
-          .isLessThan(MOST_MIB_OF_HEAP);
+          .isLessThan(MAX_MIB_OF_HEAP);
     }
   }
 }

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingRestartIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /**
    * How long commands may wait for a restarting server. Only a very slow machine needs this long.
    */
-  private static final Duration RESTART_LIMIT = Duration.ofMinutes(4);
+  private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(4);
 
   @TempDir static Path directory;
 
@@ -64,7 +64,7 @@ class RollingRestartIT {
   private static void awaitHealth(RunningCluster cluster) {
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(
               () -> {
@@ -86,8 +86,8 @@ class RollingRestartIT {
         usual.maxRedirects(),
         usual.connectTimeout(),
         usual.loginTimeout(),
-        RESTART_LIMIT,
-        RESTART_LIMIT,
+        RESTART_TIMEOUT,
+        RESTART_TIMEOUT,
         usual.nopInterval(),
         usual.nopTimeout());
   }

@@ -39,7 +39,7 @@ final class RunningEnsemble implements AutoCloseable {
   private static final int MEMBERS = 3;
   private static final int ATTEMPTS = 3;
   private static final Path FILES = Path.of("src/dist/ensemble");
-  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int ANSWER_MILLIS = 20_000;
 
   private final Path directory;
@@ -96,7 +96,7 @@ final class RunningEnsemble implements AutoCloseable {
     for (int i = 0; i < MEMBERS; i++) {
       members.add(launchMember(directory.resolve(attempt).resolve("zk" + (i + 1)), i, peers));
     }
-    long deadline = System.nanoTime() + LIMIT.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (leader().isEmpty()) {
       if (!members.stream().allMatch(Process::isAlive) || System.nanoTime() > deadline) {
         return false;

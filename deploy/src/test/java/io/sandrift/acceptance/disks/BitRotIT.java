@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.acceptance.Copies;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.OpenApiCheck;
-import io.sandrift.acceptance.Rot;
+import io.sandrift.acceptance.BitRot;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
@@ -37,19 +37,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class BitRotIT {
   private static final int BLOCK = 4096;
-  private static final int WRITTEN_BYTES = 2 * Copies.UNIT_BYTES;
+  private static final int WRITTEN_BYTES = 2 * ReplicaInspector.UNIT_BYTES;
   private static final Random RANDOM = new Random(1);
 
   @TempDir static Path directory;
 
   private static RunningCluster cluster;
-  private static Copies copies;
+  private static ReplicaInspector copies;
   private static Initiator initiator;
 
   @BeforeAll
   static void start() throws Exception {
     cluster = RunningCluster.start(2, directory);
-    copies = new Copies(cluster);
+    copies = new ReplicaInspector(cluster);
     initiator = new Initiator(InitiatorOptions.DEFAULT);
     copies.createVolume("twice", 2);
     copies.createVolume("past", 2);
@@ -62,7 +62,7 @@ class BitRotIT {
   @AfterAll
   static void stop() throws Exception {
     try (RunningCluster servers = cluster;
-        Copies maps = copies;
+        ReplicaInspector maps = copies;
         Initiator client = initiator) {
       servers.saveLogs(Path.of("target", "bit-rot"));
     }
@@ -77,8 +77,8 @@ class BitRotIT {
 
     assertThat(read("twice", 0, WRITTEN_BYTES)).isEqualTo(image);
 
-    assertThat(Rot.isWhole(cluster.dataOf(cluster.server(1)), image, 0)).isTrue();
-    assertThat(Rot.isWhole(cluster.dataOf(cluster.server(2)), image, BLOCK)).isTrue();
+    assertThat(BitRot.isWhole(cluster.dataOf(cluster.server(1)), image, 0)).isTrue();
+    assertThat(BitRot.isWhole(cluster.dataOf(cluster.server(2)), image, BLOCK)).isTrue();
   }
 
   @Test
@@ -94,14 +94,14 @@ class BitRotIT {
 
     cluster.sandrift("store", "scrub", "--rate", "1GiB");
 
-    assertThat(Rot.isWhole(cluster.dataOf(cluster.server(1)), monday, 0)).isTrue();
-    assertThat(Rot.isWhole(cluster.dataOf(cluster.server(2)), monday, 32 * BLOCK)).isTrue();
+    assertThat(BitRot.isWhole(cluster.dataOf(cluster.server(1)), monday, 0)).isTrue();
+    assertThat(BitRot.isWhole(cluster.dataOf(cluster.server(2)), monday, 32 * BLOCK)).isTrue();
   }
 
   @Test
   @Tag("long")
   void rotInAnOnlyCopyIsNamedAndStaysAMediumErrorInANewCopyUntilItIsWritten() throws Exception {
-    int offset = Copies.UNIT_BYTES + BLOCK;
+    int offset = ReplicaInspector.UNIT_BYTES + BLOCK;
     byte[] image = fill("once");
     assertThat(flip(cluster.server(1), image, offset) || flip(cluster.server(2), image, offset))
         .isTrue();
@@ -140,18 +140,18 @@ class BitRotIT {
     byte[] image = fill("split");
     snapshot("split:before");
     Server secondary = cluster.server(copies.primaryOf("split") == cluster.server(1) ? 2 : 1);
-    Rot.flipUnnoticed(cluster.dataOf(secondary), image, BLOCK);
+    BitRot.flipUnnoticed(cluster.dataOf(secondary), image, BLOCK);
 
     Tool.Result undecided =
         Sandrift.call("store", "scrub", "--rate", "1GiB", "--admin", cluster.server(1).admin());
     assertThat(undecided.exitCode()).isOne();
     assertThat(undecided.output()).containsPattern(secondary.id() + " +0 +65536 +no +split");
-    assertThat(Rot.isWhole(cluster.dataOf(secondary), image, BLOCK)).isFalse();
+    assertThat(BitRot.isWhole(cluster.dataOf(secondary), image, BLOCK)).isFalse();
 
     String output = cluster.sandrift("store", "scrub", "--rate", "1GiB", "--keep-primary");
 
     assertThat(output).containsPattern(secondary.id() + " +0 +65536 +yes +split");
-    assertThat(Rot.isWhole(cluster.dataOf(secondary), image, BLOCK)).isTrue();
+    assertThat(BitRot.isWhole(cluster.dataOf(secondary), image, BLOCK)).isTrue();
     assertDescribed("/v1/scrub");
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
@@ -181,7 +181,7 @@ class BitRotIT {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> !copies.firstEntryOf("fewer").isReplicated());
-      assertThat(Rot.isWhole(cluster.dataOf(staying), monday, 0)).isTrue();
+      assertThat(BitRot.isWhole(cluster.dataOf(staying), monday, 0)).isTrue();
       assertThat(read("fewer", 0, WRITTEN_BYTES)).isEqualTo(image);
     } finally {
       send("PATCH", "/v1/volumes/fewer", Map.of("replicas", 2));
@@ -242,6 +242,6 @@ class BitRotIT {
   }
 
   private static boolean flip(Server server, byte[] image, int offset) throws IOException {
-    return Rot.flip(cluster.dataOf(server), image, offset);
+    return BitRot.flip(cluster.dataOf(server), image, offset);
   }
 }

@@ -185,7 +185,7 @@ class DisksIT {
 
   @Test
   @Tag("long")
-  void aDrainGoesOnAfterARestart() throws Exception {
+  void aDrainContinuesAfterARestart() throws Exception {
     TestDisks.add(a, "a", "d1", "d2");
     a.run("disk drain a:d1 --no-wait");
     a.close();

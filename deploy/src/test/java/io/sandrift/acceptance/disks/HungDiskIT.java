@@ -32,10 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(300)
 class HungDiskIT {
-  private static final Duration LIMIT = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
   private static final Duration NEVER = Duration.ofMinutes(10);
   private static final InitiatorOptions TRUSTING =
-      InitiatorOptions.DEFAULT.withTimeouts(LIMIT, LIMIT, LIMIT, LIMIT).withKeepAlive(NEVER, NEVER);
+      InitiatorOptions.DEFAULT.withTimeouts(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT).withKeepAlive(NEVER, NEVER);
 
   @TempDir static Path directory;
   private static FragileCluster cluster;
@@ -125,7 +125,7 @@ class HungDiskIT {
 
   /** Otherwise the lead would return to the first replica in the middle of a test. */
   private static void awaitPreferredPrimary(String volume) {
-    await().atMost(LIMIT).until(() -> cluster.copies().isLedByItsFirstReplica(volume));
+    await().atMost(TIMEOUT).until(() -> cluster.copies().isLedByItsFirstReplica(volume));
   }
 
   private static void moveSession(String volume, Server to) throws Exception {

@@ -43,7 +43,7 @@ class KilledDrainIT {
           "home-rejoined",
           "home-freed");
 
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int BYTES = 8 << 20;
 
   @TempDir private Path directory;
@@ -109,7 +109,7 @@ class KilledDrainIT {
     Files.writeString(fault, "server-2 " + step);
     // The server may die before it answers, so the status says nothing.
     cluster.send(cluster.server(1), "POST", "/v1/disks/server-2/" + order, Map.of()).get();
-    await(step).atMost(LIMIT).until(() -> !cluster.server(2).isAlive());
+    await(step).atMost(TIMEOUT).until(() -> !cluster.server(2).isAlive());
     assertThat(fault).doesNotExist();
     cluster.server(2).restart();
   }
@@ -117,10 +117,10 @@ class KilledDrainIT {
   /** The server finishes a removal by itself. */
   private void removeAndDie(Path fault, String step, Path mount) throws Exception {
     String add = "disk add --server server-2 --directory " + Files.createDirectories(mount);
-    cluster.awaitOutput(add, "d3 .* ok", LIMIT);
+    cluster.awaitOutput(add, "d3 .* ok", TIMEOUT);
     dieAt(fault, step, "d3/remove");
 
-    cluster.awaitOutput("disk list", "(?s)^(?!.* d3 ).*server-2 +d1 .* ok", LIMIT);
+    cluster.awaitOutput("disk list", "(?s)^(?!.* d3 ).*server-2 +d1 .* ok", TIMEOUT);
     assertThat(mount).isEmptyDirectory();
     System.out.println("The removal has finished after a death at " + step);
   }
@@ -129,7 +129,7 @@ class KilledDrainIT {
     run("disk undrain server-2:" + to);
     dieAt(fault, step, from + "/drain");
 
-    cluster.awaitOutput("disk drain server-2:" + from, from + " .* drained", LIMIT);
+    cluster.awaitOutput("disk drain server-2:" + from, from + " .* drained", TIMEOUT);
 
     cluster.awaitWhole("v2");
     TestDisks.awaitEmpty(cluster.liveAdmin(), "server-2", from);
@@ -140,7 +140,7 @@ class KilledDrainIT {
     Initiator initiator =
         new Initiator(
             InitiatorOptions.DEFAULT.withTimeouts(
-                Duration.ofSeconds(5), Duration.ofSeconds(20), LIMIT, LIMIT));
+                Duration.ofSeconds(5), Duration.ofSeconds(20), TIMEOUT, TIMEOUT));
     return VerifiedLoad.mixed(
         initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(volume))), BYTES);
   }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Tag("long")
 class LoopDisksIT {
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private Path directory;
   private final List<Path> mounts = new ArrayList<>();
@@ -58,11 +58,11 @@ class LoopDisksIT {
   @AfterEach
   void stop() throws Exception {
     for (Path mount : mounts) {
-      Tool.run(LIMIT, "fsfreeze", "-u", mount.toString());
+      Tool.run(TIMEOUT, "fsfreeze", "-u", mount.toString());
     }
     servers.forEach(RestartableNode::close);
     for (Path mount : mounts) {
-      Tool.run(LIMIT, "umount", "-l", mount.toString());
+      Tool.run(TIMEOUT, "umount", "-l", mount.toString());
     }
     if (zookeeper != null) {
       zookeeper.close();
@@ -128,10 +128,10 @@ class LoopDisksIT {
     a.eventually("disk list", "d1 .*missing: is .* mounted");
     assertThat(mount).isEmptyDirectory();
     await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .until(
             () ->
-                Tool.run(LIMIT, "losetup", "-j", directory.resolve("a0.img").toString())
+                Tool.run(TIMEOUT, "losetup", "-j", directory.resolve("a0.img").toString())
                     .output()
                     .isBlank());
     run("mount", "-o", "loop", directory.resolve("a0.img"), mount);
@@ -185,7 +185,7 @@ class LoopDisksIT {
 
   private static void awaitMore(VerifiedLoad load) {
     long until = load.steps() + 500;
-    await().atMost(LIMIT).until(() -> load.failure() != null || load.steps() > until);
+    await().atMost(TIMEOUT).until(() -> load.failure() != null || load.steps() > until);
   }
 
   private RestartableNode start(String id, int... mebibytes) throws Exception {
@@ -211,7 +211,7 @@ class LoopDisksIT {
   }
 
   private static void run(Object... command) throws Exception {
-    Tool.run(LIMIT, Stream.of(command).map(Object::toString).toArray(String[]::new))
+    Tool.run(TIMEOUT, Stream.of(command).map(Object::toString).toArray(String[]::new))
         .expectSuccess();
   }
 }

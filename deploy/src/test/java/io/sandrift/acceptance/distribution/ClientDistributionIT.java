@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class ClientDistributionIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -95,7 +95,7 @@ class ClientDistributionIT {
     undrain("server-1", "server-2", "server-3");
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(
               () -> {
@@ -217,7 +217,7 @@ class ClientDistributionIT {
           assertThat(moved.path("server").asText()).as("%s", moved).isEqualTo(to);
           assertThat(moved.path("id").asText()).isEqualTo(id);
           Awaitility.await()
-              .atMost(PATIENCE)
+              .atMost(TIMEOUT)
               .until(() -> load.steps() > before + 50 || load.failure() != null);
         }
       }
@@ -229,7 +229,7 @@ class ClientDistributionIT {
 
   @Test
   @Tag("S8")
-  void aSessionThatIgnoresTheRequestToLogOutIsDroppedAndGoesOnElsewhere() throws Exception {
+  void aSessionThatIgnoresTheRequestToLogOutIsDroppedAndContinuesElsewhere() throws Exception {
     volume("deaf", "deaf", "round-robin", "redirect");
     // The program stops at its first error, and otherwise when this test is over.
     Process client =
@@ -248,14 +248,14 @@ class ClientDistributionIT {
                               + "/v1/sessions/"
                               + session.path("id").asText()
                               + "/move"))
-                  .timeout(PATIENCE)
+                  .timeout(TIMEOUT)
                   .header("Content-Type", "application/json")
                   .POST(HttpRequest.BodyPublishers.ofString("{\"to\":\"" + to + "\"}"))
                   .build(),
               HttpResponse.BodyHandlers.ofString());
       sessions("deaf", 0);
       signal(client, "CONT");
-      HttpResponse<String> answer = moved.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      HttpResponse<String> answer = moved.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertThat(answer.statusCode()).as("%s", answer.body()).isEqualTo(200);
       JsonNode arrived = JSON.readTree(answer.body());
       assertThat(arrived.path("server").asText()).isEqualTo(to);
@@ -263,7 +263,7 @@ class ClientDistributionIT {
       // begun.
       long many = arrived.path("commands").asLong() + 1000;
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(
               () ->
@@ -301,7 +301,7 @@ class ClientDistributionIT {
       }
       List<JsonNode> spread =
           Awaitility.await()
-              .atMost(PATIENCE)
+              .atMost(TIMEOUT)
               .ignoreExceptions()
               .until(
                   () -> sessionsAt(cluster.server(1), "crowded"),
@@ -374,7 +374,7 @@ class ClientDistributionIT {
       drain("server-3");
       for (BlockDevice device : clients.devices) {
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> !device.info().portal().equals(drained.portal()));
         device.read(0, ByteBuffer.allocate(4096));
       }
@@ -395,14 +395,14 @@ class ClientDistributionIT {
       try {
         clients.open(reached);
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .ignoreExceptions()
             .until(() -> sessionsAt(reached, "orphaned").size() == 1);
         assertThat(sessionsAt(reached, "orphaned").get(0).path("why").path("by").asText())
             .isNotEqualTo(master.id());
         // Another server takes over, with a higher epoch.
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .ignoreExceptions()
             .until(
                 () ->
@@ -412,7 +412,7 @@ class ClientDistributionIT {
         master.resume();
       }
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(
               () ->
@@ -449,7 +449,7 @@ class ClientDistributionIT {
       JsonNode next = confirmedIntake("brimful", cluster.servers(), intake.path("epoch").asLong());
       assertThat(next.path("server").asText()).isNotEqualTo(first);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   cluster
@@ -476,7 +476,7 @@ class ClientDistributionIT {
         "{\"choice\":\"identifier\",\"silence\":\"60\"}");
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(() -> get(server, "/v1/load").at("/nodes/0/instances").size() == 2);
     }
@@ -493,7 +493,7 @@ class ClientDistributionIT {
       assertThat(awaitIntake("neighbours", id -> !id.equals("server-1"))).isEqualTo("server-3");
       for (Server server : cluster.servers()) {
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .ignoreExceptions()
             .until(() -> namedByItsNode(server, "neighbours").equals("server-3"));
       }
@@ -579,7 +579,7 @@ class ClientDistributionIT {
   /** Retries a read until it succeeds, as a host does after a retryable error. */
   private static void awaitReadable(BlockDevice device) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(
             () -> {
@@ -696,7 +696,7 @@ class ClientDistributionIT {
             + "\"}");
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(() -> get(server, "/v1/volumes/" + name).path("online").asBoolean());
     }
@@ -736,7 +736,7 @@ class ClientDistributionIT {
     }
     for (Server server : cluster.servers()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(
               () -> {
@@ -753,7 +753,7 @@ class ClientDistributionIT {
   /** Waits until all servers list the same intake and it meets the condition, and returns it. */
   private static String awaitIntake(String service, Predicate<String> wanted) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> confirmedIntake(service, cluster.servers(), 0).path("server").asText(),
@@ -771,7 +771,7 @@ class ClientDistributionIT {
   }
 
   private static void signal(Process process, String name) throws Exception {
-    Tool.run(PATIENCE, "sh", "-c", "kill -" + name + " " + process.pid());
+    Tool.run(TIMEOUT, "sh", "-c", "kill -" + name + " " + process.pid());
   }
 
   /** Waits for the given number of sessions of the volume, and returns them. */
@@ -781,7 +781,7 @@ class ClientDistributionIT {
 
   private static List<JsonNode> sessions(Server asked, String volume, int count) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(() -> sessionsAt(asked, volume), sessions -> sessions.size() == count);
   }
@@ -801,7 +801,7 @@ class ClientDistributionIT {
   /** Waits until all these servers list the same confirmed intake of a service, and returns it. */
   private static JsonNode confirmedIntake(String service, List<Server> asked, long afterEpoch) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> {
@@ -832,7 +832,7 @@ class ClientDistributionIT {
     HttpResponse<String> response =
         HTTP.send(
             HttpRequest.newBuilder(URI.create("http://" + server.admin() + path))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build(),

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class LocalityIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final long BYTES = 12 << 20;
 
   @TempDir static Path directory;
@@ -60,7 +60,7 @@ class LocalityIT {
 
       cluster.sandrift("volume", "set", "far", "--locality", "local");
 
-      await().atMost(PATIENCE).until(() -> locality("far").has("homeServer"));
+      await().atMost(TIMEOUT).until(() -> locality("far").has("homeServer"));
       awaitForwarding("far", false);
       load.verify();
     }
@@ -87,7 +87,7 @@ class LocalityIT {
 
   private static void awaitForwarding(String volume, boolean isExpected) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> locality(volume).path("forwardedShare"),
             share -> share.isNumber() && (share.asDouble() > 0.05) == isExpected);

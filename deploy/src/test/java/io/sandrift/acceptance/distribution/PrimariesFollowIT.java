@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PrimariesFollowIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final long BYTES = 12 << 20;
 
   @Test
@@ -67,12 +67,12 @@ class PrimariesFollowIT {
         if (!first.path("server").asText().equals(server)) {
           cluster.sandrift("session", "move", session, "--to", server);
         }
-        await().atMost(PATIENCE).until(() -> zones(cluster).path("crossingShare").asDouble() > 0);
+        await().atMost(TIMEOUT).until(() -> zones(cluster).path("crossingShare").asDouble() > 0);
 
         cluster.sandrift("balance", "set", "full");
 
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(
                 () -> zones(cluster),
                 zones ->

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RepartitionIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final long MIB = 1 << 20;
   private static final int FEW_PARTITIONS = 4;
   private static final long FEW_BYTES = 8 * MIB;
@@ -140,7 +140,7 @@ class RepartitionIT {
         cluster.sandrift("session", "move", session.path("id").asText(), "--to", leaving.id());
       }
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> session(cluster, "w").path("server").asText().equals(leaving.id()));
 
       assertThat(cluster.sandrift("server", "remove", leaving.id())).contains("can be stopped now");
@@ -154,7 +154,7 @@ class RepartitionIT {
 
       leaving.kill();
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> !cluster.sandrift("server", "list").contains("server-0"));
       used.awaitSteps(100);
     }
@@ -188,7 +188,7 @@ class RepartitionIT {
           .as("of %s after %s", owners, plan)
           .anyMatch(partition -> !owners.get(partition).equals(busy));
       isOver.set(true);
-      load.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      load.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -207,7 +207,7 @@ class RepartitionIT {
   private ObjectNode awaitPlanThatMoves(RunningCluster cluster, List<Integer> hot) {
     String request = "{\"rebalance\":\"load\",\"volumes\":[\"v\"]}";
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .until(
             () -> (ObjectNode) post(cluster, "/v1/repartition/plan", request),
@@ -258,13 +258,13 @@ class RepartitionIT {
     CacheModes.set(asked.admin(), "v", CacheModes.inTurn(moves++ / 2));
     String plan =
         run(asked, "{\"remove\":[\"" + source + "\"]}", () -> arm(fault, victim + " " + step));
-    await().atMost(PATIENCE).until(() -> !dying.isAlive());
+    await().atMost(TIMEOUT).until(() -> !dying.isAlive());
     assertThat(fault).as(step).doesNotExist();
     dying.restart();
     awaitState(asked, plan, "done");
     String taker = other(source);
     await(step)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(partitions(asked).values()).hasSize(FEW_PARTITIONS).containsOnly(taker));
@@ -291,7 +291,7 @@ class RepartitionIT {
   /** Waits until servers have freed their data of partitions that moved to other servers. */
   private void awaitNoLeftovers(RunningCluster cluster) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> {
@@ -332,7 +332,7 @@ class RepartitionIT {
   private String run(RunningCluster.Server asked, String request, Before before) throws Exception {
     // A server that was just started is not registered at once.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(300))
         .until(
             () ->
@@ -373,7 +373,7 @@ class RepartitionIT {
     String[] last = {""};
     try {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(200))
           .ignoreExceptions()
           .until(
@@ -389,7 +389,7 @@ class RepartitionIT {
   /** Waits until the newest plan is a plan that this user began, and returns it. */
   private String awaitPlan(RunningCluster cluster, String by) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> JSON.readTree(body(cluster.server(1), "/v1/repartition/plans")).at("/plans/0"),
             plan -> plan.path("by").asText().equals(by))
@@ -400,7 +400,7 @@ class RepartitionIT {
   /** The session that uses a volume, once it is the only one. */
   private JsonNode session(RunningCluster cluster, String volume) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 JSON.readTree(body(cluster.server(1), "/v1/sessions?volume=" + volume))
@@ -415,7 +415,7 @@ class RepartitionIT {
    */
   private void awaitPartitions(RunningCluster cluster, String server, int least, int most) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(Collections.frequency(partitions(cluster).values(), server))

@@ -42,7 +42,7 @@ class ReplicaPlacementIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long BYTES = 24 << 20;
   private static final int PARTITIONS = 6;
 
@@ -62,7 +62,7 @@ class ReplicaPlacementIT {
   }
 
   @AfterEach
-  void theLoadGoesOn() throws Exception {
+  void theLoadProceeds() throws Exception {
     load.awaitSteps(1);
   }
 
@@ -157,7 +157,7 @@ class ReplicaPlacementIT {
 
   private static void eventually(ThrowingRunnable assertion) {
     try {
-      await().atMost(PATIENCE).untilAsserted(assertion);
+      await().atMost(TIMEOUT).untilAsserted(assertion);
     } catch (ConditionTimeoutException e) {
       cluster.servers().forEach(server -> System.out.println(server.output()));
       throw e;
@@ -178,7 +178,7 @@ class ReplicaPlacementIT {
       throws Exception {
     return HTTP.send(
         HttpRequest.newBuilder(URI.create("http://" + cluster.server(1).admin() + path))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build(),

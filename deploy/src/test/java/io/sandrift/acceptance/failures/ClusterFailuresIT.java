@@ -183,7 +183,7 @@ class ClusterFailuresIT {
 
   @Test
   @Tag("S11")
-  void withoutZooKeeperMountedVolumesGoOnAndLoginsAreToldToRetry() throws Exception {
+  void withoutZooKeeperMountedVolumesContinueAndLoginsAreToldToRetry() throws Exception {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice device = open(initiator, 1)) {
       writeAll(device, 7);

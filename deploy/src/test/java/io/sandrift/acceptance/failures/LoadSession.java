@@ -1,6 +1,6 @@
 package io.sandrift.acceptance.failures;
 
-import io.sandrift.acceptance.Copies;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.client.BlockDevice;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadSession {
 
-  private static final int UNIT = Copies.UNIT_BYTES / Sectors.BYTES;
+  private static final int UNIT = ReplicaInspector.UNIT_BYTES / SectorVersions.BYTES;
   private static final int[] SECTOR_COUNTS = {1, 7, 8, 8, 8, 32, 128, 128, UNIT + 8};
 
   /**
@@ -30,18 +30,18 @@ final class LoadSession {
   private record Request(String what, long begunAt) {}
 
   private final Server home;
-  private final Sectors sectors;
+  private final SectorVersions sectors;
   private final BlockDevice device;
   private final boolean isWriteBack;
   private final Random random;
-  private final TreeMap<Long, Request> underWay = new TreeMap<>();
+  private final TreeMap<Long, Request> inFlight = new TreeMap<>();
   private long begun;
   private int changes;
   private long longestNanos;
   private long measuredFrom = System.nanoTime();
   private @Nullable AssertionError failure;
 
-  LoadSession(Server home, Sectors sectors, BlockDevice device, boolean isWriteBack, long seed) {
+  LoadSession(Server home, SectorVersions sectors, BlockDevice device, boolean isWriteBack, long seed) {
     this.isWriteBack = isWriteBack;
     this.home = home;
     this.sectors = sectors;
@@ -53,7 +53,7 @@ final class LoadSession {
     return home;
   }
 
-  Sectors sectors() {
+  SectorVersions sectors() {
     return sectors;
   }
 
@@ -71,19 +71,19 @@ final class LoadSession {
 
   /** Begins one more request, if there is room for it. */
   synchronized void step(boolean maySync) {
-    if (underWay.size() >= READS_BELOW) {
+    if (inFlight.size() >= READS_BELOW) {
       return;
     }
     int count = SECTOR_COUNTS[random.nextInt(SECTOR_COUNTS.length)];
-    if (underWay.size() >= CHANGES_BELOW || random.nextInt(5) < 2) {
-      read(random.nextInt(Copies.UNITS * UNIT - count + 1), count);
+    if (inFlight.size() >= CHANGES_BELOW || random.nextInt(5) < 2) {
+      read(random.nextInt(ReplicaInspector.UNITS * UNIT - count + 1), count);
       return;
     }
     // Take the partitions in turn, so that a few requests reach every server.
     int unit =
-        random.nextInt(Copies.UNITS / Copies.PARTITIONS) * Copies.PARTITIONS
-            + changes++ % Copies.PARTITIONS;
-    int first = Math.min(unit * UNIT + random.nextInt(UNIT), Copies.UNITS * UNIT - count);
+        random.nextInt(ReplicaInspector.UNITS / ReplicaInspector.PARTITIONS) * ReplicaInspector.PARTITIONS
+            + changes++ % ReplicaInspector.PARTITIONS;
+    int first = Math.min(unit * UNIT + random.nextInt(UNIT), ReplicaInspector.UNITS * UNIT - count);
     switch (random.nextInt(maySync ? 20 : 18)) {
       case 0 -> unmap(unit * UNIT, UNIT);
       case 1 -> unmap(first, count);
@@ -95,7 +95,7 @@ final class LoadSession {
 
   /** Starts a read, and returns the array that it will fill. */
   synchronized byte[] read(int first, int count) {
-    Sectors.Read read = sectors.beginRead(first, count);
+    SectorVersions.Read read = sectors.beginRead(first, count);
     follow(
         "read" + at(first, count),
         device.readAsync(bytes(first), read.data()),
@@ -104,7 +104,7 @@ final class LoadSession {
   }
 
   synchronized void write(int first, int count, boolean isDurable) {
-    Sectors.Change change = sectors.beginChange(first, count, false);
+    SectorVersions.Change change = sectors.beginChange(first, count, false);
     if (change != null) {
       follow(
           (isDurable ? "FUA write" : "write") + at(first, count),
@@ -121,7 +121,7 @@ final class LoadSession {
   }
 
   private void unmap(int first, int count) {
-    Sectors.Change change = sectors.beginChange(first, count, true);
+    SectorVersions.Change change = sectors.beginChange(first, count, true);
     if (change != null) {
       follow(
           "unmap" + at(first, count),
@@ -132,12 +132,12 @@ final class LoadSession {
 
   private void follow(String what, CompletableFuture<Void> answer, Runnable judge) {
     long number = begun++;
-    underWay.put(number, new Request(what, System.nanoTime()));
+    inFlight.put(number, new Request(what, System.nanoTime()));
     answer.thenRun(judge).whenComplete((done, thrown) -> ended(number, thrown));
   }
 
   private synchronized void ended(long number, @Nullable Throwable thrown) {
-    Request request = underWay.remove(number);
+    Request request = inFlight.remove(number);
     longestNanos = Math.max(longestNanos, waited(request));
     if (thrown != null && failure == null) {
       failure =
@@ -159,16 +159,16 @@ final class LoadSession {
 
   /** Returns how many requests have completed, counted from the first without a gap. */
   synchronized long answered() {
-    return underWay.isEmpty() ? begun : underWay.firstKey();
+    return inFlight.isEmpty() ? begun : inFlight.firstKey();
   }
 
   synchronized boolean isIdle() {
-    return underWay.isEmpty();
+    return inFlight.isEmpty();
   }
 
   /** Returns the longest wait of a request since the last call. */
   synchronized Duration takePause() {
-    long longest = Math.max(longestNanos, isIdle() ? 0 : waited(underWay.firstEntry().getValue()));
+    long longest = Math.max(longestNanos, isIdle() ? 0 : waited(inFlight.firstEntry().getValue()));
     longestNanos = 0;
     measuredFrom = System.nanoTime();
     return Duration.ofNanos(longest);
@@ -187,7 +187,7 @@ final class LoadSession {
   }
 
   private static long bytes(int sectorCount) {
-    return (long) sectorCount * Sectors.BYTES;
+    return (long) sectorCount * SectorVersions.BYTES;
   }
 
   private static String at(int first, int count) {
@@ -196,7 +196,7 @@ final class LoadSession {
         + " sectors at "
         + first
         + " in partition "
-        + first / UNIT % Copies.PARTITIONS;
+        + first / UNIT % ReplicaInspector.PARTITIONS;
   }
 
   @Override
@@ -208,6 +208,6 @@ final class LoadSession {
             device.info().portal(),
             isIdle()
                 ? "idle"
-                : underWay.size() + " wait, first a " + underWay.firstEntry().getValue().what());
+                : inFlight.size() + " wait, first a " + inFlight.firstEntry().getValue().what());
   }
 }

@@ -1,10 +1,10 @@
 package io.sandrift.acceptance.failures;
 
-import io.sandrift.acceptance.Copies;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.Loss;
 import io.sandrift.acceptance.RunningCluster.Server;
-import io.sandrift.acceptance.failures.Pauses.Seen;
+import io.sandrift.acceptance.failures.IoStallTable.Seen;
 import io.sandrift.load.membership.ServerId;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -19,13 +19,13 @@ import java.util.Random;
 final class LossDriver {
 
   /** This many requests of a session reach about every partition. */
-  private static final int ROUND = 2 * Copies.PARTITIONS;
+  private static final int ROUND = 2 * ReplicaInspector.PARTITIONS;
 
   private final FragileCluster cluster;
   private final MixedLoad load;
   private final List<Loss> kinds;
   private final Random random;
-  private final Pauses pauses = new Pauses();
+  private final IoStallTable pauses = new IoStallTable();
   private final List<Loss> deck = new ArrayList<>();
   private Server victim;
   private int losses;
@@ -82,7 +82,7 @@ final class LossDriver {
         "loss %d: %s%s, %s with %d sessions, primary of %d",
         ++losses,
         loss.isCut() && isSilent ? "silent " : "",
-        Pauses.words(loss),
+        IoStallTable.words(loss),
         id,
         there.size(),
         led);

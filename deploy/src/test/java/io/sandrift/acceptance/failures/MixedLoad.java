@@ -1,6 +1,6 @@
 package io.sandrift.acceptance.failures;
 
-import io.sandrift.acceptance.Copies;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.client.DeviceUrl;
@@ -23,7 +23,7 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A light, steady load of reads, writes, unmaps and flushes, by a session for each volume at each
- * server. The policy must be round-robin. {@link Sectors} judges every read. Used by the test's
+ * server. The policy must be round-robin. {@link SectorVersions} judges every read. Used by the test's
  * thread; a timer begins the requests.
  */
 final class MixedLoad implements AutoCloseable {
@@ -31,10 +31,10 @@ final class MixedLoad implements AutoCloseable {
   /** An initiator drops its connection after this long a silence. */
   static final Duration DETECTION = Duration.ofSeconds(2);
 
-  private static final Duration PATIENCE =
+  private static final Duration TIMEOUT =
       Duration.ofSeconds(Long.getLong("sandrift.timeout", 90));
   private static final long STEP_MILLIS = 40;
-  private static final int SECTORS = Copies.VOLUME_BYTES / Sectors.BYTES;
+  private static final int SECTORS = ReplicaInspector.VOLUME_BYTES / SectorVersions.BYTES;
 
   private final Initiator initiator =
       new Initiator(
@@ -42,13 +42,13 @@ final class MixedLoad implements AutoCloseable {
               .withQueueDepth(128)
               .withKeepAlive(DETECTION.dividedBy(2), DETECTION.dividedBy(2))
               .withTimeouts(
-                  PATIENCE,
+                  TIMEOUT,
                   InitiatorOptions.DEFAULT.loginTimeout(),
-                  PATIENCE.multipliedBy(2),
-                  PATIENCE.multipliedBy(2)));
+                  TIMEOUT.multipliedBy(2),
+                  TIMEOUT.multipliedBy(2)));
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final List<LoadSession> sessions = new CopyOnWriteArrayList<>();
-  private final List<Sectors> volumes = new ArrayList<>();
+  private final List<SectorVersions> volumes = new ArrayList<>();
   private final FragileCluster cluster;
   private final Random random;
   private long requestsOfClosed;
@@ -66,7 +66,7 @@ final class MixedLoad implements AutoCloseable {
     cluster
         .copies()
         .volumes()
-        .forEach(name -> volumes.add(new Sectors(name, SECTORS, random.nextLong())));
+        .forEach(name -> volumes.add(new SectorVersions(name, SECTORS, random.nextLong())));
     logIn();
     oneForEachVolume().forEach(session -> session.write(0, SECTORS, true));
     hold();
@@ -76,18 +76,18 @@ final class MixedLoad implements AutoCloseable {
 
   /** Opens all sessions. */
   void logIn() {
-    for (Sectors volume : volumes) {
+    for (SectorVersions volume : volumes) {
       cluster.servers().forEach(server -> sessions.add(open(server, volume)));
     }
   }
 
   /** Logs in until it is that server's turn. */
-  private LoadSession open(Server server, Sectors volume) {
+  private LoadSession open(Server server, SectorVersions volume) {
     long seed = random.nextLong();
     boolean isWriteBack = cluster.copies().isWriteBack(volume.volume());
     DeviceUrl url = cluster.group().url(volume.volume());
     return Awaitility.await("a session at " + server.id())
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(
@@ -161,7 +161,7 @@ final class MixedLoad implements AutoCloseable {
     sessions.forEach(LoadSession::check);
     sessions.forEach(this::close);
     sessions.clear();
-    volumes.forEach(Sectors::losePower);
+    volumes.forEach(SectorVersions::losePower);
   }
 
   List<LoadSession> sessions() {
@@ -188,7 +188,7 @@ final class MixedLoad implements AutoCloseable {
   void await(String what, Callable<Boolean> condition) {
     try {
       Awaitility.await(what)
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(50))
           .pollInSameThread()
@@ -200,7 +200,7 @@ final class MixedLoad implements AutoCloseable {
               });
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(
-          "not within %s: %s%n%s%n%s".formatted(PATIENCE, what, sessions, cluster.copies()), e);
+          "not within %s: %s%n%s%n%s".formatted(TIMEOUT, what, sessions, cluster.copies()), e);
     }
   }
 

@@ -71,7 +71,7 @@ class OldDataIT {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     write("single", 1);
     backUpBAndWrite(2);
-    stopAfterBWentOnAlone();
+    stopAfterBProceededAlone();
     restore(b.data);
 
     b.start();
@@ -136,7 +136,7 @@ class OldDataIT {
     a.run("snapshot delete db:kept --yes");
     rollBackAndDelete("second");
     awaitBranches(2);
-    stopAfterBWentOnAlone();
+    stopAfterBProceededAlone();
     restore(b.data);
 
     a.launch();
@@ -313,7 +313,7 @@ class OldDataIT {
     a.awaitWhole("db");
   }
 
-  private void stopAfterBWentOnAlone() throws Exception {
+  private void stopAfterBProceededAlone() throws Exception {
     a.stopSpare();
     await()
         .atMost(Duration.ofMinutes(1))

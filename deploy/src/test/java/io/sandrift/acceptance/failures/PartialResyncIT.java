@@ -2,7 +2,7 @@ package io.sandrift.acceptance.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.acceptance.Copies;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.RunningCluster;
@@ -36,11 +36,11 @@ class PartialResyncIT {
   private static final long SEED = Seeds.one();
   private static final int GRAIN_BYTES = 64 << 10;
   private static final String COPIED = "sandrift_replica_copied_bytes_total";
-  private static final byte[] COLD = new byte[Copies.VOLUME_BYTES];
+  private static final byte[] COLD = new byte[ReplicaInspector.VOLUME_BYTES];
 
   @TempDir static Path directory;
   private static RunningCluster pair;
-  private static Copies copiesOfPair;
+  private static ReplicaInspector copiesOfPair;
 
   @BeforeAll
   static void start() throws Exception {
@@ -53,7 +53,7 @@ class PartialResyncIT {
             "0",
             "--volume-close-after",
             "1s");
-    copiesOfPair = new Copies(pair);
+    copiesOfPair = new ReplicaInspector(pair);
     copiesOfPair.createVolume("cold", 2);
     copiesOfPair.awaitWhole();
     overwriteCold(List.of(0), COLD.length);
@@ -62,7 +62,7 @@ class PartialResyncIT {
   @AfterAll
   static void stop() throws Exception {
     try (RunningCluster two = pair;
-        Copies copies = copiesOfPair) {
+        ReplicaInspector copies = copiesOfPair) {
       if (two != null) {
         two.saveLogs(Path.of("target", "resync"));
       }

@@ -12,7 +12,7 @@ import org.awaitility.Awaitility;
  */
 final class PlacedLogins {
 
-  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final RunningCluster cluster;
 
@@ -24,7 +24,7 @@ final class PlacedLogins {
 
   RawLogin at(Server server, String volume, String host) {
     return Awaitility.await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> {
@@ -43,7 +43,7 @@ final class PlacedLogins {
   /** Logs in once, wherever that server sends the host. */
   RawLogin through(Server server, String volume, String host) {
     return Awaitility.await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(() -> once(server, volume, host), Objects::nonNull);
   }

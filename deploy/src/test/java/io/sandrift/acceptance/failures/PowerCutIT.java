@@ -136,13 +136,13 @@ class PowerCutIT {
 
   @Test
   @Order(1)
-  void aFlushedVolumeGoesOnWithoutAnError() {
+  void aFlushedVolumeContinuesWithoutAnError() {
     assertThat(command(flushed, FLUSH)).isEqualTo(GOOD);
   }
 
   @Test
   @Order(2)
-  void anUnflushedVolumeGoesOnAfterTheWaitAndFailsOneFlushOfEachSession() {
+  void anUnflushedVolumeContinuesAfterTheWaitAndFailsOneFlushOfEachSession() {
     assertThat(command(unflushed, FLUSH)).isEqualTo(WRITES_LOST);
     assertThat(command(unflushed, FLUSH)).isEqualTo(GOOD);
     assertThat(command(bystander, FLUSH)).isEqualTo(WRITES_LOST);

@@ -38,7 +38,7 @@ import picocli.CommandLine;
 final class RestorableCluster implements AutoCloseable {
   static final List<String> SERVERS = List.of("a", "b", "c");
 
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Path directory;
   private final List<RestartableNode> nodes = new ArrayList<>();
@@ -129,7 +129,7 @@ final class RestorableCluster implements AutoCloseable {
   void awaitAllClosed() {
     for (RestartableNode node : running) {
       patiently()
-          .atMost(LIMIT.multipliedBy(3))
+          .atMost(TIMEOUT.multipliedBy(3))
           .untilAsserted(
               () -> assertThat(Metrics.sum(node.admin, "sandrift_volumes_open")).isZero());
     }
@@ -214,7 +214,7 @@ final class RestorableCluster implements AutoCloseable {
   }
 
   private static void restore(Path replaced, Path copy) throws Exception {
-    Tool.run(LIMIT, "rm", "-rf", replaced.toString()).expectSuccess();
+    Tool.run(TIMEOUT, "rm", "-rf", replaced.toString()).expectSuccess();
     TestDisks.copy(copy, replaced);
   }
 
@@ -229,7 +229,7 @@ final class RestorableCluster implements AutoCloseable {
 
   private static ConditionFactory patiently() {
     return await()
-        .atMost(LIMIT)
+        .atMost(TIMEOUT)
         .pollInSameThread()
         .dontCatchUncaughtExceptions()
         .pollDelay(Duration.ZERO)

@@ -72,7 +72,7 @@ class SplitIT {
           "stepped aside after %d ms, all served after %d ms%n",
           untilAside.toMillis(), Duration.ofNanos(System.nanoTime() - began).toMillis());
     } finally {
-      cluster.mendLink(1, 2);
+      cluster.repairLink(1, 2);
     }
 
     cluster.awaitWhole("db");

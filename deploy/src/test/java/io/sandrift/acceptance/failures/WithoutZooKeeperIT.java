@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WithoutZooKeeperIT {
 
   private static final int MIB = 1 << 20;
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private Path directory;
 
@@ -87,10 +87,10 @@ class WithoutZooKeeperIT {
         Worker host = new Worker("host")) {
       zookeeper.stop();
       CompletableFuture<LoginStatus> status = host.submit(login::finish);
-      await().during(Duration.ofSeconds(2)).atMost(LIMIT).until(() -> !status.isDone());
+      await().during(Duration.ofSeconds(2)).atMost(TIMEOUT).until(() -> !status.isDone());
       zookeeper.restart();
 
-      assertThat(status).succeedsWithin(LIMIT).isEqualTo(LoginStatus.SUCCESS);
+      assertThat(status).succeedsWithin(TIMEOUT).isEqualTo(LoginStatus.SUCCESS);
     }
   }
 
@@ -125,14 +125,14 @@ class WithoutZooKeeperIT {
         long empty = storedBytes(a, "d2");
         zookeeper.stop();
         writeAll(db);
-        await().atMost(LIMIT).until(() -> storedBytes(a, "d2") > empty + MIB);
+        await().atMost(TIMEOUT).until(() -> storedBytes(a, "d2") > empty + MIB);
 
         // A write fails if it waits for ZooKeeper.
-        await().during(Duration.ofSeconds(3)).atMost(LIMIT).untilAsserted(() -> writeAll(db));
+        await().during(Duration.ofSeconds(3)).atMost(TIMEOUT).untilAsserted(() -> writeAll(db));
       }
       zookeeper.restart();
       await()
-          .atMost(LIMIT)
+          .atMost(TIMEOUT)
           .ignoreException(AssertionError.class)
           .until(() -> TestDisks.usedBytes(a, "a", "d1") < 30 * MIB);
       a.volume("db").assertHolds(5, 0, 36 * MIB);
@@ -148,13 +148,13 @@ class WithoutZooKeeperIT {
   private static void writeFives(BlockDevice device, long offset) throws Exception {
     byte[] fives = new byte[MIB];
     Arrays.fill(fives, (byte) 5);
-    device.writeAsync(offset, ByteBuffer.wrap(fives)).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    device.writeAsync(offset, ByteBuffer.wrap(fives)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** The sum is the last line: du also complains of files that vanish. */
   private static long storedBytes(RestartableNode server, String disk) throws Exception {
     return Long.parseLong(
-        Tool.run(LIMIT, "du", "-sB1", server.disks().resolve(disk).toString())
+        Tool.run(TIMEOUT, "du", "-sB1", server.disks().resolve(disk).toString())
             .output()
             .lines()
             .reduce((first, second) -> second)

@@ -527,7 +527,7 @@ class HostAttachIT {
     }
 
     @Override
-    public Result runBeside(String daemon, Duration limit, List<String> command) {
+    public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
       return new Result(daemon.equals("iscsid") ? 0 : 127, "", "");
     }
 

@@ -108,7 +108,7 @@ class ReplayedHostsIT {
     }
 
     @Test
-    void goesOnAfterALateAbort() throws Exception {
+    void continuesAfterALateAbort() throws Exception {
       assertThat(abortLate(host(create(""), 1))).isEqualTo(TASK_DOES_NOT_EXIST);
     }
 

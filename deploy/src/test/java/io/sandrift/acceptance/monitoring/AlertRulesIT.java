@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.sandrift.acceptance.FaultyDisk;
-import io.sandrift.acceptance.Rot;
+import io.sandrift.acceptance.BitRot;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.Sensors;
+import io.sandrift.acceptance.LoadSensorOptions;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
@@ -95,7 +95,7 @@ class AlertRulesIT {
     }
     cluster =
         RunningCluster.startCuttable(
-            List.of("-Dsandrift.hurry-alerts=true", Sensors.REAL),
+            List.of("-Dsandrift.hurry-alerts=true", LoadSensorOptions.REAL),
             id -> disks.get(id).environment(),
             3,
             directory,
@@ -170,7 +170,7 @@ class AlertRulesIT {
       volume.write(0, ByteBuffer.wrap(DATA));
       volume.flush();
     }
-    assertThat(Rot.flip(cluster.dataOf(holderOf("rotten")), DATA, 0)).isTrue();
+    assertThat(BitRot.flip(cluster.dataOf(holderOf("rotten")), DATA, 0)).isTrue();
     run("store scrub --no-wait");
     awaitFiring(ROTTEN);
     cluster.awaitOutput(
@@ -195,7 +195,7 @@ class AlertRulesIT {
     try (BlockDevice volume = open("split")) {
       volume.write(0, ByteBuffer.wrap(data));
     }
-    Rot.flipUnnoticed(cluster.dataOf(holderOf("split")), data, 0);
+    BitRot.flipUnnoticed(cluster.dataOf(holderOf("split")), data, 0);
     run("store scrub --no-wait");
 
     awaitFiring(DIFFERING);

@@ -53,7 +53,7 @@ class StatusIT {
 
   /** Its connection stays open, so the server can't tell that it misses changes. */
   @Test
-  void aServerThatHearsNothingFromZooKeeperVouchesForNothing() throws Exception {
+  void aServerThatHearsNothingFromZooKeeperConfirmsNothing() throws Exception {
     Server deaf = cluster.server(1);
     cluster.wayToZooKeeper(1).stall("");
     try {
@@ -87,8 +87,8 @@ class StatusIT {
       restarted.restart();
       assertThat(probe(restarted).statusCode()).isEqualTo(503);
     } finally {
-      cluster.mendLink(2, 1);
-      cluster.mendLink(2, 3);
+      cluster.repairLink(2, 1);
+      cluster.repairLink(2, 3);
     }
     awaitReadiness(restarted, 200);
     assertThat(cluster.get(restarted, "/v1/volumes/db")).containsPattern("\"state\" *: *\"whole\"");

@@ -3,7 +3,7 @@ package io.sandrift.acceptance.overload;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.RunningCluster;
-import io.sandrift.acceptance.Sensors;
+import io.sandrift.acceptance.LoadSensorOptions;
 import io.sandrift.load.Seeded;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 @Tag("long")
 class OverloadSearchIT {
   private static final List<String> JVM =
-      List.of(Sensors.REAL, "-Xmx1g", "-XX:MaxDirectMemorySize=1g");
+      List.of(LoadSensorOptions.REAL, "-Xmx1g", "-XX:MaxDirectMemorySize=1g");
 
   /** Keeps the data in memory, since a busy machine's disk may really be slow. */
   static final class InMemory implements TempDirFactory {

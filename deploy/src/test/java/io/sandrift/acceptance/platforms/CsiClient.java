@@ -16,8 +16,8 @@ import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Calls;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ final class CsiClient implements AutoCloseable {
   static Csi.PublishVolumeRequest attachment(String volume, String host, Csi.VolumeCapability use) {
     return Csi.PublishVolumeRequest.newBuilder()
         .setVolumeId(volume)
-        .setNodeId(Identity.nodeId(host))
+        .setNodeId(IdentityService.nodeId(host))
         .setVolumeCapability(use)
         .build();
   }
@@ -111,31 +111,31 @@ final class CsiClient implements AutoCloseable {
   }
 
   String create(Csi.CreateVolumeRequest.Builder claim) {
-    return twice(Calls.CREATE_VOLUME, claim.build()).getVolume().getVolumeId();
+    return twice(CsiMethods.CREATE_VOLUME, claim.build()).getVolume().getVolumeId();
   }
 
   void delete(String volume) {
-    twice(Calls.DELETE_VOLUME, Csi.VolumeRequest.newBuilder().setVolumeId(volume).build());
+    twice(CsiMethods.DELETE_VOLUME, Csi.VolumeRequest.newBuilder().setVolumeId(volume).build());
   }
 
   String snapshot(String volume, String name) {
     return twice(
-            Calls.CREATE_SNAPSHOT,
+            CsiMethods.CREATE_SNAPSHOT,
             Csi.CreateSnapshotRequest.newBuilder().setSourceVolumeId(volume).setName(name).build())
         .getSnapshot()
         .getSnapshotId();
   }
 
   Map<String, String> attach(String volume, String host, Csi.VolumeCapability use) {
-    return twice(Calls.ATTACH, attachment(volume, host, use)).getPublishContextMap();
+    return twice(CsiMethods.ATTACH, attachment(volume, host, use)).getPublishContextMap();
   }
 
   void detach(String volume, String host) {
     twice(
-        Calls.DETACH,
+        CsiMethods.DETACH,
         Csi.UnpublishVolumeRequest.newBuilder()
             .setVolumeId(volume)
-            .setNodeId(Identity.nodeId(host))
+            .setNodeId(IdentityService.nodeId(host))
             .build());
   }
 

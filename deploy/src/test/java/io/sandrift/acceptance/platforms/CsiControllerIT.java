@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status.Code;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Calls;
+import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,27 +83,27 @@ class CsiControllerIT {
   void aWrongClaimIsRefusedWithItsCause() {
     csi.create(claim("taken", MIB, block(WRITER)));
     csi.refuses(
-        Calls.CREATE_VOLUME,
+        CsiMethods.CREATE_VOLUME,
         claim("taken", 8 * MIB, block(WRITER)).build(),
         Code.ALREADY_EXISTS,
         "another size");
     csi.refuses(
-        Calls.CREATE_VOLUME,
+        CsiMethods.CREATE_VOLUME,
         claim("typo", MIB, block(WRITER)).putParameters("replica", "2").build(),
         Code.INVALID_ARGUMENT,
         "replicas");
     csi.refuses(
-        Calls.CREATE_VOLUME,
+        CsiMethods.CREATE_VOLUME,
         claim("many", MIB, mount("ext4", WRITERS)).build(),
         Code.INVALID_ARGUMENT,
         "ReadWriteOnce");
     csi.refuses(
-        Calls.CREATE_VOLUME,
+        CsiMethods.CREATE_VOLUME,
         claim("huge", 200L << 30, block(WRITER)).build(),
         Code.RESOURCE_EXHAUSTED,
         "quota");
     csi.refuses(
-        Calls.CREATE_VOLUME,
+        CsiMethods.CREATE_VOLUME,
         claim("lost", MIB, block(WRITER))
             .setVolumeContentSource(fromSnapshot("k8s-taken:none"))
             .build(),
@@ -117,24 +117,24 @@ class CsiControllerIT {
     csi.attach(id, "a", block(WRITER));
     Csi.VolumeRequest request = Csi.VolumeRequest.newBuilder().setVolumeId(id).build();
 
-    assertThat(csi.call(Calls.GET_VOLUME, request).getStatus().getPublishedNodeIdsList())
+    assertThat(csi.call(CsiMethods.GET_VOLUME, request).getStatus().getPublishedNodeIdsList())
         .containsExactly("node/a");
-    csi.refuses(Calls.ATTACH, attachment(id, "b", block(WRITER)), Code.FAILED_PRECONDITION, "'a'");
-    csi.refuses(Calls.DELETE_VOLUME, request, Code.FAILED_PRECONDITION, "attached");
+    csi.refuses(CsiMethods.ATTACH, attachment(id, "b", block(WRITER)), Code.FAILED_PRECONDITION, "'a'");
+    csi.refuses(CsiMethods.DELETE_VOLUME, request, Code.FAILED_PRECONDITION, "attached");
     csi.detach(id, "a");
     csi.delete(id);
-    csi.refuses(Calls.GET_VOLUME, request, Code.NOT_FOUND, id);
+    csi.refuses(CsiMethods.GET_VOLUME, request, Code.NOT_FOUND, id);
   }
 
   @Test
   void aVolumeOutsideThePrefixIsNotFoundAndNeverCountsAsFenced() {
     csi.refuses(
-        Calls.GET_VOLUME,
+        CsiMethods.GET_VOLUME,
         Csi.VolumeRequest.newBuilder().setVolumeId("other").build(),
         Code.NOT_FOUND,
         "k8s-");
     csi.refuses(
-        Calls.DETACH,
+        CsiMethods.DETACH,
         Csi.UnpublishVolumeRequest.newBuilder().setVolumeId("other").build(),
         Code.FAILED_PRECONDITION,
         "can't be fenced");
@@ -152,7 +152,7 @@ class CsiControllerIT {
         csi.create(
             claim("restored", MIB, block(WRITER)).setVolumeContentSource(fromSnapshot(snapshot)));
     csi.twice(
-        Calls.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+        CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     assertThat(allocated(csi.snapshot(restored, "later"))).containsExactly(MIB);
   }
@@ -171,7 +171,7 @@ class CsiControllerIT {
     assertThat(allocated(csi.snapshot(restored, "of-earlier"))).containsExactly(MIB);
     assertThat(allocated(snapshot)).containsExactly(MIB);
     csi.twice(
-        Calls.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+        CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     assertThat(cluster.get("/v1/snapshots").toString()).doesNotContain("of-replaced");
   }
@@ -183,10 +183,10 @@ class CsiControllerIT {
     String snapshot = csi.snapshot(id, "of-large");
     csi.delete(id);
     Csi.CreateVolumeRequest.Builder next = claim("next-large", 60L << 30, block(WRITER));
-    csi.refuses(Calls.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "quota");
+    csi.refuses(CsiMethods.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "quota");
 
     csi.twice(
-        Calls.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+        CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     csi.delete(csi.create(next));
   }
@@ -222,7 +222,7 @@ class CsiControllerIT {
             .setVolumeContentSource(fromSnapshot(csi.snapshot(id, "of-classed"))));
 
     csi.refuses(
-        Calls.MODIFY_VOLUME,
+        CsiMethods.MODIFY_VOLUME,
         Csi.ModifyVolumeRequest.newBuilder()
             .setVolumeId(id)
             .putAttributes("diskClass", "any")
@@ -255,7 +255,7 @@ class CsiControllerIT {
             .setBaseSnapshotId(base)
             .setTargetSnapshotId(csi.snapshot(id, "target"))
             .build();
-    assertThat(offsets(csi.stream(Calls.CHANGED_BLOCKS, request))).containsExactly(3 * MIB);
+    assertThat(offsets(csi.stream(CsiMethods.CHANGED_BLOCKS, request))).containsExactly(3 * MIB);
   }
 
   @Test
@@ -266,7 +266,7 @@ class CsiControllerIT {
             .setSourceVolumeId(csi.create(claim("second", MIB, block(WRITER))))
             .setName("only")
             .build();
-    csi.refuses(Calls.CREATE_SNAPSHOT, second, Code.ALREADY_EXISTS, "k8s-first:only");
+    csi.refuses(CsiMethods.CREATE_SNAPSHOT, second, Code.ALREADY_EXISTS, "k8s-first:only");
   }
 
   @Test
@@ -277,20 +277,20 @@ class CsiControllerIT {
             .addSourceVolumeIds(csi.create(claim("db", MIB, block(WRITER))))
             .addSourceVolumeIds(csi.create(claim("log", MIB, block(WRITER))))
             .build();
-    assertThat(csi.twice(Calls.CREATE_GROUP, request).getGroupSnapshot().getSnapshotsList())
+    assertThat(csi.twice(CsiMethods.CREATE_GROUP, request).getGroupSnapshot().getSnapshotsList())
         .extracting(Csi.Snapshot::getSnapshotId)
         .containsExactly("k8s-db:group", "k8s-log:group");
 
     Csi.GroupRequest group = Csi.GroupRequest.newBuilder().setGroupSnapshotId("group").build();
-    csi.twice(Calls.DELETE_GROUP, group);
-    csi.refuses(Calls.GET_GROUP, group, Code.NOT_FOUND, "group");
+    csi.twice(CsiMethods.DELETE_GROUP, group);
+    csi.refuses(CsiMethods.GET_GROUP, group, Code.NOT_FOUND, "group");
   }
 
   @Test
   void limitsChangeWhileAVolumeExists() throws Exception {
     String id = csi.create(claim("limited", MIB, block(WRITER)));
     csi.twice(
-        Calls.MODIFY_VOLUME,
+        CsiMethods.MODIFY_VOLUME,
         Csi.ModifyVolumeRequest.newBuilder()
             .setVolumeId(id)
             .putAttributes("maxBytesPerSecond", "1MiB/s")
@@ -306,7 +306,7 @@ class CsiControllerIT {
     do {
       Csi.ListVolumesResponse page =
           csi.call(
-              Calls.LIST_VOLUMES,
+              CsiMethods.LIST_VOLUMES,
               Csi.ListVolumesRequest.newBuilder().setMaxEntries(2).setStartingToken(token).build());
       paged.addAll(page.getEntriesList());
       token = page.getNextToken();
@@ -314,14 +314,14 @@ class CsiControllerIT {
     assertThat(paged)
         .hasSizeGreaterThan(2)
         .isEqualTo(
-            csi.call(Calls.LIST_VOLUMES, Csi.ListVolumesRequest.getDefaultInstance())
+            csi.call(CsiMethods.LIST_VOLUMES, Csi.ListVolumesRequest.getDefaultInstance())
                 .getEntriesList());
   }
 
   @Test
   void capacityStaysWithinTheQuota() {
     assertThat(
-            csi.call(Calls.CAPACITY, Csi.GetCapacityRequest.getDefaultInstance())
+            csi.call(CsiMethods.CAPACITY, Csi.GetCapacityRequest.getDefaultInstance())
                 .getAvailableCapacity())
         .isBetween(1L, 100L << 30);
   }
@@ -330,7 +330,7 @@ class CsiControllerIT {
   void aClassOfDisksThatTheClusterLacksHasNoCapacity() throws Exception {
     Csi.GetCapacityRequest request =
         Csi.GetCapacityRequest.newBuilder().putParameters("diskClass", "tape").build();
-    assertThat(csi.call(Calls.CAPACITY, request).getAvailableCapacity()).isZero();
+    assertThat(csi.call(CsiMethods.CAPACITY, request).getAvailableCapacity()).isZero();
   }
 
   @Test
@@ -354,7 +354,7 @@ class CsiControllerIT {
         i -> {
           csi.delete(ids.get(i));
           csi.twice(
-              Calls.DELETE_SNAPSHOT,
+              CsiMethods.DELETE_SNAPSHOT,
               Csi.SnapshotRequest.newBuilder().setSnapshotId(ids.get(i) + ":killed-" + i).build());
         });
 
@@ -383,7 +383,7 @@ class CsiControllerIT {
   private static List<Long> allocated(String snapshot) {
     return offsets(
         csi.stream(
-            Calls.ALLOCATED_BLOCKS,
+            CsiMethods.ALLOCATED_BLOCKS,
             Csi.AllocatedRequest.newBuilder().setSnapshotId(snapshot).build()));
   }
 

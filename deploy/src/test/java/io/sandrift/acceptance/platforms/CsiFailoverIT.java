@@ -7,9 +7,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.deploy.csi.controller.AttachmentCalls;
-import io.sandrift.deploy.csi.controller.Cluster;
-import io.sandrift.deploy.csi.failover.Failover;
-import io.sandrift.deploy.csi.failover.Kubernetes;
+import io.sandrift.deploy.csi.controller.ClusterApiClient;
+import io.sandrift.deploy.csi.failover.PodFailover;
+import io.sandrift.deploy.csi.failover.KubernetesClient;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminOption;
 import java.io.IOException;
@@ -37,7 +37,7 @@ class CsiFailoverIT {
   private RestartableNode server;
   private HttpServer api;
   private AttachmentCalls attachments;
-  private Failover failover;
+  private PodFailover failover;
   private long seconds;
 
   private volatile long renewals;
@@ -58,10 +58,10 @@ class CsiFailoverIT {
     api.start();
     AdminOption admin = CommandLine.populateCommand(new AdminOption(), "--admin", server.admin);
     attachments =
-        new AttachmentCalls(new Cluster(admin.connectAll(), "", "k8s-"), Optional.empty());
+        new AttachmentCalls(new ClusterApiClient(admin.connectAll(), "", "k8s-"), Optional.empty());
     failover =
-        new Failover(
-            new Kubernetes(
+        new PodFailover(
+            new KubernetesClient(
                 URI.create("http://127.0.0.1:" + api.getAddress().getPort()),
                 Files.writeString(directory.resolve("token"), "token"),
                 SSLContext.getDefault()),
@@ -125,11 +125,11 @@ class CsiFailoverIT {
   }
 
   private void pass(int time, boolean isNodeAlive) {
-    for (long end = seconds + time; seconds < end; seconds += Failover.ROUND.toSeconds()) {
+    for (long end = seconds + time; seconds < end; seconds += PodFailover.CHECK_INTERVAL.toSeconds()) {
       if (isNodeAlive) {
         renewals = seconds;
       }
-      failover.round();
+      failover.checkNodes();
     }
   }
 

@@ -10,8 +10,8 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status.Code;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Calls;
-import io.sandrift.deploy.csi.wire.Endpoint;
+import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.PublishContext;
 import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.LocalHost;
@@ -36,14 +36,14 @@ import org.junit.jupiter.api.io.TempDir;
 class CsiFailuresIT {
 
   private static final int MIB = 1 << 20;
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final DownDisk DISK = new DownDisk();
 
   @TempDir static Path directory;
   private static CsiCluster cluster;
   private static CsiClient controller;
   private static NodeService service;
-  private static Endpoint endpoint;
+  private static GrpcEndpoint endpoint;
   private static CsiClient node;
 
   @BeforeAll
@@ -52,7 +52,7 @@ class CsiFailuresIT {
     controller = cluster.controller;
     service =
         new NodeService("worker", new LocalHost(), DISK, directory.toString(), Optional.empty());
-    endpoint = new Endpoint();
+    endpoint = new GrpcEndpoint();
     service.serve(endpoint);
     endpoint.listen(directory.resolve("node.sock"));
     node = new CsiClient(directory.resolve("node.sock"));
@@ -82,10 +82,10 @@ class CsiFailuresIT {
     Csi.CreateVolumeRequest.Builder next = claim("next", MIB, block(WRITER));
 
     controller.refuses(
-        Calls.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "is full; delete claims");
+        CsiMethods.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "is full; delete claims");
     assertThat(
             controller
-                .call(Calls.CAPACITY, Csi.GetCapacityRequest.getDefaultInstance())
+                .call(CsiMethods.CAPACITY, Csi.GetCapacityRequest.getDefaultInstance())
                 .getAvailableCapacity())
         .isZero();
     cluster.write(filled, 0, MIB);
@@ -155,12 +155,12 @@ class CsiFailuresIT {
 
   private static void unstage(String id) {
     node.call(
-        Calls.UNSTAGE,
+        CsiMethods.UNSTAGE,
         Csi.NodePathRequest.newBuilder().setVolumeId(id).setPath(directory + "/stage").build());
   }
 
   private static void awaitFull(boolean isFull) {
-    await().atMost(LIMIT).until(() -> cluster.get("/v1/quota").path("full").asBoolean() == isFull);
+    await().atMost(TIMEOUT).until(() -> cluster.get("/v1/quota").path("full").asBoolean() == isFull);
   }
 
   /** A node's only disk, whose sessions are down. */

@@ -15,9 +15,9 @@ import io.grpc.Status.Code;
 import io.sandrift.acceptance.LoopDisks;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Calls;
+import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.ChapKey;
-import io.sandrift.deploy.csi.wire.Endpoint;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.LocalHost;
@@ -51,7 +51,7 @@ class CsiNodeIT {
   private static CsiCluster cluster;
   private static CsiClient controller;
   private static LoopDisks disks;
-  private static Endpoint endpoint;
+  private static GrpcEndpoint endpoint;
   private static CsiClient node;
 
   /**
@@ -74,7 +74,7 @@ class CsiNodeIT {
     cluster = new CsiCluster(directory);
     controller = cluster.controller;
     disks = new LoopDisks(directory);
-    endpoint = new Endpoint();
+    endpoint = new GrpcEndpoint();
     new NodeService(
             NODE,
             new InterruptibleHost(),
@@ -118,7 +118,7 @@ class CsiNodeIT {
                 .setVolumeContentSource(fromSnapshot(controller.snapshot(origin, type))));
 
     assertThat(publish(clone, use).resolve("file")).hasContent("kept");
-    assertThat(node.call(Calls.STATS, at(clone, pod(clone))).getUsage(0).getTotal())
+    assertThat(node.call(CsiMethods.STATS, at(clone, pod(clone))).getUsage(0).getTotal())
         .isGreaterThan(mebibytes * MIB * 3 / 4);
     remove(clone);
     remove(origin);
@@ -137,7 +137,7 @@ class CsiNodeIT {
     remove(id);
 
     node.refuses(
-        Calls.STAGE, staging(id, mount("ext4", WRITER)), Code.FAILED_PRECONDITION, "has data");
+        CsiMethods.STAGE, staging(id, mount("ext4", WRITER)), Code.FAILED_PRECONDITION, "has data");
     remove(id);
   }
 
@@ -149,9 +149,9 @@ class CsiNodeIT {
             .setMount(plain.getMount().toBuilder().addMountFlags("noexec,nosuid,nodev"))
             .build();
     String id = controller.create(claim("flags", 16 * MIB, use));
-    node.call(Calls.STAGE, staging(id, use));
+    node.call(CsiMethods.STAGE, staging(id, use));
 
-    node.twice(Calls.PUBLISH, publishing(id, use).toBuilder().setReadonly(true).build());
+    node.twice(CsiMethods.PUBLISH, publishing(id, use).toBuilder().setReadonly(true).build());
 
     assertThat(HOST.run("findmnt", "-no", "VFS-OPTIONS", pod(id).toString()))
         .startsWith("ro,nosuid,nodev,noexec");
@@ -162,14 +162,14 @@ class CsiNodeIT {
   void aWritableRawVolumeThatIsPublishedReadOnlyCannotBeWritten() {
     Csi.VolumeCapability use = block(WRITER);
     String id = controller.create(claim("raw-read-only", 16 * MIB, use));
-    node.call(Calls.STAGE, staging(id, use));
+    node.call(CsiMethods.STAGE, staging(id, use));
 
-    node.twice(Calls.PUBLISH, publishing(id, use).toBuilder().setReadonly(true).build());
+    node.twice(CsiMethods.PUBLISH, publishing(id, use).toBuilder().setReadonly(true).build());
 
     assertThat(HOST.run("blockdev", "--getro", "--getsize64", pod(id).toString()).lines())
         .containsExactly("1", Long.toString(16 * MIB));
     String disk = disks.find(HostDisks.keyOf(id)).orElseThrow().path();
-    node.twice(Calls.UNPUBLISH, at(id, pod(id)));
+    node.twice(CsiMethods.UNPUBLISH, at(id, pod(id)));
     assertThat(HOST.run("losetup", "--associated", disk)).isEmpty();
     remove(id);
   }
@@ -190,7 +190,7 @@ class CsiNodeIT {
     String id = damagedExt4("broken", "clri <2>");
 
     node.refuses(
-        Calls.STAGE, staging(id, mount("ext4", WRITER)), Code.FAILED_PRECONDITION, "run 'e2fsck");
+        CsiMethods.STAGE, staging(id, mount("ext4", WRITER)), Code.FAILED_PRECONDITION, "run 'e2fsck");
     remove(id);
   }
 
@@ -211,7 +211,7 @@ class CsiNodeIT {
     publish(id, mount("ext4", WRITER));
     remove(id);
 
-    node.refuses(Calls.STAGE, staging(id, mount("xfs", WRITER)), Code.FAILED_PRECONDITION, "ext4");
+    node.refuses(CsiMethods.STAGE, staging(id, mount("xfs", WRITER)), Code.FAILED_PRECONDITION, "ext4");
     remove(id);
   }
 
@@ -222,7 +222,7 @@ class CsiNodeIT {
     interruptFormat(id, use);
     Files.writeString(publish(id, use).resolve("file"), "kept");
 
-    node.call(Calls.UNPUBLISH, at(id, pod(id)));
+    node.call(CsiMethods.UNPUBLISH, at(id, pod(id)));
     HOST.run("umount", stage(id).toString());
 
     assertThat(publish(id, use).resolve("file")).hasContent("kept");
@@ -249,7 +249,7 @@ class CsiNodeIT {
     controller.detach(id, NODE);
 
     node.refuses(
-        Calls.STAGE,
+        CsiMethods.STAGE,
         staging(id, use),
         Code.FAILED_PRECONDITION,
         "delete the claim, and make it anew");
@@ -260,10 +260,10 @@ class CsiNodeIT {
   void aPodNeverGetsTheDirectoryBeneathALostMount() {
     Csi.VolumeCapability use = mount("ext4", WRITER);
     String id = controller.create(claim("beneath", 64 * MIB, use));
-    node.call(Calls.STAGE, staging(id, use));
+    node.call(CsiMethods.STAGE, staging(id, use));
     HOST.run("umount", stage(id).toString());
 
-    node.refuses(Calls.PUBLISH, publishing(id, use), Code.FAILED_PRECONDITION, "not mounted");
+    node.refuses(CsiMethods.PUBLISH, publishing(id, use), Code.FAILED_PRECONDITION, "not mounted");
     remove(id);
   }
 
@@ -274,7 +274,7 @@ class CsiNodeIT {
     publish(id, use);
 
     node.refuses(
-        Calls.PUBLISH,
+        CsiMethods.PUBLISH,
         publishing(id, use).toBuilder().setTargetPath(pod(id) + "2").build(),
         Code.FAILED_PRECONDITION,
         "another pod");
@@ -305,7 +305,7 @@ class CsiNodeIT {
             claim("copy-" + type, 320 * MIB, readers)
                 .setVolumeContentSource(fromSnapshot(controller.snapshot(origin, "live-" + type))));
 
-    node.refuses(Calls.STAGE, staging(copy, readers), Code.UNAVAILABLE, "replay its journal");
+    node.refuses(CsiMethods.STAGE, staging(copy, readers), Code.UNAVAILABLE, "replay its journal");
     remove(copy);
 
     assertThat(publish(copy, mount(type, WRITER)).resolve("file")).hasContent("kept");
@@ -332,19 +332,19 @@ class CsiNodeIT {
   /** Leaves a disk with data, but without a file system's signature. */
   private static void interruptFormat(String id, Csi.VolumeCapability use) {
     interrupted = "mkfs";
-    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "no free space");
+    node.refuses(CsiMethods.STAGE, staging(id, use), Code.UNAVAILABLE, "no free space");
     HOST.run("wipefs", "--all", disks.find(HostDisks.keyOf(id)).orElseThrow().path());
   }
 
   private static Path publish(String id, Csi.VolumeCapability use) {
-    node.twice(Calls.STAGE, staging(id, use));
-    node.twice(Calls.PUBLISH, publishing(id, use));
+    node.twice(CsiMethods.STAGE, staging(id, use));
+    node.twice(CsiMethods.PUBLISH, publishing(id, use));
     return pod(id);
   }
 
   private static void remove(String id) {
-    node.twice(Calls.UNPUBLISH, at(id, pod(id)));
-    node.twice(Calls.UNSTAGE, at(id, stage(id)));
+    node.twice(CsiMethods.UNPUBLISH, at(id, pod(id)));
+    node.twice(CsiMethods.UNSTAGE, at(id, stage(id)));
     controller.detach(id, NODE);
     assertThat(disks.find(HostDisks.keyOf(id))).isEmpty();
     assertThat(pod(id)).doesNotExist();
@@ -392,7 +392,7 @@ class CsiNodeIT {
     }
 
     @Override
-    public Result runBeside(String daemon, Duration limit, List<String> command) {
+    public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
       throw new UnsupportedOperationException("no daemon runs here");
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class LintIT {
 
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Pattern SHELL = Pattern.compile("#!.*\\b(ba)?sh\\b");
   private static final Path OBSERVABILITY = Path.of("observability");
 
@@ -42,7 +42,7 @@ class LintIT {
     List<String> command = new ArrayList<>(List.of(words));
     command.add(0, "promtool");
     command.set(command.size() - 1, OBSERVABILITY.resolve(words[words.length - 1]).toString());
-    Tool.run(LIMIT, command.toArray(new String[0])).expectSuccess();
+    Tool.run(TIMEOUT, command.toArray(new String[0])).expectSuccess();
   }
 
   @Test
@@ -58,8 +58,8 @@ class LintIT {
     }
 
     assertThat(shipped).contains("bin/sandrift");
-    Tool.run(LIMIT, shipped.toArray(String[]::new)).expectSuccess();
-    Tool.run(LIMIT, bench.toArray(String[]::new)).expectSuccess();
+    Tool.run(TIMEOUT, shipped.toArray(String[]::new)).expectSuccess();
+    Tool.run(TIMEOUT, bench.toArray(String[]::new)).expectSuccess();
   }
 
   private static List<String> shellScripts(Path directory) throws IOException {
@@ -77,12 +77,12 @@ class LintIT {
   @Test
   void kubectlPutsTheManifestsTogether() throws Exception {
     Program.KUBECTL.require();
-    Tool.run(LIMIT, "kubectl", "kustomize", "kubernetes").expectSuccess();
+    Tool.run(TIMEOUT, "kubectl", "kustomize", "kubernetes").expectSuccess();
   }
 
   @Test
   void composeReadsItsFile() throws Exception {
     Program.COMPOSE.require();
-    Tool.run(LIMIT, "docker-compose", "-f", "compose/compose.yaml", "config", "-q").expectSuccess();
+    Tool.run(TIMEOUT, "docker-compose", "-f", "compose/compose.yaml", "config", "-q").expectSuccess();
   }
 }

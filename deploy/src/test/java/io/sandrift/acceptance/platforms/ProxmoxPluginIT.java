@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ProxmoxPluginIT {
 
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   @TempDir Path directory;
 
@@ -42,7 +42,7 @@ class ProxmoxPluginIT {
       cluster.get(cluster.server(1), "/v1/quota");
 
       Tool.run(
-              LIMIT,
+              TIMEOUT,
               "env",
               "SANDRIFT_ADMIN=http://" + cluster.server(1).admin(),
               "SANDRIFT_TOKEN=" + newToken(cluster, "pve"),
@@ -65,13 +65,13 @@ class ProxmoxPluginIT {
   @Test
   void perlcriticFindsNothing() throws Exception {
     Program.PERLCRITIC.require();
-    Tool.run(LIMIT, "perlcritic", "--profile", "proxmox/.perlcriticrc", "proxmox").expectSuccess();
+    Tool.run(TIMEOUT, "perlcritic", "--profile", "proxmox/.perlcriticrc", "proxmox").expectSuccess();
   }
 
   @Test
   void thePackageHoldsEveryModuleAndNeedsNoJava() throws Exception {
     Program.DPKG.require();
-    Tool.run(LIMIT, "proxmox/build-package", directory.toString()).expectSuccess();
+    Tool.run(TIMEOUT, "proxmox/build-package", directory.toString()).expectSuccess();
     Path sources = Path.of("proxmox");
     try (Stream<Path> built = Files.list(directory);
         Stream<Path> files = Files.walk(sources.resolve("PVE"))) {
@@ -79,8 +79,8 @@ class ProxmoxPluginIT {
       List<String> modules =
           files.map(file -> "./usr/share/perl5/" + sources.relativize(file)).toList();
 
-      assertThat(Tool.run(LIMIT, "dpkg-deb", "--contents", deb).output()).contains(modules);
-      assertThat(Tool.run(LIMIT, "dpkg-deb", "--field", deb, "Depends").output())
+      assertThat(Tool.run(TIMEOUT, "dpkg-deb", "--contents", deb).output()).contains(modules);
+      assertThat(Tool.run(TIMEOUT, "dpkg-deb", "--field", deb, "Depends").output())
           .contains("libpve-storage-perl")
           .doesNotContain("java");
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.Proofs;
-import io.sandrift.acceptance.Sensors;
+import io.sandrift.acceptance.LoadSensorOptions;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Program;
 import io.sandrift.load.Seeds;
@@ -98,7 +98,7 @@ class VolatileDrivesIT {
                 "TMPDIR=" + directory,
                 "JAVA=" + ClassArchive.JAVA,
                 "SANDRIFT_CLASSES="
-                    + Sensors.CALM
+                    + LoadSensorOptions.CALM
                     + "\n"
                     + String.join("\n", ClassArchive.options()),
                 "timeout", // lets it end its servers and drives

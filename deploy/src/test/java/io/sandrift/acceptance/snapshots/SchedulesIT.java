@@ -121,7 +121,7 @@ class SchedulesIT {
 
   @Test
   @Order(8)
-  void anotherServerGoesOnWhenTheFirstHasStopped() throws Exception {
+  void anotherServerContinuesWhenTheFirstHasStopped() throws Exception {
     cluster.awaitWhole("db");
     cluster.server(1).stop();
     run(0, "snapshot schedule db --every 1w --keep 4");

@@ -2,7 +2,7 @@ package io.sandrift.acceptance.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.acceptance.Copies;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.Loss;
 import io.sandrift.acceptance.RunningCluster.Server;
@@ -248,7 +248,7 @@ class SnapshotFaultsIT {
 
   private static byte[] read(String target) throws IOException {
     try (BlockDevice device = open(target)) {
-      ByteBuffer image = ByteBuffer.allocate(Copies.VOLUME_BYTES);
+      ByteBuffer image = ByteBuffer.allocate(ReplicaInspector.VOLUME_BYTES);
       device.read(0, image);
       return image.array();
     }

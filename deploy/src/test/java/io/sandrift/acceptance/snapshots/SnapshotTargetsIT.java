@@ -51,7 +51,7 @@ class SnapshotTargetsIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String HOST = "iqn.2026-11.com.example:host1";
   private static final String SECRET = "the-secret-of-alice";
   private static final String TEST_UNIT_READY = "00 00 00 00 00 00";
@@ -103,7 +103,7 @@ class SnapshotTargetsIT {
   @Test
   void qemuDoesNotOpenASnapshotForWriting() throws Exception {
     assertThat(
-            Tool.run(PATIENCE, "qemu-io", "-f", "raw", "-c", "write 0 4k", url("db:monday"))
+            Tool.run(TIMEOUT, "qemu-io", "-f", "raw", "-c", "write 0 4k", url("db:monday"))
                 .output())
         .contains("write protected");
   }
@@ -134,17 +134,17 @@ class SnapshotTargetsIT {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice disk =
             await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> initiator.open(group.url("db:moving")), Objects::nonNull)) {
       JsonNode session =
           await()
-              .atMost(PATIENCE)
+              .atMost(TIMEOUT)
               .until(() -> session("db:moving"), Optional::isPresent)
               .orElseThrow();
       Server other = cluster.server(session.path("server").asText().equals("server-1") ? 2 : 1);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.get(other, "/v1/snapshots/db:moving").contains("iscsi://"));
 
       send("POST", "/sessions/" + session.path("id").asText() + "/move", Map.of("to", other.id()));
@@ -178,7 +178,7 @@ class SnapshotTargetsIT {
 
     guard("guarded");
 
-    assertThat(Tool.run(PATIENCE, "iscsi-inq", url("guarded:past")).output())
+    assertThat(Tool.run(TIMEOUT, "iscsi-inq", url("guarded:past")).output())
         .contains("Authentication failure");
     logIn("guarded:past").close();
   }
@@ -190,7 +190,7 @@ class SnapshotTargetsIT {
         RawLogin snapshot = logIn("shown:past")) {
       send("DELETE", "/snapshots/shown:past/target?force=true", Map.of());
 
-      assertThat(snapshot.isClosedWithin((int) PATIENCE.toMillis())).isTrue();
+      assertThat(snapshot.isClosedWithin((int) TIMEOUT.toMillis())).isTrue();
       assertThat(volume.command(TEST_UNIT_READY, NOTHING)).isEqualTo("00");
     }
   }
@@ -201,7 +201,7 @@ class SnapshotTargetsIT {
     try (RawLogin before = logIn("undone")) {
       send("POST", "/snapshots/undone:past/rollback?force=true", Map.of());
 
-      assertThat(before.isClosedWithin((int) PATIENCE.toMillis())).isTrue();
+      assertThat(before.isClosedWithin((int) TIMEOUT.toMillis())).isTrue();
     }
     try (RawLogin after = logIn("undone")) {
       assertThat(after.command(TEST_UNIT_READY, NOTHING)).isEqualTo("2800");
@@ -222,7 +222,7 @@ class SnapshotTargetsIT {
     qemuIo(clone, "read -P 1 0 16m");
     // A copy command is BUSY until the server has reopened its internal nexus.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(
@@ -246,7 +246,7 @@ class SnapshotTargetsIT {
   private static void guard(String volume) throws Exception {
     send("PUT", "/volumes/" + volume + "/access/chap", Map.of("user", "alice", "secret", SECRET));
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 cluster
@@ -289,7 +289,7 @@ class SnapshotTargetsIT {
   }
 
   private static String run(String... command) throws Exception {
-    return Tool.run(PATIENCE, command).expectSuccess().output();
+    return Tool.run(TIMEOUT, command).expectSuccess().output();
   }
 
   /** Returns the disk's URL at the server that the administrator doesn't use. */
@@ -305,7 +305,7 @@ class SnapshotTargetsIT {
     HttpResponse<String> answer =
         HTTP.send(
             HttpRequest.newBuilder(URI.create("http://" + cluster.server(1).admin() + "/v1" + path))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .header("Content-Type", "application/json")
                 .method(
                     method,

@@ -1,6 +1,6 @@
 package io.sandrift.acceptance.snapshots;
 
-import io.sandrift.acceptance.Copies;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.client.BlockDevice;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -74,7 +74,7 @@ final class WriteChain implements AutoCloseable {
    */
   void assertOneMoment(Map<String, byte[]> images, int least, int most) {
     Map<String, byte[]> state = new HashMap<>();
-    volumes.forEach(volume -> state.put(volume, new byte[Copies.VOLUME_BYTES]));
+    volumes.forEach(volume -> state.put(volume, new byte[ReplicaInspector.VOLUME_BYTES]));
     for (int done = 1; done <= most; done++) {
       Step step = steps.get(done - 1);
       Arrays.fill(state.get(step.volume), step.offset, step.offset + step.length, step.value);
@@ -104,11 +104,11 @@ final class WriteChain implements AutoCloseable {
     String volume = volumes.get(random.nextInt(volumes.size()));
     byte value = (byte) (1 + begun() % 255);
     int length = SECTOR * (1 + random.nextInt(40));
-    int offset = SECTOR * random.nextInt((Copies.VOLUME_BYTES - length) / SECTOR);
+    int offset = SECTOR * random.nextInt((ReplicaInspector.VOLUME_BYTES - length) / SECTOR);
     return switch (random.nextInt(20)) {
       case 0 ->
           new Step(
-              volume, offset / Copies.UNIT_BYTES * Copies.UNIT_BYTES, Copies.UNIT_BYTES, (byte) 0);
+              volume, offset / ReplicaInspector.UNIT_BYTES * ReplicaInspector.UNIT_BYTES, ReplicaInspector.UNIT_BYTES, (byte) 0);
       case 1, 2, 3, 4 -> new Step(volume, 0, HOT_BYTES, value);
       // Stay within one unit: a cut may fall between the parts of a longer write, as a power
       // cut may.
@@ -116,7 +116,7 @@ final class WriteChain implements AutoCloseable {
           new Step(
               volume,
               offset,
-              Math.min(length, Copies.UNIT_BYTES - offset % Copies.UNIT_BYTES),
+              Math.min(length, ReplicaInspector.UNIT_BYTES - offset % ReplicaInspector.UNIT_BYTES),
               value);
     };
   }

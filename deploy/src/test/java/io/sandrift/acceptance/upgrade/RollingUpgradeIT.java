@@ -38,10 +38,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollingUpgradeIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final InitiatorOptions PATIENT =
       InitiatorOptions.DEFAULT.withTimeouts(
-          Duration.ofSeconds(5), Duration.ofSeconds(20), PATIENCE, PATIENCE);
+          Duration.ofSeconds(5), Duration.ofSeconds(20), TIMEOUT, TIMEOUT);
 
   @TempDir Path directory;
 
@@ -147,7 +147,7 @@ class RollingUpgradeIT {
     server.restartFrom(version);
     awaitMore(load);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(Sandrift.run("volume", "show", "v", "--admin", server.admin()).output())
@@ -177,7 +177,7 @@ class RollingUpgradeIT {
   /** The session that uses a volume, once it is the only one. */
   private static JsonNode session(RunningCluster cluster, String volume) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 JSON.readTree(cluster.get(cluster.server(1), "/v1/sessions?volume=" + volume))

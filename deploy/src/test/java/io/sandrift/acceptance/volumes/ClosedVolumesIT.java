@@ -3,7 +3,7 @@ package io.sandrift.acceptance.volumes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.Metrics;
-import io.sandrift.acceptance.Rot;
+import io.sandrift.acceptance.BitRot;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
@@ -82,13 +82,13 @@ class ClosedVolumesIT {
   void aScrubRepairsAPrimaryAndASecondary() throws Exception {
     // Each server is the primary of one of the two units.
     Path data = cluster.dataOf(cluster.server(2));
-    assertThat(Rot.flip(data, image(1), 0)).isTrue();
-    assertThat(Rot.flip(data, image(1), UNIT_BYTES)).isTrue();
+    assertThat(BitRot.flip(data, image(1), 0)).isTrue();
+    assertThat(BitRot.flip(data, image(1), UNIT_BYTES)).isTrue();
 
     run("store scrub --rate 1GiB");
 
-    assertThat(Rot.isWhole(data, image(1), 0)).isTrue();
-    assertThat(Rot.isWhole(data, image(1), UNIT_BYTES)).isTrue();
+    assertThat(BitRot.isWhole(data, image(1), 0)).isTrue();
+    assertThat(BitRot.isWhole(data, image(1), UNIT_BYTES)).isTrue();
   }
 
   @Test

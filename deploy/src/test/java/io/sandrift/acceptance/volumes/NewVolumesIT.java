@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Tag("long")
 class NewVolumesIT {
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** The default of {@code volume.keep-open}. */
   private static final int KEPT_OPEN = 16;
@@ -96,7 +96,7 @@ class NewVolumesIT {
 
     a.run("server remove c");
 
-    await().atMost(LIMIT).until(() -> !map("unused").servers().contains(new ServerId("c")));
+    await().atMost(TIMEOUT).until(() -> !map("unused").servers().contains(new ServerId("c")));
     assertThat(map("unused").entries()).allMatch(PartitionState::isBlank);
     write("unused");
   }
@@ -165,14 +165,14 @@ class NewVolumesIT {
    * @param epoch the first primary's
    */
   private void assertStartedWithTwoCopies(String volume, long epoch) {
-    await().atMost(LIMIT).until(() -> !map(volume).hasBlankEntries());
+    await().atMost(TIMEOUT).until(() -> !map(volume).hasBlankEntries());
     assertThat(map(volume).entries())
         .allMatch(entry -> entry.inSync().size() == 2)
         .anyMatch(entry -> entry.epoch() <= epoch);
   }
 
   private PartitionMap map(String volume) {
-    try (CuratorFramework client = Ensemble.at(zookeeper.getConnectString()).client(LIMIT)) {
+    try (CuratorFramework client = Ensemble.at(zookeeper.getConnectString()).client(TIMEOUT)) {
       client.start();
       return new PartitionMaps(client).find(new VolumeName(volume)).orElseThrow();
     }

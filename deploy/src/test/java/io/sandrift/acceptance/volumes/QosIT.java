@@ -9,7 +9,7 @@ import io.sandrift.acceptance.FaultyDisk;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.Sensors;
+import io.sandrift.acceptance.LoadSensorOptions;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class QosIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int MIB = 1 << 20;
 
@@ -65,11 +65,11 @@ class QosIT {
     }
     cluster =
         RunningCluster.startCuttable(
-            List.of(Sensors.REAL), id -> disks.get(id).environment(), 2, home);
+            List.of(LoadSensorOptions.REAL), id -> disks.get(id).environment(), 2, home);
     initiator = new Initiator(InitiatorOptions.DEFAULT);
     for (Server server : cluster.servers()) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(
               () -> JSON.readTree(cluster.get(server, "/v1/load")).findValuesAsText("liveness"),
@@ -109,7 +109,7 @@ class QosIT {
     sandrift(0, "volume set demoted --service-class copper");
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               assertThat(
@@ -133,7 +133,7 @@ class QosIT {
     sandrift(0, "volume limit limited --max-iops 100");
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               JsonNode why = why("limited");
@@ -258,7 +258,7 @@ class QosIT {
 
   private static void awaitCause(String cause, String subject) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               JsonNode why = why("db");
@@ -270,7 +270,7 @@ class QosIT {
   }
 
   private static void awaitSaid(String command, String... parts) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(sandrift(0, command)).contains(parts));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(sandrift(0, command)).contains(parts));
   }
 
   private static JsonNode why(String volume) throws Exception {

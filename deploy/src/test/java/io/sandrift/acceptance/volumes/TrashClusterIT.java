@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @SideBySide
 class TrashClusterIT {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int MIB = 1 << 20;
 
   @TempDir Path data;
@@ -82,7 +82,7 @@ class TrashClusterIT {
       for (Map.Entry<String, byte[]> target :
           Map.of("copy", content, "old", content, "db", new byte[MIB]).entrySet()) {
         await(target.getKey())
-            .atMost(LIMIT)
+            .atMost(TIMEOUT)
             .ignoreExceptionsInstanceOf(IOException.class)
             .untilAsserted(
                 () -> {

@@ -203,7 +203,7 @@ class VolumeLifeIT {
 
   @Test
   @Tag("long")
-  void aCopyWithoutSpaceStaysClosedAndGoesOnAfterARestart() throws Exception {
+  void aCopyWithoutSpaceStaysClosedAndContinuesAfterARestart() throws Exception {
     start(new SettingsReader().flag(ServerSettings.STORE_CAPACITY, "32MiB"));
     server.run("volume create db --size 24MiB");
     fill(urlOf("db"), 24, 1);

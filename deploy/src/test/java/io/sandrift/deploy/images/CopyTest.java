@@ -27,10 +27,10 @@ class CopyTest {
   @Test
   void aCopyThatWasCutOffAtItsEndKeepsItsLastByte() throws IOException {
     Checkpoint checkpoint = Checkpoint.of(files, "from", "to", 4, 1);
-    try (Image from = image("from", "data");
-        Image to = new Image(files.resolve("to"), 4)) {
-      copy.resume(from, to, checkpoint, Damage.refused());
-      copy.resume(from, to, checkpoint, Damage.refused());
+    try (ImageFile from = image("from", "data");
+        ImageFile to = new ImageFile(files.resolve("to"), 4)) {
+      copy.resume(from, to, checkpoint, DamagedRanges.refused());
+      copy.resume(from, to, checkpoint, DamagedRanges.refused());
     }
     assertThat(files.resolve("to")).hasContent("data");
   }
@@ -38,8 +38,8 @@ class CopyTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void verifyingNamesTheFirstByteThatDiffers(boolean isHole) throws IOException {
-    try (Image from = image("from", "\0\0ab");
-        Image to = image("to", "\0\0cb")) {
+    try (ImageFile from = image("from", "\0\0ab");
+        ImageFile to = image("to", "\0\0cb")) {
       Source source = new EndpointSource(from, Ranges.of(new Range(0, 4, isHole)));
       assertThatIOException()
           .isThrownBy(() -> copy.verify(source, to, 4))
@@ -50,7 +50,7 @@ class CopyTest {
   @Test
   void zerosAmongDataAreFound() {
     ByteBuffer data = ByteBuffer.allocate(200 << 10).put((192 << 10) - 1, (byte) 1);
-    assertThat(Chunk.of(0, data).thinned())
+    assertThat(Chunk.of(0, data).splitAtZeros())
         .containsExactly(
             Chunk.zeros(0, 128 << 10),
             Chunk.of(128 << 10, data.slice(128 << 10, 64 << 10)),
@@ -58,7 +58,7 @@ class CopyTest {
   }
 
   @Test
-  void rangesGoOnAfterEmptyPagesAndStopAtTheEnd() throws IOException {
+  void rangesContinueAfterEmptyPagesAndStopAtTheEnd() throws IOException {
     Ranges ranges =
         new Ranges(
             0,
@@ -69,7 +69,7 @@ class CopyTest {
         .containsExactly(new Range(20, 4, false), new Range(24, 2, false), null);
   }
 
-  private Image image(String name, String content) throws IOException {
-    return new Image(Files.writeString(files.resolve(name), content));
+  private ImageFile image(String name, String content) throws IOException {
+    return new ImageFile(Files.writeString(files.resolve(name), content));
   }
 }

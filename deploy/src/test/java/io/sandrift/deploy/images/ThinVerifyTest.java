@@ -48,8 +48,8 @@ class ThinVerifyTest {
   }
 
   private void verify(Path source, Path destination) throws IOException {
-    try (Endpoint from = new Counted(new Image(source));
-        Endpoint to = new Counted(new Image(destination))) {
+    try (CopyEndpoint from = new Counted(new ImageFile(source));
+        CopyEndpoint to = new Counted(new ImageFile(destination))) {
       copy.verify(new EndpointSource(from, from.rangesFrom(0)), to, SIZE);
     }
   }
@@ -65,10 +65,10 @@ class ThinVerifyTest {
     return files.resolve(name);
   }
 
-  private final class Counted implements Endpoint {
-    private final Image image;
+  private final class Counted implements CopyEndpoint {
+    private final ImageFile image;
 
-    Counted(Image image) {
+    Counted(ImageFile image) {
       this.image = image;
     }
 

@@ -23,7 +23,7 @@ class RecentLinesTest {
     }
 
     assertThat(lines.tail(Integer.MAX_VALUE))
-        .hasSizeLessThanOrEqualTo(RecentLines.MOST_CHARACTERS)
+        .hasSizeLessThanOrEqualTo(RecentLines.MAX_CHARACTERS)
         .contains("B: 199 ")
         .doesNotContain("B: 0 ");
     assertThat(lines.tail(25_000).lines()).hasSize(2);

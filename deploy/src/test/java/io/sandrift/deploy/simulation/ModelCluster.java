@@ -61,7 +61,7 @@ final class ModelCluster {
 
   private final BalanceMode mode;
   private final Random random;
-  private final List<ReplicaMove> underWay = new ArrayList<>();
+  private final List<ReplicaMove> inFlight = new ArrayList<>();
   private final Map<ServerId, ModelServer> servers = new LinkedHashMap<>();
   private PlacementTopology topology = new PlacementTopology(Map.of(), Set.of(), Set.of(), Set.of());
   private DataPlanner planner = new DataPlanner();
@@ -130,7 +130,7 @@ final class ModelCluster {
   void replaceMaster() {
     planner = new DataPlanner();
     masterSince = now;
-    underWay.clear();
+    inFlight.clear();
   }
 
   BalanceState state() {
@@ -270,7 +270,7 @@ final class ModelCluster {
   // ---- The planner's master.
 
   private void plan() {
-    underWay.removeIf(shift -> !partition(shift).isMoving());
+    inFlight.removeIf(shift -> !partition(shift).isMoving());
     PlannerInput survey = survey();
     lineagesListed += planner.wantedLineage() == null ? 0 : 1;
     for (ModelServer server : servers.values()) {
@@ -310,7 +310,7 @@ final class ModelCluster {
 
   private void begin(ReplicaMove shift) {
     shifts.add(shift);
-    underWay.add(shift);
+    inFlight.add(shift);
     CopyLoad copy = shift.copy();
     ModelPartition partition = partition(shift);
     ServerId from = shift.from().server();
@@ -367,7 +367,7 @@ final class ModelCluster {
         sites,
         topology.away(),
         partitions.stream().anyMatch(ModelPartition::isMoving),
-        List.copyOf(underWay));
+        List.copyOf(inFlight));
   }
 
   private List<LatePeer> latePeers(ModelServer server) {

@@ -2,7 +2,7 @@ package io.sandrift.deploy.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.deploy.simulation.Trial.Fault;
+import io.sandrift.deploy.simulation.SecondFaultTrial.Fault;
 import io.sandrift.load.Seeds;
 import io.sandrift.volume.balance.PlannerDecision.ActionKind;
 import io.sandrift.volume.balance.ReplicaMove;
@@ -21,25 +21,25 @@ import org.junit.jupiter.api.Test;
 @Tag("D3")
 class PlannerHarmTest {
 
-  private static final List<Trial> trials = new ArrayList<>();
+  private static final List<SecondFaultTrial> trials = new ArrayList<>();
 
   @BeforeAll
   static void runEachSeedWithThePlannerOnAndOff() {
     // The first seeds always run, since the last three tests confirm which cases they cover.
-    LongStream.range(0, Trial.KINDS).forEach(PlannerHarmTest::addTrials);
+    LongStream.range(0, SecondFaultTrial.KINDS).forEach(PlannerHarmTest::addTrials);
     Seeds.each(
-        Trial.KINDS,
+        SecondFaultTrial.KINDS,
         seed -> {
-          if (seed < 0 || seed >= Trial.KINDS) {
+          if (seed < 0 || seed >= SecondFaultTrial.KINDS) {
             addTrials(seed);
           }
         });
   }
 
   private static void addTrials(long seed) {
-    trials.add(new Trial(seed));
+    trials.add(new SecondFaultTrial(seed));
     if (seed % 4 == 0) {
-      trials.add(new Trial(seed, Trial.Trouble.LOCAL_VOLUMES));
+      trials.add(new SecondFaultTrial(seed, SecondFaultTrial.Trouble.LOCAL_VOLUMES));
     }
   }
 
@@ -128,7 +128,7 @@ class PlannerHarmTest {
 
   private static List<String> partitionsWhere(BiPredicate<ModelPartition, ModelPartition> isWorse) {
     List<String> found = new ArrayList<>();
-    for (Trial trial : trials) {
+    for (SecondFaultTrial trial : trials) {
       List<ModelPartition> worse =
           IntStream.range(0, trial.on.partitions.size())
               .filter(p -> isWorse.test(trial.on.partitions.get(p), trial.off.partitions.get(p)))

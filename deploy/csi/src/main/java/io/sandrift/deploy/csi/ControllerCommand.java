@@ -1,13 +1,13 @@
 package io.sandrift.deploy.csi;
 
 import io.sandrift.deploy.csi.controller.AttachmentCalls;
-import io.sandrift.deploy.csi.controller.Cluster;
+import io.sandrift.deploy.csi.controller.ClusterApiClient;
 import io.sandrift.deploy.csi.controller.ControllerService;
-import io.sandrift.deploy.csi.failover.Failover;
-import io.sandrift.deploy.csi.failover.Kubernetes;
-import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.deploy.csi.wire.Identity;
-import io.sandrift.deploy.csi.wire.Names;
+import io.sandrift.deploy.csi.failover.PodFailover;
+import io.sandrift.deploy.csi.failover.KubernetesClient;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
+import io.sandrift.deploy.csi.wire.IdentityService;
+import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.AdminTls;
@@ -77,25 +77,25 @@ final class ControllerCommand implements Runnable {
 
   @Override
   public void run() {
-    if (prefix.length() > 24 || !Names.isValid(prefix + "x")) {
+    if (prefix.length() > 24 || !CsiNames.isValid(prefix + "x")) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--prefix is at most 24 lower-case letters, digits and hyphens, such as k8s-");
     }
-    Cluster cluster = new Cluster(admin.connectAll(), clusterId, prefix);
+    ClusterApiClient cluster = new ClusterApiClient(admin.connectAll(), clusterId, prefix);
     AttachmentCalls attachments = new AttachmentCalls(cluster, driver.chapKey());
-    try (StopSignal stop = new StopSignal(DriverOptions.STOP_LIMIT);
-        Endpoint endpoint = new Endpoint();
+    try (StopSignal stop = new StopSignal(DriverOptions.STOP_TIMEOUT);
+        GrpcEndpoint endpoint = new GrpcEndpoint();
         Worker worker = new Worker("csi-failover")) {
-      Identity.serve(endpoint, version);
+      IdentityService.serve(endpoint, version);
       ControllerService.serve(endpoint, cluster, attachments, prefix);
       if (hasFailover) {
-        Kubernetes api =
-            new Kubernetes(
-                kubernetes == null ? Kubernetes.address(System.getenv()) : kubernetes,
+        KubernetesClient api =
+            new KubernetesClient(
+                kubernetes == null ? KubernetesClient.address(System.getenv()) : kubernetes,
                 serviceAccount.resolve("token"),
                 AdminTls.context(serviceAccount.resolve("ca.crt").toString()));
-        worker.every(Failover.ROUND, new Failover(api, attachments, System::nanoTime)::round);
+        worker.every(PodFailover.CHECK_INTERVAL, new PodFailover(api, attachments, System::nanoTime)::checkNodes);
       }
       DriverOptions.listen(endpoint, driver.socket());
       driver.announce(spec.commandLine().getOut(), "controller");

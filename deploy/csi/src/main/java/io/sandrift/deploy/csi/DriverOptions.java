@@ -1,8 +1,8 @@
 package io.sandrift.deploy.csi;
 
 import io.sandrift.deploy.csi.wire.ChapKey;
-import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.files.SecretFile;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 final class DriverOptions {
 
   /** Calls that run at SIGTERM may finish; Kubernetes kills a pod after 30 s. */
-  static final Duration STOP_LIMIT = Duration.ofSeconds(25);
+  static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
 
   @Option(
       names = "--socket",
@@ -50,7 +50,7 @@ final class DriverOptions {
     }
   }
 
-  static void listen(Endpoint endpoint, Path socket) {
+  static void listen(GrpcEndpoint endpoint, Path socket) {
     try {
       endpoint.listen(socket);
     } catch (IOException e) {
@@ -59,7 +59,7 @@ final class DriverOptions {
   }
 
   void announce(PrintWriter out, String part) {
-    out.println("The CSI " + part + " of " + Identity.DRIVER + " is ready at " + socket());
+    out.println("The CSI " + part + " of " + IdentityService.DRIVER + " is ready at " + socket());
     out.flush();
   }
 }

@@ -2,8 +2,8 @@ package io.sandrift.deploy.csi;
 
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.csi.node.Registration;
-import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.linux.OpenIscsi;
@@ -60,17 +60,17 @@ final class NodeCommand implements Runnable {
     NodeService service =
         new NodeService(
             node, host, disks, String.valueOf(driver.socket().getParent()), driver.chapKey());
-    try (StopSignal stop = new StopSignal(DriverOptions.STOP_LIMIT);
-        Endpoint endpoint = new Endpoint();
-        Endpoint registration = Registration.of(driver.socket());
+    try (StopSignal stop = new StopSignal(DriverOptions.STOP_TIMEOUT);
+        GrpcEndpoint endpoint = new GrpcEndpoint();
+        GrpcEndpoint registration = Registration.of(driver.socket());
         Worker worker = new Worker("csi-fences")) {
-      Identity.serve(endpoint, version);
+      IdentityService.serve(endpoint, version);
       service.serve(endpoint);
       DriverOptions.listen(endpoint, driver.socket());
       if (registry != null) {
-        DriverOptions.listen(registration, registry.resolve(Identity.DRIVER + "-reg.sock"));
+        DriverOptions.listen(registration, registry.resolve(IdentityService.DRIVER + "-reg.sock"));
       }
-      worker.execute(disks::mend);
+      worker.execute(disks::repairOldRecords);
       worker.every(Duration.ZERO, FENCE_CHECK, () -> service.cutOffFenced(endpoint));
       driver.announce(spec.commandLine().getOut(), "node");
       stop.await();

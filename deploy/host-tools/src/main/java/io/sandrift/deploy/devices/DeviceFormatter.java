@@ -14,9 +14,9 @@ import java.util.UUID;
 /**
  * Formats a block device with XFS, optionally on LUKS, and mounts it. An interrupted run leaves either a marker that the device is unfinished, or a complete file system with its entry in fstab.
  */
-public record DeviceFormatter(Tools tools, BootFiles files) {
+public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
   /** mkfs discards the whole device, which takes some SSDs many minutes. */
-  private static final Duration LIMIT = Duration.ofHours(1);
+  private static final Duration TIMEOUT = Duration.ofHours(1);
 
   /**
    * @param device as the user has seen it, and agreed to erase it
@@ -64,7 +64,7 @@ public record DeviceFormatter(Tools tools, BootFiles files) {
       }
       String uuid = key.isPresent() ? UUID.randomUUID().toString() : disk.uuid();
       tools.run(
-          LIMIT,
+          TIMEOUT,
           List.of(
               "mkfs.xfs",
               "-q",

@@ -23,7 +23,7 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
   public static final DevicePlan NONE = new DevicePlan(List.of(), Map.of(), List.of());
 
   /** What XFS and LUKS need. */
-  private static final long LEAST_BYTES = 320L << 20;
+  private static final long MIN_BYTES = 320L << 20;
 
   /** Takes the built-in disks that are blank. */
   public static DevicePlan ofAll(List<Device> devices, BootFiles files) throws IOException {
@@ -92,8 +92,8 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
     if (!device.use().isEmpty()) {
       return device.use();
     }
-    if (device.bytes() < LEAST_BYTES) {
-      return "it is smaller than " + new ByteSize(LEAST_BYTES);
+    if (device.bytes() < MIN_BYTES) {
+      return "it is smaller than " + new ByteSize(MIN_BYTES);
     }
     for (BootDisk disk : files.disks()) {
       if (device.path().equals(disk.mappedDevice())

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Finds out what block devices hold, and whether they are in use. Writes nothing. */
-public record DeviceScan(Tools tools, BootFiles files) {
+public record DeviceScan(DiskPrograms tools, BootFiles files) {
   static final String MOUNTED = "it is in use, mounted at ";
 
   private static final String COLUMNS =

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** Unlocks, mounts and unmounts the disks that Sandrift has formatted. Erases nothing. */
-public record DiskMounts(Tools tools, BootFiles files) {
+public record DiskMounts(DiskPrograms tools, BootFiles files) {
 
   /** Does nothing if it is mounted. */
   public void mount(BootDisk disk, Device device) throws IOException {
@@ -56,7 +56,7 @@ public record DiskMounts(Tools tools, BootFiles files) {
 
   /** The devices that {@link #adopt} may take. */
   public List<Device> formatted() throws IOException {
-    new DiskLook(tools, files).tidy();
+    new DiskLabelReader(tools, files).cleanUp();
     return new DeviceScan(tools, files).formatted();
   }
 
@@ -82,16 +82,16 @@ public record DiskMounts(Tools tools, BootFiles files) {
       throw new IOException(device.use());
     }
     if (listed.isEmpty()) {
-      DiskLook.Sight sight = new DiskLook(tools, files).at(device, keys);
-      if (sight.isSetAside() || (sight.label().isEmpty() && sight.isClean())) {
+      DiskLabelReader.Inspection inspection = new DiskLabelReader(tools, files).inspect(device, keys);
+      if (inspection.isSetAside() || (inspection.label().isEmpty() && inspection.isClean())) {
         throw new IOException("it has no server's data");
       }
-      if (sight.label().isEmpty() && !isForced) {
+      if (inspection.label().isEmpty() && !isForced) {
         throw new IOException(
             "it shows no server's data, but wasn't unmounted; if no other machine has it, run 'sandrift disk mount %s --force'"
                 .formatted(device.path()));
       }
-      if (sight.label().filter(isWanted.negate()).isPresent()) {
+      if (inspection.label().filter(isWanted.negate()).isPresent()) {
         throw new IOException("it belongs to another server or cluster");
       }
     }
@@ -130,7 +130,7 @@ public record DiskMounts(Tools tools, BootFiles files) {
 
   private void findKey(BootDisk disk, Device device, List<String> keys) throws IOException {
     if (disk.isEncrypted()) {
-      Path key = new DiskLook(tools, files).keyOf(disk, device.path(), keys);
+      Path key = new DiskLabelReader(tools, files).keyOf(disk, device.path(), keys);
       if (!key.equals(files.keyFile(disk))) {
         DurableFiles.rename(key, files.keyFile(disk));
       }

@@ -4,7 +4,7 @@ import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceFormatter;
 import io.sandrift.deploy.devices.DevicePlan;
-import io.sandrift.deploy.devices.DiskLook;
+import io.sandrift.deploy.devices.DiskLabelReader;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
@@ -70,7 +70,7 @@ final class DeviceAddition {
    */
   void choose(Predicate<BootDisk> isNeeded, @Nullable WipeCheck cluster, List<String> moreLosses)
       throws IOException {
-    disks.look.tidy();
+    disks.labelReader.cleanUp();
     if (names.contains(ALL)) {
       plan = DevicePlan.ofAll(disks.scan.all(), disks.files);
     } else {
@@ -117,10 +117,10 @@ final class DeviceAddition {
     if (!options.wipes || disks.files.unfinished(device).isPresent()) {
       return device.contents();
     }
-    List<DiskLook.Sight> sights = disks.look.atAll(device, disks.keys(options.keyFile.keys()));
+    List<DiskLabelReader.Inspection> inspections = disks.labelReader.inspectAll(device, disks.keys(options.keyFile.keys()));
     return cluster == null
-        ? WipeCheck.withoutCluster(device, sights)
-        : cluster.require(device, sights);
+        ? WipeCheck.withoutCluster(device, inspections)
+        : cluster.require(device, inspections);
   }
 
   private void ask(List<String> losses) {

@@ -70,7 +70,7 @@ final class DiskMountCommand implements Runnable {
 
   private void mount(LocalMachine local) throws IOException, SetupException, SettingsException {
     LocalDisks disks = new LocalDisks(local);
-    disks.look.tidy();
+    disks.labelReader.cleanUp();
     List<Device> devices = new ArrayList<>(names.isEmpty() ? disks.mounts.formatted() : List.of());
     for (String name : names) {
       devices.add(disks.scan.named(name));

@@ -4,10 +4,10 @@ import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.BootFiles;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceScan;
-import io.sandrift.deploy.devices.DiskLook;
-import io.sandrift.deploy.devices.DiskLook.Sight;
+import io.sandrift.deploy.devices.DiskLabelReader;
+import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.deploy.devices.DiskMounts;
-import io.sandrift.deploy.devices.Tools;
+import io.sandrift.deploy.devices.DiskPrograms;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.ServerData;
@@ -49,14 +49,14 @@ import org.jspecify.annotations.Nullable;
  * Gives a command access to this machine's Sandrift disks and their encryption keys. It mounts existing disks that belong to this machine, and shares the keys with the cluster.
  */
 final class LocalDisks {
-  private static final Duration SHARE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration SHARE_TIMEOUT = Duration.ofSeconds(30);
 
   final LocalMachine machine;
-  final Tools tools = new Tools(new LocalHost());
+  final DiskPrograms tools = new DiskPrograms(new LocalHost());
   final BootFiles files;
   final DeviceScan scan;
   final DiskMounts mounts;
-  final DiskLook look;
+  final DiskLabelReader labelReader;
 
   LocalDisks(LocalMachine machine) throws IOException {
     this.machine = machine;
@@ -68,7 +68,7 @@ final class LocalDisks {
                 .normalize());
     this.scan = new DeviceScan(tools, files);
     this.mounts = new DiskMounts(tools, files);
-    this.look = new DiskLook(tools, files);
+    this.labelReader = new DiskLabelReader(tools, files);
   }
 
   static boolean isRoot() {
@@ -147,16 +147,16 @@ final class LocalDisks {
       List<Device> devices,
       List<String> keys,
       Predicate<DiskLabel> isWanted,
-      Predicate<Sight> isOwn)
+      Predicate<Inspection> isOwn)
       throws IOException {
     List<Device> free = new ArrayList<>(devices);
-    Map<Device, Sight> wanted = new LinkedHashMap<>();
+    Map<Device, Inspection> wanted = new LinkedHashMap<>();
     for (Device device : devices) {
       if (files.disks().stream().noneMatch(known -> known.isOn(device))) {
         try {
-          Sight sight = look.at(device, keys);
-          if (!sight.isSetAside() && sight.label().filter(isWanted).isPresent()) {
-            wanted.put(device, sight);
+          Inspection inspection = labelReader.inspect(device, keys);
+          if (!inspection.isSetAside() && inspection.label().filter(isWanted).isPresent()) {
+            wanted.put(device, inspection);
           }
         } catch (IOException e) {
           leave(device, String.valueOf(e.getMessage()));
@@ -171,25 +171,25 @@ final class LocalDisks {
   }
 
   /** Why labelled disks are left alone. A server's disks are taken or left together. */
-  static Map<Device, String> claimed(Map<Device, Sight> sights, Predicate<Sight> isOwn) {
-    Map<String, Map<Device, Sight>> servers = new TreeMap<>();
-    sights.forEach(
-        (device, sight) ->
+  static Map<Device, String> claimed(Map<Device, Inspection> inspections, Predicate<Inspection> isOwn) {
+    Map<String, Map<Device, Inspection>> servers = new TreeMap<>();
+    inspections.forEach(
+        (device, inspection) ->
             servers
                 .computeIfAbsent(
-                    sight.label().orElseThrow().server().value(), any -> new LinkedHashMap<>())
-                .put(device, sight));
+                    inspection.label().orElseThrow().server().value(), any -> new LinkedHashMap<>())
+                .put(device, inspection));
     Map<Device, String> reasons = new LinkedHashMap<>();
     List<String> takers = new ArrayList<>();
     servers.forEach(
         (server, its) -> {
-          List<Sight> doubted =
+          List<Inspection> unconfirmed =
               its.entrySet().stream()
                   .filter(each -> each.getKey().mayBeShared())
                   .map(Map.Entry::getValue)
                   .filter(isOwn.negate())
                   .toList();
-          if (doubted.isEmpty()) {
+          if (unconfirmed.isEmpty()) {
             takers.add(server);
             return;
           }
@@ -198,14 +198,14 @@ final class LocalDisks {
                   .formatted(
                       server,
                       its.keySet().stream().map(Device::path).collect(Collectors.joining(" ")),
-                      doubted.stream().allMatch(Sight::isClean) ? "" : " --force");
+                      unconfirmed.stream().allMatch(Inspection::isClean) ? "" : " --force");
           its.keySet().forEach(device -> reasons.put(device, why));
         });
     if (takers.size() > 1) {
       String why =
           "there are disks of the servers %s; name this machine's with 'sandrift disk mount DEVICE'"
               .formatted(Words.listed(takers));
-      sights.keySet().forEach(device -> reasons.putIfAbsent(device, why));
+      inspections.keySet().forEach(device -> reasons.putIfAbsent(device, why));
     }
     return reasons;
   }
@@ -219,7 +219,7 @@ final class LocalDisks {
       List<Device> devices,
       List<String> moreKeys,
       Predicate<DiskLabel> isWanted,
-      Predicate<Sight> isOwn,
+      Predicate<Inspection> isOwn,
       boolean isForced)
       throws IOException, SetupException, SettingsException {
     List<BootDisk> adopted = new ArrayList<>();
@@ -270,7 +270,7 @@ final class LocalDisks {
       return own.stream().findFirst();
     }
     MachineState state = machine.requireMember();
-    long end = System.nanoTime() + SHARE_LIMIT.toNanos();
+    long end = System.nanoTime() + SHARE_TIMEOUT.toNanos();
     try (CuratorFramework client = machine.connect(state)) {
       List<Machine> all = LocalMachine.require(new RosterZnodes(client)).roster().machines();
       while (true) {

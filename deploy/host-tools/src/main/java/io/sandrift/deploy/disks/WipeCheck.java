@@ -1,7 +1,7 @@
 package io.sandrift.deploy.disks;
 
 import io.sandrift.deploy.devices.Device;
-import io.sandrift.deploy.devices.DiskLook.Sight;
+import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.disks.DiskList;
@@ -28,9 +28,9 @@ import java.util.function.Function;
 record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskDependents.OfServer> needs) {
 
   /** For {@code init} and {@code join}, which can't ask. Returns what the device holds. */
-  static String withoutCluster(Device device, List<Sight> sights) {
+  static String withoutCluster(Device device, List<Inspection> inspections) {
     Optional<String> server =
-        sights.stream()
+        inspections.stream()
             .flatMap(
                 each -> each.label().map(label -> label.server().value()).or(each::dataOf).stream())
             .findFirst();
@@ -40,7 +40,7 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskDepe
           "it is a disk of server %s. Only 'sandrift disk add --wipe' erases it, since that asks the cluster"
               .formatted(server.get()));
     }
-    requireUnmounted(device, sights);
+    requireUnmounted(device, inspections);
     return device.contents();
   }
 
@@ -61,23 +61,23 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskDepe
   }
 
   /** Returns what the device holds. */
-  String require(Device device, List<Sight> sights) {
+  String require(Device device, List<Inspection> inspections) {
     List<String> holds = new ArrayList<>();
-    for (Sight sight : sights) {
-      sight.label().ifPresent(label -> holds.add(requireUnneeded(device, label)));
-      sight.dataOf().ifPresent(server -> holds.add(requireGone(device, server)));
+    for (Inspection inspection : inspections) {
+      inspection.label().ifPresent(label -> holds.add(requireUnneeded(device, label)));
+      inspection.dataOf().ifPresent(server -> holds.add(requireGone(device, server)));
     }
     // Without signatures, someone has run wipefs.
     if ((holds.isEmpty() && !device.isSandrifts() && !device.signatures().isEmpty())
-        || sights.stream().anyMatch(its -> its.label().isEmpty() && !its.isClean())) {
+        || inspections.stream().anyMatch(its -> its.label().isEmpty() && !its.isClean())) {
       requireUnsuspected(device);
     }
-    requireUnmounted(device, sights);
+    requireUnmounted(device, inspections);
     return holds.isEmpty() ? device.contents() : String.join(", and ", holds);
   }
 
-  private static void requireUnmounted(Device device, List<Sight> sights) {
-    if (device.mayBeShared() && !sights.stream().allMatch(Sight::isClean)) {
+  private static void requireUnmounted(Device device, List<Inspection> inspections) {
+    if (device.mayBeShared() && !inspections.stream().allMatch(Inspection::isClean)) {
       throw doubt(
           device, "nothing shows that it was unmounted, so it may be in use by another machine");
     }

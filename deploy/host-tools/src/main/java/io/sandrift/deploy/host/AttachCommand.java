@@ -198,7 +198,7 @@ final class AttachCommand extends HostVolumeCommand {
             "Warning: this host had its attachment already, so the token wasn't used now. If it is a new one, it stays valid until it expires.");
       }
     } else if (token != null) {
-      granted = spend(token, volume, attachment);
+      granted = redeem(token, volume, attachment);
     } else {
       throw new CommandFailure(
           ExitCode.DENIED,
@@ -218,11 +218,11 @@ final class AttachCommand extends HostVolumeCommand {
   }
 
   /** Redeems a one-time token. If it is refused, the attachment file is deleted, since it would make later commands authenticate as the host. */
-  private JsonNode spend(HostToken token, HostVolume volume, Attachment attachment)
+  private JsonNode redeem(HostToken token, HostVolume volume, Attachment attachment)
       throws IOException {
     ClusterVolume cluster = ClusterVolume.asHost(volume.name, token.cluster(), token.bearer());
     try {
-      return cluster.spendToken(attachment, !isShared, isReadOnly);
+      return cluster.redeemToken(attachment, !isShared, isReadOnly);
     } catch (CommandFailure failure) {
       if (cluster.hasSurelyRefused(failure)) {
         volume.file.delete();

@@ -80,7 +80,7 @@ final class ClusterVolume {
   }
 
   /** Attaches with a one-time token. The request is not retried automatically, because the retry would be refused. */
-  JsonNode spendToken(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
+  JsonNode redeemToken(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
     JsonNode request = request(attachment, isExclusive, isReadOnly);
     try {
       return ask(server -> server.putOnce(path + "/attachments/" + attachment.host(), request));

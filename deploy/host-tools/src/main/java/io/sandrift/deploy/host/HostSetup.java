@@ -19,7 +19,7 @@ import java.util.Locale;
  */
 final class HostSetup {
 
-  private static final Duration LIMIT = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   /** A write on a failed path can land for 12 s. Without any path, I/O waits for the cluster. */
   private static final String MULTIPATH =
@@ -82,7 +82,7 @@ final class HostSetup {
           "the volume is multipath, and multipathd doesn't run; install multipath-tools and start it (Red Hat: install device-mapper-multipath, and run 'mpathconf --enable --with_multipathd y')");
     }
     if (!format.isEmpty()
-        && host.run(LIMIT, List.of("env", "mkfs." + format, "-V")).exitCode() != 0) {
+        && host.run(TIMEOUT, List.of("env", "mkfs." + format, "-V")).exitCode() != 0) {
       throw HostFailure.permanent(
           "mkfs."
               + format
@@ -94,14 +94,14 @@ final class HostSetup {
   /** Also for a single path, which multipathd may take. An administrator's own section stays. */
   void configureMultipath() throws IOException {
     Host.Result settings =
-        host.runBeside("multipathd", LIMIT, List.of("multipathd", "show", "config"));
+        host.runInNamespacesOf("multipathd", TIMEOUT, List.of("multipathd", "show", "config"));
     if (settings.exitCode() == 0 && !settings.output().contains("SANDRIFT")) {
       Path file =
           Files.createDirectories(root.resolve("etc/multipath/conf.d")).resolve("sandrift.conf");
       if (Files.notExists(file)) {
         DurableFiles.replace(file, MULTIPATH.getBytes(StandardCharsets.UTF_8));
       }
-      host.runBeside("multipathd", LIMIT, List.of("multipathd", "reconfigure"))
+      host.runInNamespacesOf("multipathd", TIMEOUT, List.of("multipathd", "reconfigure"))
           .require("have multipathd read " + file);
     }
   }

@@ -69,7 +69,7 @@ final class HostVolume {
   /** Brings what an earlier version has set up to this version's state. */
   void renew(Attachment attachment) throws IOException {
     claim(attachment);
-    disks.mend();
+    disks.repairOldRecords();
     boot.renew();
     if (isConnected()) {
       logIn(attachment);
@@ -116,7 +116,7 @@ final class HostVolume {
 
   boolean lacksPaths(Attachment attachment) {
     Login login = attachment.granted();
-    int wanted = login.multipath() ? Math.min(login.portals().size(), OpenIscsi.MOST_PATHS) : 1;
+    int wanted = login.multipath() ? Math.min(login.portals().size(), OpenIscsi.MAX_PATHS) : 1;
     return disks.find(key).filter(disk -> disk.portals().size() < wanted).isPresent();
   }
 

@@ -2,7 +2,7 @@ package io.sandrift.deploy.host;
 
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.deploy.linux.TargetQueries;
-import io.sandrift.deploy.linux.Waiting;
+import io.sandrift.deploy.linux.KernelWait;
 import io.sandrift.server.scsi.spc.DiskIdentity;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
@@ -47,7 +47,7 @@ final class SnapshotAccess {
                 .formatted(snapshot.name));
       }
       cluster.setPublished(snapshot.name, true);
-      Waiting.until(target, () -> TargetQueries.serialOf(target, login, own.secret()).isPresent());
+      KernelWait.until(target, () -> TargetQueries.serialOf(target, login, own.secret()).isPresent());
       serial = TargetQueries.serialOf(target, login, own.secret());
     }
     Attachment attachment =

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class BackgroundServices implements Services {
 
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
   /** The shell's process id stays that of the service, whatever becomes of this command. */
   private static final String DETACHED = "umask 077; echo $$ >\"$0\"; exec \"$@\" </dev/null";
@@ -116,7 +116,7 @@ final class BackgroundServices implements Services {
   public void stop(Service service) throws IOException {
     Optional<ProcessHandle> running = process(service);
     running.ifPresent(ProcessHandle::destroy);
-    long end = System.nanoTime() + STOP_LIMIT.toNanos();
+    long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
     while (process(service).isPresent()
         || running.filter(BackgroundServices::isEnding).isPresent()) {
       if (System.nanoTime() - end > 0) {

@@ -61,8 +61,8 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public final class LocalMachine {
 
-  private static final Duration START_LIMIT = Duration.ofMinutes(5);
-  private static final Duration NEWS_PAUSE = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(300);
   private static final Duration SESSION = Duration.ofSeconds(10);
 
@@ -339,13 +339,13 @@ public final class LocalMachine {
             "'%s' has ended; fix the cause, then repeat. %s"
                 .formatted(name, services.log(service)));
       }
-      if (now - start > START_LIMIT.toNanos()) {
+      if (now - start > START_TIMEOUT.toNanos()) {
         throw new CommandFailure(
             ExitCode.FAILURE,
             "'%s' isn't ready%s; fix the cause, then repeat. %s"
                 .formatted(name, trouble, services.log(service)));
       }
-      if (now - told > NEWS_PAUSE.toNanos()) {
+      if (now - told > PROGRESS_INTERVAL.toNanos()) {
         told = now;
         tell("Still waiting%s; %s".formatted(trouble, services.log(service)));
       }

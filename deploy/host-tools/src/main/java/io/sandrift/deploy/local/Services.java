@@ -55,7 +55,7 @@ public interface Services {
   default void changeUid(int uid, List<Path> trees) throws IOException {}
 
   /** Whether the system says that no time service has set its clock. */
-  default boolean isClockAdrift() {
+  default boolean isClockUnsynchronized() {
     return false;
   }
 

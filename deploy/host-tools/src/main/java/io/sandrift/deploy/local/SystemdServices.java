@@ -52,7 +52,7 @@ public final class SystemdServices implements Services {
   }
 
   @Override
-  public boolean isClockAdrift() {
+  public boolean isClockUnsynchronized() {
     try {
       return run(List.of("timedatectl", "show", "--property=NTPSynchronized", "--value"))
           .equals("no");

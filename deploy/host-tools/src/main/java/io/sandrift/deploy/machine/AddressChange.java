@@ -36,7 +36,7 @@ import org.apache.curator.framework.CuratorFramework;
 record AddressChange(
     LocalMachine local, MachineState before, MachineState wanted, AddressMoves moves) {
   /** Several times the session timeout of a stopped ZooKeeper member. */
-  private static final Duration GONE_LIMIT = Duration.ofSeconds(45);
+  private static final Duration GONE_TIMEOUT = Duration.ofSeconds(45);
 
   /**
    * @param isToldEverywhere whether the administrator gives each machine the moves, so that no
@@ -54,7 +54,7 @@ record AddressChange(
       if (!next.names().equals(before.names())) {
         next = LocalNames.addTo(next);
       }
-      try (Closeable noServer = new EmbeddedData(Path.of(next.dataDir())).lock()) {
+      try (Closeable noServer = new EmbeddedZooKeeperData(Path.of(next.dataDir())).lock()) {
         Preflight.requireFreeMemberPorts(next.machine());
         moves.save(local.directory);
         local.keys.renewIfDue(next);
@@ -110,7 +110,7 @@ record AddressChange(
   }
 
   private static void requireOwn(String address, String option) {
-    if (!PlaceOptions.isOwn(address)) {
+    if (!MachineIdentityOptions.isOwn(address)) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "this machine hasn't the address %s; give one that it has with %s"
@@ -220,7 +220,7 @@ record AddressChange(
 
   /** Waits until ZooKeeper no longer shows this machine as running, so that a clone cannot take the place of its original. */
   private void awaitGone(RosterZnodes znodes) {
-    long end = System.nanoTime() + GONE_LIMIT.toNanos();
+    long end = System.nanoTime() + GONE_TIMEOUT.toNanos();
     while (true) {
       boolean isLate = System.nanoTime() - end > 0;
       try {

@@ -99,9 +99,9 @@ final class AddressCommand implements Runnable {
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     Machine self = before.machine();
     Map<String, String> pairs = new TreeMap<>();
-    moved.forEach((from, to) -> pairs.put(PlaceOptions.ip(from), PlaceOptions.ip(to)));
+    moved.forEach((from, to) -> pairs.put(MachineIdentityOptions.ip(from), MachineIdentityOptions.ip(to)));
     if (address != null) {
-      String own = PlaceOptions.own(address);
+      String own = MachineIdentityOptions.own(address);
       pairs.put(self.address(), own);
       // After an interrupted change, the machine's entry in the ensemble may have another address.
       local.directory.seats().stream()

@@ -45,7 +45,7 @@ final class GroupOptions {
     String nextAdmin =
         admin == null
             ? before.groupAdmin()
-            : admin.equalsIgnoreCase(NONE) ? "" : PlaceOptions.ip(admin);
+            : admin.equalsIgnoreCase(NONE) ? "" : MachineIdentityOptions.ip(admin);
     if (nextPortal.equals(before.groupPortal()) && nextAdmin.equals(before.groupAdmin())) {
       return state;
     }
@@ -96,7 +96,7 @@ final class GroupOptions {
   }
 
   private static String portal(String typed) {
-    String bare = PlaceOptions.withoutPrefixLength(typed);
+    String bare = MachineIdentityOptions.withoutPrefixLength(typed);
     try {
       return HostPort.parse(
               bare.matches("[^:]*:\\d+|\\[.*]:\\d+")

@@ -70,7 +70,7 @@ final class InitCommand implements Runnable {
   @Mixin private NetworkOptions networks = new NetworkOptions();
   @Mixin private GroupOptions group = new GroupOptions();
 
-  @Mixin private PlaceOptions place = new PlaceOptions();
+  @Mixin private MachineIdentityOptions place = new MachineIdentityOptions();
   @Mixin private DiskOptions disks = new DiskOptions();
 
   @Option(
@@ -109,7 +109,7 @@ final class InitCommand implements Runnable {
         throw new CommandFailure(
             ExitCode.CONFLICT, "another command has set this machine up meanwhile");
       }
-      EnsembleState ensemble = Founding.run(local, state, secretFile);
+      EnsembleState ensemble = ClusterBootstrap.run(local, state, secretFile);
 
       if (lifetime.compareTo(LONGEST_FOR_APPLE) > 0) {
         local.tell(
@@ -130,11 +130,11 @@ final class InitCommand implements Runnable {
             .machine(
                 settings,
                 ServerData.find(settings),
-                PlaceOptions.own(address),
+                MachineIdentityOptions.own(address),
                 false,
                 Secrets.random(16))
             .withNumber(1);
-    PlaceOptions.requireFitting(settings, machine);
+    MachineIdentityOptions.requireFitting(settings, machine);
 
     String portal =
         settings.get(ServerSettings.PORTALS_GROUP).stream()
@@ -165,10 +165,10 @@ final class InitCommand implements Runnable {
           "this machine was removed from a cluster; to begin anew, run 'sandrift cluster reset' first");
     }
     if (machine.witness()
-        || !machine.address().equals(PlaceOptions.own(address))
+        || !machine.address().equals(MachineIdentityOptions.own(address))
         || place.namesAnother(machine)
         || !group.applyTo(networks.applyTo(state)).equals(state)) {
-      throw PlaceOptions.setUpOtherwise(state);
+      throw MachineIdentityOptions.setUpOtherwise(state);
     }
     return state;
   }

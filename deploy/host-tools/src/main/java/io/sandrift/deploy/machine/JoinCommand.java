@@ -68,7 +68,7 @@ import picocli.CommandLine.Spec;
     })
 final class JoinCommand implements Runnable {
 
-  private static final int MOST_TOKEN_BYTES = 4096;
+  private static final int MAX_TOKEN_BYTES = 4096;
 
   @Parameters(
       arity = "1..*",
@@ -90,7 +90,7 @@ final class JoinCommand implements Runnable {
   private @Nullable String address;
 
   @Mixin private NetworkOptions networks = new NetworkOptions();
-  @Mixin private PlaceOptions place = new PlaceOptions();
+  @Mixin private MachineIdentityOptions place = new MachineIdentityOptions();
   @Mixin private DiskOptions disks = new DiskOptions();
   @Mixin private MachineOptions options;
   @Mixin private OutputOption output = new OutputOption();
@@ -112,7 +112,7 @@ final class JoinCommand implements Runnable {
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     JoinToken token = token();
     NodeSettings settings = options.reader().conclude();
-    EmbeddedData embedded = new EmbeddedData(ServerData.directory(settings));
+    EmbeddedZooKeeperData embedded = new EmbeddedZooKeeperData(ServerData.directory(settings));
     if (embedded.exists()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
@@ -132,7 +132,7 @@ final class JoinCommand implements Runnable {
       disks.choose(local, isWitness);
       MachineState state = hasJoined ? before.orElseThrow() : enter(local, token, settings, before);
       if (hasJoined && differsFrom(state)) {
-        throw PlaceOptions.setUpOtherwise(state);
+        throw MachineIdentityOptions.setUpOtherwise(state);
       }
       Files.deleteIfExists(attemptFile(local));
       EnsembleState ensemble = local.startMember(state);
@@ -160,7 +160,7 @@ final class JoinCommand implements Runnable {
         new Machine(
             0,
             "reinstalled",
-            PlaceOptions.towards(token.addresses()),
+            MachineIdentityOptions.towards(token.addresses()),
             "",
             false,
             attempt(local),
@@ -170,8 +170,8 @@ final class JoinCommand implements Runnable {
 
   private boolean differsFrom(MachineState state) {
     String known = state.machine().address();
-    return !PlaceOptions.isOwn(known)
-        || (address != null && !PlaceOptions.own(address).equals(known))
+    return !MachineIdentityOptions.isOwn(known)
+        || (address != null && !MachineIdentityOptions.own(address).equals(known))
         || place.namesAnother(state.machine())
         || !networks.applyTo(state).equals(state);
   }
@@ -180,7 +180,7 @@ final class JoinCommand implements Runnable {
     try {
       return JoinToken.parse(
           typed.equals(List.of("-"))
-              ? new String(System.in.readNBytes(MOST_TOKEN_BYTES), StandardCharsets.UTF_8)
+              ? new String(System.in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
               : String.join("", typed));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
@@ -202,14 +202,14 @@ final class JoinCommand implements Runnable {
     if (current.isPresent()) {
       // The ensemble or the keys were replaced while this machine was away.
       Machine old = current.get().machine();
-      String own = PlaceOptions.own(address != null ? address : old.address());
+      String own = MachineIdentityOptions.own(address != null ? address : old.address());
       wanted = new Machine(0, old.name(), own, old.zone(), old.witness(), attempt, false);
     } else {
       String own =
-          address != null ? PlaceOptions.own(address) : PlaceOptions.towards(token.addresses());
+          address != null ? MachineIdentityOptions.own(address) : MachineIdentityOptions.towards(token.addresses());
       wanted = place.machine(settings, data, own, isWitness, attempt);
     }
-    PlaceOptions.requireFitting(settings, wanted);
+    MachineIdentityOptions.requireFitting(settings, wanted);
     if (wanted.witness() && data.isPresent()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
@@ -257,8 +257,8 @@ final class JoinCommand implements Runnable {
       LocalMachine local, JoinToken token, MachineState bare, boolean hasData)
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     JoinMessages.Briefing briefing = ask(() -> JoinClient.inquire(token, bare.machine(), false));
-    Inheritance from =
-        new Inheritance(bare.machine().name(), briefing.machines(), LocalAddress.all());
+    JoinDefaults from =
+        new JoinDefaults(bare.machine().name(), briefing.machines(), LocalAddress.all());
     Machine self =
         from.former()
             .map(former -> returning(bare.machine(), former.machine(), hasData))
@@ -296,7 +296,7 @@ final class JoinCommand implements Runnable {
     return new Machine(
         0,
         typed.name(),
-        address == null && PlaceOptions.isOwn(former.address())
+        address == null && MachineIdentityOptions.isOwn(former.address())
             ? former.address()
             : typed.address(),
         place.namesZone() || !typed.zone().isEmpty() ? typed.zone() : former.zone(),
@@ -305,11 +305,11 @@ final class JoinCommand implements Runnable {
         false);
   }
 
-  private interface Question<T> {
+  private interface JoinRequestCall<T> {
     T ask() throws IOException, GeneralSecurityException;
   }
 
-  private static <T> T ask(Question<T> question) throws GeneralSecurityException {
+  private static <T> T ask(JoinRequestCall<T> question) throws GeneralSecurityException {
     try {
       return question.ask();
     } catch (IOException e) {
@@ -320,7 +320,7 @@ final class JoinCommand implements Runnable {
                   ? ". If a firewall runs there, " + Preflight.OPEN_PORTS
                   : "")
               + (String.valueOf(e.getMessage()).contains("unreachable")
-                  ? PlaceOptions.NO_ROUTE
+                  ? MachineIdentityOptions.NO_ROUTE
                   : ""),
           e);
     }
@@ -330,7 +330,7 @@ final class JoinCommand implements Runnable {
       throws IOException, GeneralSecurityException {
     local.tell("Admitted. Making a certificate.");
     local.stop();
-    EmbeddedData embedded = new EmbeddedData(Path.of(state.dataDir()));
+    EmbeddedZooKeeperData embedded = new EmbeddedZooKeeperData(Path.of(state.dataDir()));
     try (Closeable noServer = embedded.lock()) {
       local.directory.save(state);
       local.directory.setMemberDataAside();

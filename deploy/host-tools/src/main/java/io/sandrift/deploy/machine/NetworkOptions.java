@@ -50,19 +50,19 @@ final class NetworkOptions {
         new MachineState.Networks(
             hosts == null
                 ? before.hosts()
-                : hosts.stream().map(PlaceOptions::own).distinct().toList(),
-            admin == null ? before.admin() : PlaceOptions.own(admin),
+                : hosts.stream().map(MachineIdentityOptions::own).distinct().toList(),
+            admin == null ? before.admin() : MachineIdentityOptions.own(admin),
             names == null
                 ? before.names()
                 : Stream.concat(
                         before.names().stream(), names.stream().map(NetworkOptions::hostName))
                     .distinct()
                     .toList(),
-            copies == null ? before.copies() : PlaceOptions.own(copies)));
+            copies == null ? before.copies() : MachineIdentityOptions.own(copies)));
   }
 
   /** Returns the state with what it inherits, where neither an option nor a setting is given. */
-  MachineState inherit(MachineState state, Inheritance from, SettingsReader settings) {
+  MachineState inherit(MachineState state, JoinDefaults from, SettingsReader settings) {
     Machine self = state.machine();
     return state.with(
         new MachineState.Networks(

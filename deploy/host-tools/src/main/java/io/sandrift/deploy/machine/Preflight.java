@@ -46,7 +46,7 @@ final class Preflight {
     Machine self = state.machine();
     requireFreeMemberPorts(self);
     // A single server that becomes a cluster may still be running.
-    if (!self.witness() && !new EmbeddedData(Path.of(state.dataDir())).exists()) {
+    if (!self.witness() && !new EmbeddedZooKeeperData(Path.of(state.dataDir())).exists()) {
       NodeSettings settings = local.options.settings(state);
       List<HostPort> wanted = new ArrayList<>(settings.get(ServerSettings.PORTALS));
       wanted.add(settings.get(ServerSettings.PEER_ADDRESS));
@@ -61,7 +61,7 @@ final class Preflight {
   static void warn(LocalMachine local, boolean isWitness) throws IOException {
     long memoryBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    warnings(isWitness, memoryBytes, local.services.isClockAdrift(), hasFirewall())
+    warnings(isWitness, memoryBytes, local.services.isClockUnsynchronized(), hasFirewall())
         .forEach(local::tell);
   }
 

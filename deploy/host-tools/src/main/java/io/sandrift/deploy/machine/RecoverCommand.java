@@ -69,7 +69,7 @@ final class RecoverCommand implements Runnable {
             "No majority of the voters answers. --yes stops the server here, and starts an empty ZooKeeper with new keys. Be sure that the lost machines are off, and not just cut off. Nothing was changed.");
         return;
       } else {
-        Founding.run(
+        ClusterBootstrap.run(
             local,
             state.stage() == MachineState.Stage.MEMBER
                 ? state.at(MachineState.Stage.PREPARING)

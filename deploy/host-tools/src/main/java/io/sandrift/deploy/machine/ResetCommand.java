@@ -119,7 +119,7 @@ final class ResetCommand implements Runnable {
         for (Services.Service service : Services.Service.values()) {
           local.services.disable(service);
         }
-        try (Closeable noServer = new EmbeddedData(data).lock()) {
+        try (Closeable noServer = new EmbeddedZooKeeperData(data).lock()) {
           for (Path place : places) {
             setAside(
                 place,
@@ -155,7 +155,7 @@ final class ResetCommand implements Runnable {
     if (state.obstacle().isPresent()) {
       return;
     }
-    if (!PlaceOptions.isOwn(self.address())) {
+    if (!MachineIdentityOptions.isOwn(self.address())) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
           "this machine hasn't the address %s of member %s. If it is that member, bring the interface up, or run 'sandrift cluster address'; if it is a clone, add --force"

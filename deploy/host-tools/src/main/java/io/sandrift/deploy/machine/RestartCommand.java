@@ -95,13 +95,13 @@ final class RestartCommand implements Runnable {
     startIfEnded(local, Service.ZOOKEEPER, new HostPort(self.address(), Machine.CLIENT_PORT));
     try (CuratorFramework zookeeper = ZooKeeperAccess.ofSettings(settings).client(SESSION)) {
       zookeeper.start();
-      RestartTurn turn = new RestartTurn(zookeeper, limit, local::tell);
+      RestartLock restartLock = new RestartLock(zookeeper, limit, local::tell);
       if (self.witness()) {
-        turn.take(() -> obstaclesToWitness(zookeeper, self));
+        restartLock.acquire(() -> obstaclesToWitness(zookeeper, self));
         local.restartMember(self);
       } else {
         startIfEnded(local, Service.SERVER, settings.get(ServerSettings.ADMIN_ADDRESS));
-        new SafeRestart(local, local.adminClient(state), self.name(), turn, allowsPause).run(self);
+        new SafeRestart(local, local.adminClient(state), self.name(), restartLock, allowsPause).run(self);
       }
     }
     return self.name();
@@ -130,14 +130,14 @@ final class RestartCommand implements Runnable {
     startIfEnded(local, Service.SERVER, settings.get(ServerSettings.ADMIN_ADDRESS));
     AdminClient client = admin.connect();
     if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
-      new SafeRestart(local, client, name, new RestartTurn(null, limit, local::tell), allowsPause)
+      new SafeRestart(local, client, name, new RestartLock(null, limit, local::tell), allowsPause)
           .run(null);
       return name;
     }
     try (CuratorFramework zookeeper = ZooKeeperAccess.ofSettings(settings).client(SESSION)) {
       zookeeper.start();
       new SafeRestart(
-              local, client, name, new RestartTurn(zookeeper, limit, local::tell), allowsPause)
+              local, client, name, new RestartLock(zookeeper, limit, local::tell), allowsPause)
           .run(null);
     }
     return name;

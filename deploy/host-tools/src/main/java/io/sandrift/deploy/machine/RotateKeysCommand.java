@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
     footer = "  sandrift cluster rotate-keys")
 final class RotateKeysCommand implements Runnable {
 
-  private static final Duration STEP_LIMIT = Duration.ofMinutes(3);
+  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   @Mixin private MachineOptions options;
@@ -124,7 +124,7 @@ final class RotateKeysCommand implements Runnable {
   }
 
   private static void awaitAll(RosterZnodes znodes, KeyRotation step) {
-    long end = System.nanoTime() + STEP_LIMIT.toNanos();
+    long end = System.nanoTime() + STEP_TIMEOUT.toNanos();
     while (true) {
       EnsembleState ensemble = LocalMachine.require(znodes);
       List<String> late =

@@ -31,19 +31,19 @@ final class SafeRestart {
   private final AdminClient client;
   private final String id;
   private final String path;
-  private final RestartTurn turn;
+  private final RestartLock restartLock;
   private final boolean allowsPause;
 
   /** The server's state when the restart lock was acquired. */
   private JsonNode before = MissingNode.getInstance();
 
   SafeRestart(
-      LocalMachine local, AdminClient client, String id, RestartTurn turn, boolean allowsPause) {
+      LocalMachine local, AdminClient client, String id, RestartLock restartLock, boolean allowsPause) {
     this.local = local;
     this.client = client;
     this.id = id;
     this.path = "/v1/servers/" + id;
-    this.turn = turn;
+    this.restartLock = restartLock;
     this.allowsPause = allowsPause;
   }
 
@@ -52,7 +52,7 @@ final class SafeRestart {
    */
   void run(@Nullable Machine member) throws IOException, SetupException {
     awaitServer();
-    turn.take(this::obstaclesToBegin);
+    restartLock.acquire(this::obstaclesToBegin);
     boolean keepsMaintenance = maintenanceLeft(before).compareTo(MAINTENANCE.plusMinutes(1)) > 0;
     if (before.has("maintenanceUntil") && !keepsMaintenance) {
       local.tell(
@@ -60,11 +60,11 @@ final class SafeRestart {
     }
     try {
       local.tell("Draining " + id + ".");
-      turn.await("nothing was restarted", this::obstaclesToStop);
+      restartLock.await("nothing was restarted", this::obstaclesToStop);
       if (member != null) {
         // First, because the others need ZooKeeper to take over from the server.
         local.restartMember(member);
-        turn.await("only ZooKeeper was restarted", this::obstaclesToStop);
+        restartLock.await("only ZooKeeper was restarted", this::obstaclesToStop);
       }
     } catch (CommandFailure e) {
       try {
@@ -77,7 +77,7 @@ final class SafeRestart {
     local.tell("Restarting the server.");
     local.services.restart(Service.SERVER);
     awaitServer();
-    turn.await(
+    restartLock.await(
         "the server is restarted, but copies are missing",
         () -> {
           List<String> incomplete = StopCheck.incompleteVolumes(client.get("/v1/cluster"));

@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
     })
 final class TokenCommand implements Runnable {
 
-  private static final int MOST_ADDRESSES = 3;
+  private static final int MAX_ADDRESSES = 3;
   private static final Duration LONGEST = Duration.ofDays(7);
 
   @Option(
@@ -92,7 +92,7 @@ final class TokenCommand implements Runnable {
       List<String> addresses =
           ensemble.roster().machines().stream()
               .sorted(Comparator.comparing(each -> !ensemble.runs(each)))
-              .limit(MOST_ADDRESSES)
+              .limit(MAX_ADDRESSES)
               .map(Machine::address)
               .toList();
       String token = new JoinToken(addresses, local.keys.fingerprint(), secret).text();

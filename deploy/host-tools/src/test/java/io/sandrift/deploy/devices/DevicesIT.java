@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sandrift.deploy.devices.DiskLook.Sight;
+import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
@@ -212,8 +212,8 @@ class DevicesIT {
     BootDisk disk = format(plan(false), Optional.of(KEY).filter(any -> encrypts));
     DiskLabel label = fill(disk.mount());
     machine.stop();
-    assertThat(look().at(scan(), List.of()))
-        .isEqualTo(new Sight(Optional.of(label), false, true, Optional.empty()));
+    assertThat(look().inspect(scan(), List.of()))
+        .isEqualTo(new Inspection(Optional.of(label), false, true, Optional.empty()));
     mounts().mount(disk, scan());
     machine.run("xfs_io", "-x", "-fc", "pwrite 0 4k", "-c", "shutdown -f", disk.mount() + "/new");
     machine.reinstall();
@@ -222,8 +222,8 @@ class DevicesIT {
     assertThatThrownBy(() -> mounts().adopt(scan(), List.of(KEY), any -> false, false))
         .hasMessageContaining("another server");
 
-    assertThat(look().atAll(scan(), List.of(KEY)))
-        .containsExactly(new Sight(Optional.of(label), false, false, Optional.empty()));
+    assertThat(look().inspectAll(scan(), List.of(KEY)))
+        .containsExactly(new Inspection(Optional.of(label), false, false, Optional.empty()));
     assertThat(writtenSectors()).isEqualTo(before);
   }
 
@@ -235,8 +235,8 @@ class DevicesIT {
     DiskLabel label = fill(Files.createDirectory(mount.resolve(BootDisk.ASIDE + "1")));
     machine.stop();
 
-    assertThat(look().atAll(scan(), List.of()))
-        .containsExactly(new Sight(Optional.of(label), true, true, Optional.empty()));
+    assertThat(look().inspectAll(scan(), List.of()))
+        .containsExactly(new Inspection(Optional.of(label), true, true, Optional.empty()));
   }
 
   @ParameterizedTest
@@ -248,7 +248,7 @@ class DevicesIT {
         "{\"id\": \"b\", \"dataId\": \"1\"}");
     machine.stop();
 
-    assertThat(look().at(scan(), List.of()).dataOf()).contains("b");
+    assertThat(look().inspect(scan(), List.of()).dataOf()).contains("b");
   }
 
   @Test
@@ -260,7 +260,7 @@ class DevicesIT {
     }
     String before = writtenSectors();
 
-    assertThat(look().atAll(scan(), List.of())).extracting(Sight::isClean).containsExactly(false);
+    assertThat(look().inspectAll(scan(), List.of())).extracting(Inspection::isClean).containsExactly(false);
     assertThat(writtenSectors()).isEqualTo(before);
   }
 
@@ -268,11 +268,11 @@ class DevicesIT {
   void aMappingThatCannotBeClosedIsTidiedLater() throws IOException {
     fillAndReinstall();
     machine.fails = command -> command.contains("close");
-    assertThatThrownBy(() -> look().at(scan(), List.of(KEY)))
+    assertThatThrownBy(() -> look().inspect(scan(), List.of(KEY)))
         .hasMessageContaining("cryptsetup close");
     machine.fails = command -> false;
 
-    look().tidy();
+    look().cleanUp();
 
     assertThat(machine.tools.succeeds("cryptsetup", "status", "sandrift-look")).isFalse();
   }
@@ -392,8 +392,8 @@ class DevicesIT {
         .split(" +")[6];
   }
 
-  private DiskLook look() {
-    return new DiskLook(machine.tools, machine.files);
+  private DiskLabelReader look() {
+    return new DiskLabelReader(machine.tools, machine.files);
   }
 
   private void cutOffAfter(String step, Optional<String> key) throws IOException {

@@ -23,7 +23,7 @@ final class LoopMachine implements Host, AutoCloseable {
     private static final long serialVersionUID = 1;
   }
 
-  final Tools tools = new Tools(this);
+  final DiskPrograms tools = new DiskPrograms(this);
   BootFiles files;
   Predicate<List<String>> cutsOffAfter = command -> false;
   Predicate<List<String>> fails = command -> false;
@@ -90,7 +90,7 @@ final class LoopMachine implements Host, AutoCloseable {
   }
 
   @Override
-  public Result runBeside(String daemon, Duration limit, List<String> command) {
+  public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
     throw new UnsupportedOperationException();
   }
 

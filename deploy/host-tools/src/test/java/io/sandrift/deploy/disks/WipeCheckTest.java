@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.deploy.devices.Device;
-import io.sandrift.deploy.devices.DiskLook.Sight;
-import io.sandrift.deploy.devices.MadeUpDevices;
+import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
+import io.sandrift.deploy.devices.FakeDevices;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskLabel;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WipeCheckTest {
   private static final UUID CLUSTER = new UUID(1, 1);
   private static final UUID LISTED = new UUID(2, 1);
-  private static final Device DEVICE = MadeUpDevices.withXfs("sandrift-1", "S1");
+  private static final Device DEVICE = FakeDevices.withXfs("sandrift-1", "S1");
 
   @ParameterizedTest
   @CsvSource({
@@ -73,8 +73,8 @@ class WipeCheckTest {
       said =
           check("running", null, state, serial)
               .require(
-                  MadeUpDevices.withXfs(fileSystem, "S1"),
-                  List.of(new Sight(Optional.empty(), false, isClean, Optional.empty())));
+                  FakeDevices.withXfs(fileSystem, "S1"),
+                  List.of(new Inspection(Optional.empty(), false, isClean, Optional.empty())));
     } catch (CommandFailure e) {
       said = e.getMessage();
     }
@@ -87,7 +87,7 @@ class WipeCheckTest {
   @Test
   void withoutAClusterNoServersDiskIsErased() {
     assertThatThrownBy(
-            () -> WipeCheck.withoutCluster(MadeUpDevices.withXfs("tank", ""), labelled(9, 9)))
+            () -> WipeCheck.withoutCluster(FakeDevices.withXfs("tank", ""), labelled(9, 9)))
         .hasMessageContaining("a disk of server b");
   }
 
@@ -95,7 +95,7 @@ class WipeCheckTest {
   void wipefsOverrulesTheSerialNumber() {
     assertThat(
             check("down", "db", "missing", "S1")
-                .require(MadeUpDevices.afterWipefs("S1"), List.of()))
+                .require(FakeDevices.afterWipefs("S1"), List.of()))
         .contains("unknown kind");
   }
 
@@ -121,9 +121,9 @@ class WipeCheckTest {
 
   @Test
   void aDiskThatAnotherMachineMayHaveMountedIsRefused() {
-    List<Sight> former =
-        List.of(new Sight(labelled(1, 9).get(0).label(), false, false, Optional.empty()));
-    List<Sight> foreign = List.of(new Sight(Optional.empty(), false, false, Optional.empty()));
+    List<Inspection> former =
+        List.of(new Inspection(labelled(1, 9).get(0).label(), false, false, Optional.empty()));
+    List<Inspection> foreign = List.of(new Inspection(Optional.empty(), false, false, Optional.empty()));
 
     assertThatThrownBy(() -> check("running", null, "ok", "").require(DEVICE, former))
         .hasMessageContaining("in use by another machine");
@@ -131,15 +131,15 @@ class WipeCheckTest {
         .hasMessageContaining("wipefs --all /dev/sdx");
   }
 
-  private static List<Sight> dataOf(String server) {
-    return List.of(new Sight(Optional.empty(), false, true, Optional.of(server)));
+  private static List<Inspection> dataOf(String server) {
+    return List.of(new Inspection(Optional.empty(), false, true, Optional.of(server)));
   }
 
-  private static List<Sight> labelled(int cluster, int id) {
+  private static List<Inspection> labelled(int cluster, int id) {
     DiskLabel label =
         new DiskLabel(
             new UUID(2, id), new UUID(1, cluster), new ServerId("b"), new UUID(3, 1), "/");
-    return List.of(new Sight(Optional.of(label), false, true, Optional.empty()));
+    return List.of(new Inspection(Optional.of(label), false, true, Optional.empty()));
   }
 
   private static WipeCheck check(String server, String lastCopy, String state, String serial) {

@@ -58,6 +58,6 @@ class ClusterVolumeTest {
 
   private CommandFailure spend() {
     Attachment attachment = Attachment.create("host", "machine", true);
-    return assertThrows(CommandFailure.class, () -> volume.spendToken(attachment, true, false));
+    return assertThrows(CommandFailure.class, () -> volume.redeemToken(attachment, true, false));
   }
 }

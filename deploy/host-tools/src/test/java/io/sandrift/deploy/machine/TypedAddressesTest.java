@@ -14,13 +14,13 @@ import picocli.CommandLine;
 class TypedAddressesTest {
   @Test
   void anAddressMayHaveItsPrefixLength() {
-    assertThat(PlaceOptions.own("127.0.0.1/8")).isEqualTo("127.0.0.1");
+    assertThat(MachineIdentityOptions.own("127.0.0.1/8")).isEqualTo("127.0.0.1");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "127.0.0.1/33", "127.0.0.1/", "0.0.0.0"})
   void whatIsNoAddressIsRefused(String typed) {
-    assertThatThrownBy(() -> PlaceOptions.own(typed)).hasMessageContaining("is no address");
+    assertThatThrownBy(() -> MachineIdentityOptions.own(typed)).hasMessageContaining("is no address");
   }
 
   @ParameterizedTest

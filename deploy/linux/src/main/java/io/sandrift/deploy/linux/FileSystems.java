@@ -15,7 +15,7 @@ public final class FileSystems {
 
   public static final Set<String> TYPES = Set.of("ext4", "xfs");
 
-  private static final Duration LONG = Duration.ofMinutes(10);
+  private static final Duration PROGRAM_TIMEOUT = Duration.ofMinutes(10);
   private static final int NOTHING_FOUND = 2;
   private static final int ERRORS_LEFT = 4;
 
@@ -102,7 +102,7 @@ public final class FileSystems {
     forget(disk.key());
     host.run("mkdir", "-p", "--", point);
     host.run(
-            LONG,
+            PROGRAM_TIMEOUT,
             List.of("mount", "-t", type, "-o", String.join(",", options), "--", disk.path(), point))
         .require(
             "mount " + disk.target(),
@@ -119,7 +119,7 @@ public final class FileSystems {
    * can't work, as with features that are newer than it, the kernel decides.
    */
   private void check(HostDisks.Disk disk) {
-    Host.Result checked = host.run(LONG, List.of("e2fsck", "-p", disk.path()));
+    Host.Result checked = host.run(PROGRAM_TIMEOUT, List.of("e2fsck", "-p", disk.path()));
     if (checked.exitCode() == ERRORS_LEFT) {
       throw HostFailure.permanent(
           "the file system of %s has errors that need a person; take a snapshot, and run 'e2fsck %s' on this node: %s"
@@ -136,7 +136,7 @@ public final class FileSystems {
     boolean isXfs = mount.type().equals("xfs");
     Host.Result grown =
         host.run(
-            LONG,
+            PROGRAM_TIMEOUT,
             isXfs ? List.of("xfs_growfs", "-d", mount.point()) : List.of("resize2fs", disk.path()));
     // resize2fs refuses features that are newer than it, even if it has nothing to do.
     if (grown.exitCode() != 0 && (isXfs || !ext4FillsItsDisk(disk))) {
@@ -145,7 +145,7 @@ public final class FileSystems {
   }
 
   private boolean ext4FillsItsDisk(HostDisks.Disk disk) {
-    String superblock = host.run(LONG, List.of("dumpe2fs", "-f", "-h", disk.path())).output();
+    String superblock = host.run(PROGRAM_TIMEOUT, List.of("dumpe2fs", "-f", "-h", disk.path())).output();
     long bytes = field(superblock, "Block count") * field(superblock, "Block size");
     return host.read("/sys/class/block/" + disk.device() + "/size")
         .filter(sectors -> Long.parseLong(sectors) * 512 - bytes < UNUSABLE_END_BYTES)
@@ -164,7 +164,7 @@ public final class FileSystems {
    */
   public void undoInterruptedFormat(HostDisks.Disk disk) {
     if (isBeingFormatted(disk)) {
-      host.run(LONG, List.of("blkdiscard", disk.path()))
+      host.run(PROGRAM_TIMEOUT, List.of("blkdiscard", disk.path()))
           .require("remove the unfinished file system of " + disk.target());
     }
   }
@@ -186,7 +186,7 @@ public final class FileSystems {
   public String probe(HostDisks.Disk disk) {
     Host.Result found =
         host.run(
-            LONG,
+            PROGRAM_TIMEOUT,
             List.of(
                 "blkid",
                 "--probe",
@@ -221,7 +221,7 @@ public final class FileSystems {
     host.run("sync", "--data", "--", directory, marks);
     List<String> command = type.equals("xfs") ? mkfsXfs() : mkfsExt4();
     command.add(disk.path());
-    host.run(LONG, command).require("format " + disk.target(), IF_FULL);
+    host.run(PROGRAM_TIMEOUT, command).require("format " + disk.target(), IF_FULL);
   }
 
   private List<String> mkfsXfs() {
@@ -229,7 +229,7 @@ public final class FileSystems {
         new ArrayList<>(List.of("mkfs.xfs", "-q", "-f", "-K", "-m", XFS_FEATURES));
     for (List<String> option : NEWER_XFS_FEATURES) {
       // It checks the option before it reaches -V, and touches no disk.
-      if (host.run(LONG, List.of("mkfs.xfs", option.get(0), option.get(1), "-V")).exitCode() == 0) {
+      if (host.run(PROGRAM_TIMEOUT, List.of("mkfs.xfs", option.get(0), option.get(1), "-V")).exitCode() == 0) {
         command.addAll(option);
       }
     }
@@ -240,7 +240,7 @@ public final class FileSystems {
   private List<String> mkfsExt4() {
     List<String> command =
         new ArrayList<>(List.of("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard"));
-    String version = host.run(LONG, List.of("mkfs.ext4", "-V")).errors();
+    String version = host.run(PROGRAM_TIMEOUT, List.of("mkfs.ext4", "-V")).errors();
     if (!version.matches("(?s)mke2fs 1\\.4[0-6]\\b.*")) {
       command.addAll(List.of("-O", "^orphan_file"));
     }

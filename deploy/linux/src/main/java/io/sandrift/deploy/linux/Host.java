@@ -39,7 +39,7 @@ public interface Host {
   Result run(Duration limit, List<String> command);
 
   /** Runs the machine's own client of a daemon, such as iscsiadm for iscsid, in that daemon's namespaces. */
-  Result runBeside(String daemon, Duration limit, List<String> command);
+  Result runInNamespacesOf(String daemon, Duration limit, List<String> command);
 
   /** The directory that is the root for one of the machine's daemons. */
   default Path rootOf(String daemon) {

@@ -43,7 +43,7 @@ public interface HostDisks {
   Disk connect(String key, Login login, String secret);
 
   /** Repairs the records of earlier versions, so that they don't disturb the machine's other iSCSI storage. */
-  default void mend() {}
+  default void repairOldRecords() {}
 
   /** Records which disk an earlier version has connected under this key, since that version didn't record it. */
   default void claim(String key, Login login) {}

@@ -83,7 +83,7 @@ public final class LocalHost implements Host {
    * A daemon that starts on demand may not run yet; its client then runs beside the first process.
    */
   @Override
-  public Result runBeside(String daemon, Duration limit, List<String> command) {
+  public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
     if (!isInContainer) {
       // env ends with 127 if there is no such program.
       return run(limit, Stream.concat(Stream.of("env"), command.stream()).toList());

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class Mounts {
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
-  private static final Duration UNMOUNT_LIMIT = Duration.ofSeconds(50);
+  private static final Duration UNMOUNT_TIMEOUT = Duration.ofSeconds(50);
 
   /**
    * @param number the file system's device, as major:minor
@@ -91,13 +91,13 @@ public final class Mounts {
    */
   public void flush(String path, HostDisks.Disk disk) {
     if (at(path).filter(mount -> shows(mount, disk)).isPresent()) {
-      host.run(UNMOUNT_LIMIT, List.of("sync", "--file-system", "--", path));
+      host.run(UNMOUNT_TIMEOUT, List.of("sync", "--file-system", "--", path));
     }
   }
 
   public void unmount(String path) {
     while (at(path).isPresent()) {
-      host.run(UNMOUNT_LIMIT, List.of("umount", "--", path)).require("unmount " + path);
+      host.run(UNMOUNT_TIMEOUT, List.of("umount", "--", path)).require("unmount " + path);
     }
   }
 

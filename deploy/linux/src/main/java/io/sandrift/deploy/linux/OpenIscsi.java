@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class OpenIscsi implements HostDisks {
 
-  public static final int MOST_PATHS = 4;
+  public static final int MAX_PATHS = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(OpenIscsi.class);
-  private static final Duration LIMIT = Duration.ofSeconds(45);
-  private static final int LEAST_RECOVERY_SECONDS = 15;
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
+  private static final int MIN_RECOVERY_SECONDS = 15;
   private static final int NO_SUCH_RECORD = 21;
 
   /** Without multipath, I/O waits for the cluster instead of failing. A fence ends the wait. */
@@ -47,7 +47,7 @@ public final class OpenIscsi implements HostDisks {
   }
 
   @Override
-  public void mend() {
+  public void repairOldRecords() {
     records.hideIfaces();
   }
 
@@ -71,25 +71,25 @@ public final class OpenIscsi implements HostDisks {
     if (isNew) {
       removeFormerMap(login);
     }
-    logIn(key, login, secret, usesMap ? MOST_PATHS : 1);
-    Waiting.until(
+    logIn(key, login, secret, usesMap ? MAX_PATHS : 1);
+    KernelWait.until(
         "the disk of " + login.target() + " to appear",
         () ->
             of(key).stream()
                 .noneMatch(session -> session.isUp() && sessions.wwid(session.device()).isEmpty()));
     requireExpectedDisk(key, login, earlier, isNew);
     if (usesMap) {
-      Waiting.until("multipathd to make a map of " + login.wwid(), () -> addToMap(of(key)));
+      KernelWait.until("multipathd to make a map of " + login.wwid(), () -> addToMap(of(key)));
     }
     if (of(key).stream()
-        .anyMatch(session -> sessions.recoverySeconds(session) < LEAST_RECOVERY_SECONDS)) {
+        .anyMatch(session -> sessions.recoverySeconds(session) < MIN_RECOVERY_SECONDS)) {
       // A repeated call may find the disk mounted.
       if (isNew) {
         disconnect(key);
       }
       throw HostFailure.permanent(
           "multipathd gives up a path after less than "
-              + LEAST_RECOVERY_SECONDS
+              + MIN_RECOVERY_SECONDS
               + " s, so a late write could land; add Sandrift's device section from docs/tasks/mounting.md to this node's /etc/multipath.conf");
     }
     return find(key)
@@ -134,9 +134,9 @@ public final class OpenIscsi implements HostDisks {
   public void cutOff(Disk disk) {
     List<IscsiSessions.Session> paths = of(disk.key());
     keepOwner(disk.key(), paths);
-    Waiting.until(
+    KernelWait.until(
         "multipathd to release the paths of " + disk.target(), () -> removeFromMap(paths));
-    Waiting.until(
+    KernelWait.until(
         "multipathd to fail the I/O of " + disk.target(),
         () -> mapByWwid(paths).map(this::abandon).orElse(true));
     paths.forEach(this::logOut);
@@ -173,7 +173,7 @@ public final class OpenIscsi implements HostDisks {
    * @param portals its own, in case another cluster's volume of the same name is logged in
    */
   private void removeRecords(String key, Optional<Owner> owner, List<String> portals) {
-    mend();
+    repairOldRecords();
     if (!records.hasIface(key)) {
       return;
     }
@@ -282,7 +282,7 @@ public final class OpenIscsi implements HostDisks {
       // On a new machine, this creates the directory of the ifaces.
       iscsiadm("-m", "iface");
     } else {
-      mend();
+      repairOldRecords();
       records.restoreIface(key);
     }
     records.writeIface(key, login.initiator(), owner);
@@ -346,7 +346,7 @@ public final class OpenIscsi implements HostDisks {
     set.accept("node.session.initial_login_retry_max", "2");
     set.accept(
         "node.session.timeo.replacement_timeout",
-        login.multipath() ? Integer.toString(LEAST_RECOVERY_SECONDS) : RECONNECT_SECONDS);
+        login.multipath() ? Integer.toString(MIN_RECOVERY_SECONDS) : RECONNECT_SECONDS);
     set.accept("node.conn[0].timeo.noop_out_interval", "5");
     set.accept("node.session.auth.authmethod", secret.isEmpty() ? "None" : "CHAP");
     if (!secret.isEmpty()) {
@@ -444,18 +444,18 @@ public final class OpenIscsi implements HostDisks {
   }
 
   private Host.Result iscsiadm(List<String> record, List<String> arguments) {
-    return host.runBeside(
+    return host.runInNamespacesOf(
         "iscsid",
-        LIMIT,
+        TIMEOUT,
         Stream.of(List.of("iscsiadm"), record, arguments).flatMap(List::stream).toList());
   }
 
   private Host.Result besideMultipathd(String... command) {
-    return host.runBeside("multipathd", LIMIT, List.of(command));
+    return host.runInNamespacesOf("multipathd", TIMEOUT, List.of(command));
   }
 
   private Host.Result multipathd(String... arguments) {
-    return host.runBeside(
-        "multipathd", LIMIT, Stream.concat(Stream.of("multipathd"), Stream.of(arguments)).toList());
+    return host.runInNamespacesOf(
+        "multipathd", TIMEOUT, Stream.concat(Stream.of("multipathd"), Stream.of(arguments)).toList());
   }
 }

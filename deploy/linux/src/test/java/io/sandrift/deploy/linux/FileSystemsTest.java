@@ -130,7 +130,7 @@ class FileSystemsTest {
     }
 
     @Override
-    public Result runBeside(String daemon, Duration limit, List<String> command) {
+    public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
       throw new UnsupportedOperationException("no daemon runs here");
     }
 

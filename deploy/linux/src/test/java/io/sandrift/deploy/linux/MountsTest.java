@@ -53,7 +53,7 @@ class MountsTest {
     }
 
     @Override
-    public Result runBeside(String daemon, Duration limit, List<String> command) {
+    public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
       throw new UnsupportedOperationException("no daemon runs here");
     }
 

@@ -121,10 +121,10 @@ class OpenIscsiTest {
   }
 
   @Test
-  void mendingHidesOnlyOurIfacesFromDiscoveries() throws IOException {
+  void repairHidesOnlyOurIfacesFromDiscoveries() throws IOException {
     Path other = Files.copy(iface, iface.resolveSibling("sandrift-network"));
 
-    disks.mend();
+    disks.repairOldRecords();
 
     assertThat(iface).hasContent("iface.iscsi_ifacename = " + KEY + "\niface.mtu = 0");
     assertThat(other).content().contains("transport_name = tcp");
@@ -289,7 +289,7 @@ class OpenIscsiTest {
     }
 
     @Override
-    public Result runBeside(String daemon, Duration limit, List<String> command) {
+    public Result runInNamespacesOf(String daemon, Duration limit, List<String> command) {
       String line = String.join(" ", command);
       commands.add(line);
       if (line.startsWith("iscsiadm")

@@ -6,7 +6,7 @@ import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.deploy.client.InitiatorMixin;
 import io.sandrift.deploy.images.Copy;
-import io.sandrift.deploy.images.Damage;
+import io.sandrift.deploy.images.DamagedRanges;
 import io.sandrift.deploy.images.Range;
 import io.sandrift.deploy.images.Ranges;
 import io.sandrift.iscsi.text.IscsiName;
@@ -38,7 +38,7 @@ final class CopyJob {
   private final InitiatorOptions login;
   private final Initiator initiator;
   private final Cleanup cleanup;
-  private final Damage damage;
+  private final DamagedRanges damage;
   private volatile String consequence = "";
   private volatile boolean isInterrupted;
 
@@ -112,7 +112,7 @@ final class CopyJob {
     return options.newCopy(err);
   }
 
-  Damage damage() {
+  DamagedRanges damage() {
     return damage;
   }
 
@@ -140,7 +140,7 @@ final class CopyJob {
 
   /** Opens the volume, which may just have been created or grown to that size. */
   BlockDevice openVolume(long sizeBytes) throws IOException {
-    return Settling.despite(
+    return PropagationRetry.retryOn(
         ExitCode.UNREACHABLE, () -> openOurs(url(volume.find().url()), sizeBytes));
   }
 
@@ -158,25 +158,25 @@ final class CopyJob {
     if (!snapshot.isPublished()) {
       cleanup.setUp(
           () -> volume.snapshots().publish(name),
-          () -> Settling.despite(ExitCode.CONFLICT, () -> volume.snapshots().unpublish(name)),
+          () -> PropagationRetry.retryOn(ExitCode.CONFLICT, () -> volume.snapshots().unpublish(name)),
           name
               + " may still be published; end that with 'sandrift snapshot unpublish "
               + name
               + "'");
     }
-    return Settling.despite(ExitCode.UNREACHABLE, () -> openOurs(url, snapshot.sizeBytes()));
+    return PropagationRetry.retryOn(ExitCode.UNREACHABLE, () -> openOurs(url, snapshot.sizeBytes()));
   }
 
-  private BlockDevice openOurs(DeviceUrl url, long leastBytes) throws IOException {
+  private BlockDevice openOurs(DeviceUrl url, long minBytes) throws IOException {
     BlockDevice device =
         cleanup
             .open(() -> OpenedVolume.open(volume, url, initiator, how, login), OpenedVolume::close)
             .device();
-    if (device.sizeBytes() < leastBytes) {
+    if (device.sizeBytes() < minBytes) {
       device.close();
       throw new CommandFailure(
           ExitCode.UNREACHABLE,
-          url + " has " + device.sizeBytes() + " bytes, expected " + leastBytes);
+          url + " has " + device.sizeBytes() + " bytes, expected " + minBytes);
     }
     return device;
   }

@@ -2,7 +2,7 @@ package io.sandrift.deploy.images.command;
 
 import io.sandrift.deploy.images.Checkpoint;
 import io.sandrift.deploy.images.Copy;
-import io.sandrift.deploy.images.Damage;
+import io.sandrift.deploy.images.DamagedRanges;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.SizeConverter;
@@ -59,12 +59,12 @@ final class CopyOptions {
     return verify;
   }
 
-  Damage newDamage() {
-    return skipDamaged ? Damage.skipped() : Damage.refused();
+  DamagedRanges newDamage() {
+    return skipDamaged ? DamagedRanges.skipped() : DamagedRanges.refused();
   }
 
   /** Whether this run resumes from an earlier run's progress. */
-  boolean goesOnFrom(Checkpoint earlier) {
+  boolean resumesFrom(Checkpoint earlier) {
     return !restart && earlier.done() > 0;
   }
 

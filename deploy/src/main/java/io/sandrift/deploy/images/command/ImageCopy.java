@@ -1,7 +1,7 @@
 package io.sandrift.deploy.images.command;
 
 import io.sandrift.deploy.images.Checkpoint;
-import io.sandrift.deploy.images.Endpoint;
+import io.sandrift.deploy.images.CopyEndpoint;
 import io.sandrift.deploy.images.EndpointSource;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -19,7 +19,7 @@ final class ImageCopy {
    * @param advice takes what the user should do if the copy fails from then on
    */
   static void run(
-      CopyJob job, Endpoint from, Endpoint to, Checkpoint checkpoint, Consumer<String> advice)
+      CopyJob job, CopyEndpoint from, CopyEndpoint to, Checkpoint checkpoint, Consumer<String> advice)
       throws IOException {
     advice.accept("repeat the same command to resume");
     job.copy().resume(from, to, checkpoint, job.damage());

@@ -3,10 +3,10 @@ package io.sandrift.deploy.images.command;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.deploy.images.Checkpoint;
-import io.sandrift.deploy.images.Disk;
-import io.sandrift.deploy.images.Endpoint;
+import io.sandrift.deploy.images.IscsiEndpoint;
+import io.sandrift.deploy.images.CopyEndpoint;
 import io.sandrift.deploy.images.EndpointSource;
-import io.sandrift.deploy.images.Image;
+import io.sandrift.deploy.images.ImageFile;
 import io.sandrift.deploy.images.StreamSink;
 import io.sandrift.deploy.images.export.SnapshotIdentity;
 import io.sandrift.volume.cli.CommandFailure;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ImageExport {
 
   private final CopyJob job;
-  private final Place place;
+  private final CopyLocation place;
   private final boolean overwrite;
   private final boolean isLiteral;
   private final ExportGuard guard;
@@ -31,7 +31,7 @@ final class ImageExport {
   /**
    * @param isLiteral whether a disk with another sector size gets the bytes all the same
    */
-  ImageExport(CopyJob job, Place place, boolean overwrite, boolean isLiteral, ExportGuard guard) {
+  ImageExport(CopyJob job, CopyLocation place, boolean overwrite, boolean isLiteral, ExportGuard guard) {
     this.guard = guard;
     this.isLiteral = isLiteral;
     this.job = job;
@@ -50,7 +50,7 @@ final class ImageExport {
         snapshot == null
             ? guard.identity(job.identityOf(device))
             : "snapshot " + SnapshotIdentity.of(snapshot);
-    Disk ours = new Disk(device, true);
+    IscsiEndpoint ours = new IscsiEndpoint(device, true);
     if (place.isDisk()) {
       toDisk(ours, source);
     } else if (place.isStream()) {
@@ -60,7 +60,7 @@ final class ImageExport {
     }
   }
 
-  private void toStream(Disk ours) throws IOException {
+  private void toStream(IscsiEndpoint ours) throws IOException {
     try (OutputStream out = place.write()) {
       job.onFailureSay("the output so far is an incomplete copy");
       job.copy()
@@ -71,31 +71,31 @@ final class ImageExport {
     }
   }
 
-  private void toDisk(Disk ours, String source) throws IOException {
+  private void toDisk(IscsiEndpoint ours, String source) throws IOException {
     DeviceUrl url = job.url(place.text());
     BlockDevice theirs = job.openDisk(url);
     ImageCopy.requireSameSectors(job, ours.blockBytes(), theirs.blockBytes(), isLiteral);
     Checkpoint checkpoint =
         job.options().checkpoint(source, url + " " + theirs.info().serial(), ours.sizeBytes());
-    if (!job.options().goesOnFrom(checkpoint)) {
+    if (!job.options().resumesFrom(checkpoint)) {
       requireConsent(url.toString());
       checkpoint.delete();
     }
-    copy(ours, new Disk(theirs, false), checkpoint);
+    copy(ours, new IscsiEndpoint(theirs, false), checkpoint);
   }
 
-  private void toFile(Disk ours, String source) throws IOException {
+  private void toFile(IscsiEndpoint ours, String source) throws IOException {
     Path file = place.file();
     if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
       // A block device has the length 0, whatever it holds.
       requireConsent(place.text());
     }
     long length = Files.exists(file) ? Files.size(file) : 0;
-    try (Image image = new Image(file, ours.sizeBytes())) {
+    try (ImageFile image = new ImageFile(file, ours.sizeBytes())) {
       Checkpoint checkpoint =
-          job.options().checkpoint(source, file + number(file), ours.sizeBytes());
+          job.options().checkpoint(source, file + inodeSuffix(file), ours.sizeBytes());
       // The file of an interrupted copy already has its full length.
-      if (length != ours.sizeBytes() || !job.options().goesOnFrom(checkpoint)) {
+      if (length != ours.sizeBytes() || !job.options().resumesFrom(checkpoint)) {
         if (length > 0) {
           requireConsent(place.text());
         }
@@ -105,7 +105,7 @@ final class ImageExport {
     }
   }
 
-  private void copy(Disk ours, Endpoint to, Checkpoint checkpoint) throws IOException {
+  private void copy(IscsiEndpoint ours, CopyEndpoint to, Checkpoint checkpoint) throws IOException {
     ImageCopy.requireFit(ours.sizeBytes(), to.sizeBytes(), to.blockBytes());
     ImageCopy.run(
         job, ours, to, checkpoint, advice -> job.onFailureSay("the copy is incomplete; " + advice));
@@ -120,7 +120,7 @@ final class ImageExport {
   }
 
   /** Returns the inode number, which distinguishes a file from a later one of the same name; empty if the file system has none. */
-  private static String number(Path file) throws IOException {
+  private static String inodeSuffix(Path file) throws IOException {
     try {
       return " " + Files.getAttribute(file, "unix:ino");
     } catch (UnsupportedOperationException | IllegalArgumentException e) {

@@ -4,10 +4,10 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.deploy.images.Checkpoint;
 import io.sandrift.deploy.images.Copy;
-import io.sandrift.deploy.images.Disk;
-import io.sandrift.deploy.images.Endpoint;
+import io.sandrift.deploy.images.IscsiEndpoint;
+import io.sandrift.deploy.images.CopyEndpoint;
 import io.sandrift.deploy.images.EndpointSink;
-import io.sandrift.deploy.images.Image;
+import io.sandrift.deploy.images.ImageFile;
 import io.sandrift.deploy.images.StreamSource;
 import io.sandrift.deploy.images.format.FirstBytes;
 import io.sandrift.deploy.images.format.SectorSize;
@@ -42,18 +42,18 @@ final class ImageImport {
     BlockDevice ours = job.openVolume();
     BlockDevice theirs = job.openDisk(url);
     ImageCopy.requireSameSectors(job, theirs.blockBytes(), ours.blockBytes(), isLiteral);
-    copy(new Disk(theirs, false), url + " " + theirs.info().serial(), ours);
+    copy(new IscsiEndpoint(theirs, false), url + " " + theirs.info().serial(), ours);
   }
 
   void from(ImportSource source) throws IOException {
     BlockDevice ours = job.openVolume();
     requireSameSectors(SectorSize.ofRawImage(FirstBytes.peek(source.content())), ours);
     if (!source.isPlainFile()) {
-      fromStream(source, new Disk(ours, true));
+      fromStream(source, new IscsiEndpoint(ours, true));
       return;
     }
     Path file = source.place().file();
-    try (Image image = new Image(file)) {
+    try (ImageFile image = new ImageFile(file)) {
       boolean isVhd = !isLiteral && VirtualDisk.isFixedVhd(file);
       copy(isVhd ? image.withoutLast(VirtualDisk.VHD_FOOTER_BYTES) : image, nameOf(source), ours);
     }
@@ -63,7 +63,7 @@ final class ImageImport {
   void fromConverted(ImportSource source, Path raw) throws IOException {
     BlockDevice ours = job.openVolume();
     requireSameSectors(SectorSize.ofGuestDisk(FirstBytes.of(raw)), ours);
-    try (Image image = new Image(raw)) {
+    try (ImageFile image = new ImageFile(raw)) {
       // A pipe has no identity, so the checkpoint uses the temporary file's name.
       copy(image, source.isPipe() ? raw.toString() : nameOf(source) + " converted", ours);
     }
@@ -76,7 +76,7 @@ final class ImageImport {
     }
   }
 
-  void requireRoom(long sizeBytes) {
+  void requireFitsVolume(long sizeBytes) {
     if (job.volume().givenUrl().isEmpty()) {
       job.volume()
           .state()
@@ -96,7 +96,7 @@ final class ImageImport {
     return file + " " + Files.getLastModifiedTime(file);
   }
 
-  private void fromStream(ImportSource source, Disk ours) throws IOException {
+  private void fromStream(ImportSource source, IscsiEndpoint ours) throws IOException {
     requireConsent();
     long sizeBytes = source.isPipe() ? Copy.UNKNOWN : check(source, ours);
     StreamSource image = new StreamSource(source.content(), ours, !isLiteral);
@@ -120,7 +120,7 @@ final class ImageImport {
   }
 
   /** Unpacks a file once without writing, to learn that it is whole and fits. Returns its size. */
-  private long check(ImportSource source, Disk ours) throws IOException {
+  private long check(ImportSource source, IscsiEndpoint ours) throws IOException {
     try (BufferedInputStream again = source.again()) {
       StreamSource image = new StreamSource(again, ours, !isLiteral);
       job.copy().check(image, Copy.UNKNOWN);
@@ -131,11 +131,11 @@ final class ImageImport {
   /**
    * @param name identifies the source in the checkpoint and in the import mark
    */
-  private void copy(Endpoint source, String name, BlockDevice device) throws IOException {
-    Disk ours = new Disk(device, true);
+  private void copy(CopyEndpoint source, String name, BlockDevice device) throws IOException {
+    IscsiEndpoint ours = new IscsiEndpoint(device, true);
     Checkpoint checkpoint =
         job.options().checkpoint(name, job.identityOf(device), source.sizeBytes());
-    if (!job.options().goesOnFrom(checkpoint) || !mark.mayGoOn(name)) {
+    if (!job.options().resumesFrom(checkpoint) || !mark.mayResume(name)) {
       requireConsent();
       checkpoint.delete();
     }

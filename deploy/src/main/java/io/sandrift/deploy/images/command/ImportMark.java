@@ -54,7 +54,7 @@ final class ImportMark {
   }
 
   /** Has {@link #begin} mark the volume as damaged. */
-  void passDamageOn() {
+  void markSourceDamaged() {
     isDamaged = true;
   }
 
@@ -63,7 +63,7 @@ final class ImportMark {
   }
 
   /** Whether the import may resume: as far as is known, the volume is as an earlier run from this source left it. */
-  boolean mayGoOn(String source) {
+  boolean mayResume(String source) {
     return !isKept || VolumeImports.shortened(source).equals(earlierSource) || !imports.areMarked();
   }
 

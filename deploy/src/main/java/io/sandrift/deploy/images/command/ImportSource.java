@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportSource implements AutoCloseable {
 
-  private final Place place;
+  private final CopyLocation place;
   private final @Nullable Compression compression;
   private final BufferedInputStream content;
 
   private ImportSource(
-      Place place, @Nullable Compression compression, BufferedInputStream content) {
+      CopyLocation place, @Nullable Compression compression, BufferedInputStream content) {
     this.place = place;
     this.compression = compression;
     this.content = content;
@@ -25,7 +25,7 @@ final class ImportSource implements AutoCloseable {
   /**
    * @param isLiteral whether to take the bytes as they are, whatever they look like
    */
-  static ImportSource open(Place place, boolean isLiteral) throws IOException {
+  static ImportSource open(CopyLocation place, boolean isLiteral) throws IOException {
     BufferedInputStream in = place.read();
     try {
       Compression found = isLiteral ? null : Compression.of(FirstBytes.peek(in)).orElse(null);
@@ -41,7 +41,7 @@ final class ImportSource implements AutoCloseable {
     return compression == null ? in : new BufferedInputStream(compression.unpack(in));
   }
 
-  Place place() {
+  CopyLocation place() {
     return place;
   }
 

@@ -34,7 +34,7 @@ final class OpenedVolume implements AutoCloseable {
       InitiatorMixin how,
       InitiatorOptions options) {
     Optional<VolumeAddress.Pass> first =
-        how.isSomebody() || url.user() != null ? Optional.empty() : volume.pass("");
+        how.hasExplicitIdentity() || url.user() != null ? Optional.empty() : volume.pass("");
     if (first.isEmpty()) {
       return new OpenedVolume(how.open(initiator, url, options), null);
     }

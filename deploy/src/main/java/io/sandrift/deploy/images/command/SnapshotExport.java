@@ -1,6 +1,6 @@
 package io.sandrift.deploy.images.command;
 
-import io.sandrift.deploy.images.Disk;
+import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.EndpointSource;
 import io.sandrift.deploy.images.Ranges;
 import io.sandrift.deploy.images.export.ExportHeader;
@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotExport {
 
   private final CopyJob job;
-  private final Place place;
+  private final CopyLocation place;
   private final boolean overwrite;
   private final ExportGuard guard;
 
-  SnapshotExport(CopyJob job, Place place, boolean overwrite, ExportGuard guard) {
+  SnapshotExport(CopyJob job, CopyLocation place, boolean overwrite, ExportGuard guard) {
     this.guard = guard;
     this.job = job;
     this.place = place;
@@ -56,7 +56,7 @@ final class SnapshotExport {
     if (place.isStream()) {
       try (OutputStream out = place.write()) {
         job.onFailureSay("the output so far is an incomplete export");
-        write(new Disk(job.openSnapshot(snapshot), true), snapshot, base, out);
+        write(new IscsiEndpoint(job.openSnapshot(snapshot), true), snapshot, base, out);
       }
     } else {
       toFile(snapshot, base);
@@ -77,7 +77,7 @@ final class SnapshotExport {
     if (Files.exists(file)) {
       Files.setPosixFilePermissions(partial, Files.getPosixFilePermissions(file));
     }
-    Disk disk = new Disk(job.openSnapshot(snapshot), true);
+    IscsiEndpoint disk = new IscsiEndpoint(job.openSnapshot(snapshot), true);
     try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
       write(disk, snapshot, base, Channels.newOutputStream(channel));
       channel.force(true);
@@ -109,7 +109,7 @@ final class SnapshotExport {
     return file.toRealPath();
   }
 
-  private void write(Disk disk, Snapshot snapshot, @Nullable Snapshot base, OutputStream out)
+  private void write(IscsiEndpoint disk, Snapshot snapshot, @Nullable Snapshot base, OutputStream out)
       throws IOException {
     if (base != null) {
       hold(base);

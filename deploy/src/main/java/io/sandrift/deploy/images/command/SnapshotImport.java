@@ -2,7 +2,7 @@ package io.sandrift.deploy.images.command;
 
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
-import io.sandrift.deploy.images.Disk;
+import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.EndpointSink;
 import io.sandrift.deploy.images.Sink;
 import io.sandrift.deploy.images.export.ExportHeader;
@@ -59,7 +59,7 @@ final class SnapshotImport {
     ExportHeader header = export.header();
     job.tell(header + ".");
     if (header.isDamaged()) {
-      mark.passDamageOn();
+      mark.markSourceDamaged();
     }
     if (!source.isPipe()) {
       // Checking the export may take hours, so check the volume first, and again afterwards.
@@ -81,7 +81,7 @@ final class SnapshotImport {
       job.onFailureSay("volume '" + volume.name() + "' was created, and is empty");
       mark.begin(name, remedy);
     }
-    Disk disk = openLargeEnough(header);
+    IscsiEndpoint disk = openLargeEnough(header);
     Sink sink = base == null ? EndpointSink.replacing(disk) : EndpointSink.updating(disk);
     job.copy().run(export, mark.beginAtFirstChunk(name, remedy, sink), header.coveredBytes());
     if (job.options().isVerify()) {
@@ -99,7 +99,7 @@ final class SnapshotImport {
   /** Takes the snapshot, and then lets hosts in. If the snapshot fails, the volume is still completely restored. */
   private void finish(ImportMark mark, SnapshotName snapshot) {
     try {
-      takeAnew(snapshot);
+      replaceSnapshot(snapshot);
     } catch (CommandFailure e) {
       mark.end();
       job.onFailureSay("the volume is restored, but lacks the snapshot that an increment needs");
@@ -177,7 +177,7 @@ final class SnapshotImport {
             + "'");
   }
 
-  private Disk openLargeEnough(ExportHeader header) throws IOException {
+  private IscsiEndpoint openLargeEnough(ExportHeader header) throws IOException {
     if (volume.state().filter(state -> state.sizeBytes() < header.sizeBytes()).isPresent()) {
       volume.grow(header.sizeBytes());
       job.tell("Grew volume '" + volume.name() + "' to " + new ByteSize(header.sizeBytes()) + ".");
@@ -188,10 +188,10 @@ final class SnapshotImport {
           ExitCode.USAGE,
           "is not the disk at its URL; do --admin and --volume-url name the same cluster?");
     }
-    return new Disk(device, true);
+    return new IscsiEndpoint(device, true);
   }
 
-  private void takeAnew(SnapshotName name) {
+  private void replaceSnapshot(SnapshotName name) {
     VolumeSnapshots snapshots = volume.snapshots();
     // A snapshot from an earlier restore has the same bytes, but everything written since then would count as changed.
     if (snapshots.of(volume.name()).stream().anyMatch(each -> each.name().equals(name))) {

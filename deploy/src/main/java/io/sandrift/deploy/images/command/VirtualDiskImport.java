@@ -29,7 +29,7 @@ final class VirtualDiskImport {
     Path raw = temporaryFile(directory, "disk.raw");
     QemuImg image = QemuImg.of(file, format);
     job.cleanup().setUp(() -> {}, image::close, "qemu-img may still run");
-    images.requireRoom(image.sizeBytes());
+    images.requireFitsVolume(image.sizeBytes());
     job.tell("Converting the " + format + " image with qemu-img, in " + directory + ".");
     image.convertTo(raw);
     images.fromConverted(source, raw);

@@ -92,7 +92,7 @@ public final class VolumeExportCommand implements Runnable {
 
   @Override
   public void run() {
-    Place place = new Place(to);
+    CopyLocation place = new CopyLocation(to);
     boolean isExport =
         format == null ? snapshot != null && !place.isDisk() : format == CopyFormat.backup;
     refuseIf(since != null && snapshot == null, "--since needs --snapshot, the newer of the two");

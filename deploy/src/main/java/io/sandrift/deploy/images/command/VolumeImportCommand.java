@@ -112,7 +112,7 @@ public final class VolumeImportCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "Missing required option: '--from=FILE|URL'");
     }
-    Place place = new Place(from);
+    CopyLocation place = new CopyLocation(from);
     refuseIf(
         place.isStream() && copy.isVerify(),
         "--verify reads the image again, and standard input or a pipe can't be");
@@ -144,7 +144,7 @@ public final class VolumeImportCommand implements Runnable {
     return format == CopyFormat.raw;
   }
 
-  private void importFrom(Place place, CopyJob job) throws IOException {
+  private void importFrom(CopyLocation place, CopyJob job) throws IOException {
     if (!check) {
       job.onFailureSay("nothing was written");
     }

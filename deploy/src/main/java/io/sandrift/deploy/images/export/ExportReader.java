@@ -1,7 +1,7 @@
 package io.sandrift.deploy.images.export;
 
 import io.sandrift.deploy.images.Chunk;
-import io.sandrift.deploy.images.Damage;
+import io.sandrift.deploy.images.DamagedRanges;
 import io.sandrift.deploy.images.Source;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -31,7 +31,7 @@ public final class ExportReader implements Source {
   }
 
   private final RecordInput in;
-  private final Damage damage;
+  private final DamagedRanges damage;
   private final ExportHeader header;
   private long recordPosition;
 
@@ -42,7 +42,7 @@ public final class ExportReader implements Source {
   private @Nullable Head afterGap;
 
   /** Reads the header. The stream stays the caller's to close. */
-  public ExportReader(InputStream in, Damage damage) throws IOException {
+  public ExportReader(InputStream in, DamagedRanges damage) throws IOException {
     this.in = new RecordInput(in);
     this.damage = damage;
     this.header = readHeader();
@@ -174,7 +174,7 @@ public final class ExportReader implements Source {
     if (payload != null) {
       return Chunk.of(head.offset(), ByteBuffer.wrap(payload));
     }
-    String range = Damage.bytes(head.offset(), head.length()) + " of the volume";
+    String range = DamagedRanges.bytes(head.offset(), head.length()) + " of the volume";
     damage.lost(
         head.offset(),
         head.length(),

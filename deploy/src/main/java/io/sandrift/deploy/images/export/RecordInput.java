@@ -22,9 +22,9 @@ final class RecordInput {
     }
   }
 
-  private static final int SUM_BYTES = Integer.BYTES;
-  private static final int SUMMED_HEAD_BYTES = ExportFormat.HEAD_BYTES + SUM_BYTES;
-  private static final int LONGEST_RECORD = SUMMED_HEAD_BYTES + Chunk.MAX_DATA_BYTES + SUM_BYTES;
+  private static final int CHECKSUM_BYTES = Integer.BYTES;
+  private static final int SUMMED_HEAD_BYTES = ExportFormat.HEAD_BYTES + CHECKSUM_BYTES;
+  private static final int LONGEST_RECORD = SUMMED_HEAD_BYTES + Chunk.MAX_DATA_BYTES + CHECKSUM_BYTES;
 
   /**
    * The longest field in which a flipped bit is corrected. The longer a field is, the likelier it
@@ -63,7 +63,7 @@ final class RecordInput {
    * @return null if the checksum is wrong
    */
   byte @Nullable [] read(int length, boolean corrects) throws IOException {
-    byte[] field = new byte[length + SUM_BYTES];
+    byte[] field = new byte[length + CHECKSUM_BYTES];
     int got = in.readNBytes(field, 0, field.length);
     position += got;
     if (got < field.length) {
@@ -71,20 +71,20 @@ final class RecordInput {
     }
     boolean isRight =
         isRight(sum, field, 0, length)
-            || (corrects && (correctOneBit(field) || correctSum(field, length)));
+            || (corrects && (correctOneBit(field) || correctChecksum(field, length)));
     sum = ByteBuffer.wrap(field).getInt(length);
     return isRight ? Arrays.copyOf(field, length) : null;
   }
 
   private static boolean isRight(int before, byte[] bytes, int offset, int length) {
-    return RunningSum.extend(before, bytes, offset, length)
+    return RunningChecksum.extend(before, bytes, offset, length)
         == ByteBuffer.wrap(bytes).getInt(offset + length);
   }
 
   private boolean correctOneBit(byte[] field) {
     for (int bit = 0; field.length <= CORRECTED_BYTES && bit < field.length * Byte.SIZE; bit++) {
       flip(field, bit);
-      if (isRight(sum, field, 0, field.length - SUM_BYTES)) {
+      if (isRight(sum, field, 0, field.length - CHECKSUM_BYTES)) {
         return true;
       }
       flip(field, bit);
@@ -97,8 +97,8 @@ final class RecordInput {
   }
 
   /** If the next record header matches the checksum computed from these bytes, only the stored checksum was damaged. */
-  private boolean correctSum(byte[] field, int length) throws IOException {
-    int computed = RunningSum.extend(sum, field, 0, length);
+  private boolean correctChecksum(byte[] field, int length) throws IOException {
+    int computed = RunningChecksum.extend(sum, field, 0, length);
     byte[] next = peek(SUMMED_HEAD_BYTES);
     if (next.length < SUMMED_HEAD_BYTES || !isRight(computed, next, 0, ExportFormat.HEAD_BYTES)) {
       return false;
@@ -116,11 +116,11 @@ final class RecordInput {
     int windowBytes = 4 * LONGEST_RECORD;
     while (true) {
       byte[] rest = peek(windowBytes);
-      ByteBuffer window = ByteBuffer.allocate(SUM_BYTES + rest.length).putInt(sum).put(rest);
+      ByteBuffer window = ByteBuffer.allocate(CHECKSUM_BYTES + rest.length).putInt(sum).put(rest);
       boolean isLast = rest.length < windowBytes;
       int searched = isLast ? rest.length : LONGEST_RECORD;
       int at = 0;
-      while (at < searched && !beginsChain(window, SUM_BYTES + at, isLast)) {
+      while (at < searched && !beginsChain(window, CHECKSUM_BYTES + at, isLast)) {
         at++;
       }
       in.skipNBytes(at);
@@ -145,7 +145,7 @@ final class RecordInput {
       if (at - first > LONGEST_RECORD) {
         return true;
       }
-      at += SUMMED_HEAD_BYTES + (kind == ExportFormat.DATA ? lengthAt(window, at) + SUM_BYTES : 0);
+      at += SUMMED_HEAD_BYTES + (kind == ExportFormat.DATA ? lengthAt(window, at) + CHECKSUM_BYTES : 0);
     }
     return false;
   }
@@ -159,7 +159,7 @@ final class RecordInput {
         && kind <= ExportFormat.LOST
         && (kind != ExportFormat.DATA || lengthAt(window, at) > 0)
         && isRight(
-            window.getInt(at - SUM_BYTES),
+            window.getInt(at - CHECKSUM_BYTES),
             window.array(),
             window.arrayOffset() + at,
             ExportFormat.HEAD_BYTES);

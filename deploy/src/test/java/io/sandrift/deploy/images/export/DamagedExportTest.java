@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.sandrift.deploy.images.Chunk;
-import io.sandrift.deploy.images.Damage;
+import io.sandrift.deploy.images.DamagedRanges;
 import io.sandrift.deploy.images.Range;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.io.ByteArrayInputStream;
@@ -29,7 +29,7 @@ class DamagedExportTest {
       new SnapshotIdentity(SnapshotName.parse("db:sunday"), "0123456789abcdef");
 
   private final Random random = new Random(12);
-  private final Damage damage = Damage.skipped();
+  private final DamagedRanges damage = DamagedRanges.skipped();
 
   @Test
   void aWrongChecksumNamesItsPlaceInTheFileAndInTheVolume() throws IOException {
@@ -38,7 +38,7 @@ class DamagedExportTest {
     int record = positionOf(backup, chunks.get(2)) - HEAD;
     backup[record + 100] ^= 1;
     assertThatIOException()
-        .isThrownBy(() -> read(backup, Damage.refused()))
+        .isThrownBy(() -> read(backup, DamagedRanges.refused()))
         .withMessageContainingAll("at byte " + record, "bytes 8192 to 12287", "--skip-damaged");
   }
 
@@ -58,7 +58,7 @@ class DamagedExportTest {
           expected.set(i, Chunk.lost(chunks.get(i).offset(), 2048));
         }
       }
-      assertThat(read(flipped, Damage.skipped())).as("byte %d", at).isEqualTo(expected);
+      assertThat(read(flipped, DamagedRanges.skipped())).as("byte %d", at).isEqualTo(expected);
     }
   }
 
@@ -69,7 +69,7 @@ class DamagedExportTest {
     for (int at = 512; at < whole.length; at += 97) {
       byte[] damaged = whole.clone();
       Arrays.fill(damaged, at, Math.min(at + 512, whole.length), (byte) 0);
-      Damage its = Damage.skipped();
+      DamagedRanges its = DamagedRanges.skipped();
       List<Chunk> read = read(damaged, its);
       assertThat(read.stream().filter(chunk -> !chunk.isLost())).isSubsetOf(chunks);
       assertThat(read.stream().mapToLong(Chunk::length).sum()).isEqualTo(8 * 4096);
@@ -116,7 +116,7 @@ class DamagedExportTest {
     List<Chunk> chunks = List.of(Chunk.zeros(0, 512), Chunk.lost(512, 512), Chunk.zeros(1024, 512));
     byte[] backup = write(full(1536), chunks);
     assertThatIOException()
-        .isThrownBy(() -> read(backup, Damage.refused()))
+        .isThrownBy(() -> read(backup, DamagedRanges.refused()))
         .withMessageContainingAll("lacks bytes 512 to 1023", "--skip-damaged");
     assertThat(read(backup, damage)).isEqualTo(chunks);
   }
@@ -152,7 +152,7 @@ class DamagedExportTest {
     return out.toByteArray();
   }
 
-  private static List<Chunk> read(byte[] backup, Damage damage) throws IOException {
+  private static List<Chunk> read(byte[] backup, DamagedRanges damage) throws IOException {
     ExportReader reader = new ExportReader(new ByteArrayInputStream(backup), damage);
     List<Chunk> chunks = new ArrayList<>();
     for (Chunk chunk = reader.next(); chunk != null; chunk = reader.next()) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.sandrift.deploy.images.Chunk;
-import io.sandrift.deploy.images.Damage;
+import io.sandrift.deploy.images.DamagedRanges;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.VolumeSnapshots.Snapshot;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -41,7 +41,7 @@ class ExportFormatTest {
     try (InputStream in = getClass().getResourceAsStream("/format-1.backup")) {
       byte[] described = in.readAllBytes();
       assertThat(sample()).isEqualTo(described);
-      assertThat(new ExportReader(stream(described), Damage.refused()).header())
+      assertThat(new ExportReader(stream(described), DamagedRanges.refused()).header())
           .isEqualTo(INCREMENT);
       assertThat(read(described)).containsExactly(data(512), Chunk.zeros(4096, 1L << 39));
     }
@@ -138,7 +138,7 @@ class ExportFormatTest {
   }
 
   private static List<Chunk> read(byte[] backup) throws IOException {
-    ExportReader reader = new ExportReader(stream(backup), Damage.refused());
+    ExportReader reader = new ExportReader(stream(backup), DamagedRanges.refused());
     List<Chunk> chunks = new ArrayList<>();
     for (Chunk chunk = reader.next(); chunk != null; chunk = reader.next()) {
       chunks.add(chunk);

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.ChapKey;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.PublishContext;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.load.json.Json;
@@ -23,26 +23,26 @@ import java.util.function.Predicate;
  */
 public final class AttachmentCalls {
 
-  private final Cluster cluster;
+  private final ClusterApiClient cluster;
   private final Optional<ChapKey> key;
 
   /**
    * @param key empty to attach without CHAP
    */
-  public AttachmentCalls(Cluster cluster, Optional<ChapKey> key) {
+  public AttachmentCalls(ClusterApiClient cluster, Optional<ChapKey> key) {
     this.cluster = cluster;
     this.key = key;
   }
 
   Csi.PublishVolumeResponse attach(Csi.PublishVolumeRequest request) {
-    String volume = Refusal.require(request.getVolumeId(), "volume id");
-    String node = Refusal.require(request.getNodeId(), "node id");
+    String volume = CsiException.require(request.getVolumeId(), "volume id");
+    String node = CsiException.require(request.getNodeId(), "node id");
     VolumeUse use = VolumeUse.of(request.getVolumeCapability());
     String host =
-        Identity.hostOf(node)
+        IdentityService.hostOf(node)
             .orElseThrow(
                 () ->
-                    Refusal.notFound(
+                    CsiException.notFound(
                         "'" + node + "' is not the id of a node that runs this driver"));
     if (hasState(volume, host, "detaching")) {
       fence(volume, host);
@@ -59,39 +59,39 @@ public final class AttachmentCalls {
   }
 
   Csi.Empty detach(Csi.UnpublishVolumeRequest request) {
-    String volume = Refusal.require(request.getVolumeId(), "volume id");
+    String volume = CsiException.require(request.getVolumeId(), "volume id");
     if (request.getNodeId().isEmpty()) {
       fence(volume, host -> true);
     } else {
-      Identity.hostOf(request.getNodeId()).ifPresent(host -> fence(volume, host));
+      IdentityService.hostOf(request.getNodeId()).ifPresent(host -> fence(volume, host));
     }
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   /**
    * Returns when no write of the host can land any more.
    *
-   * @throws Refusal if that isn't certain
+   * @throws CsiException if that isn't certain
    */
   public void fence(String volume, String host) {
     fence(volume, host::equalsIgnoreCase);
   }
 
   private void fence(String volume, Predicate<String> isChosen) {
-    Optional<JsonNode> all = Cluster.ifFound(() -> all(volume));
+    Optional<JsonNode> all = ClusterApiClient.ifFound(() -> all(volume));
     cluster.requireVisible(volume);
     for (JsonNode each : all.orElse(MissingNode.getInstance()).path("attachments")) {
       String host = each.path("host").asText();
       if (isChosen.test(host)) {
         // A server that hangs may act on the request much later, when the host is attached anew.
         String path = path(volume, host) + "?initiator=" + each.path("initiator").asText();
-        Cluster.ifFound(() -> cluster.delete(path));
+        ClusterApiClient.ifFound(() -> cluster.delete(path));
       }
     }
   }
 
   /** Whether the host may have sent anything to the volume within that time. */
-  public boolean wasHeard(String volume, String host, Duration within) {
+  public boolean wasActive(String volume, String host, Duration within) {
     JsonNode all = all(volume);
     return !all.path("missing").isEmpty()
         || of(host, all)
@@ -106,7 +106,7 @@ public final class AttachmentCalls {
 
   /** The hosts that a volume is attached to, without asking all servers. */
   List<String> hostsOf(String volume) {
-    return Cluster.ifFound(() -> cluster.get(Cluster.volume(volume) + "/access"))
+    return ClusterApiClient.ifFound(() -> cluster.get(ClusterApiClient.volume(volume) + "/access"))
         .map(access -> access.path("attachedHosts").valueStream().map(JsonNode::asText).toList())
         .orElse(List.of());
   }
@@ -119,7 +119,7 @@ public final class AttachmentCalls {
   }
 
   private JsonNode all(String volume) {
-    return cluster.get(Cluster.volume(volume) + "/attachments");
+    return cluster.get(ClusterApiClient.volume(volume) + "/attachments");
   }
 
   private static Optional<JsonNode> of(String host, JsonNode all) {
@@ -130,7 +130,7 @@ public final class AttachmentCalls {
   }
 
   private static String path(String volume, String host) {
-    return Cluster.volume(volume)
+    return ClusterApiClient.volume(volume)
         + "/attachments/"
         + URLEncoder.encode(host, StandardCharsets.UTF_8);
   }

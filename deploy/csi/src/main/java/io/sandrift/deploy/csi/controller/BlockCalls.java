@@ -2,7 +2,7 @@ package io.sandrift.deploy.csi.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.volume.cli.AdminClient;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 final class BlockCalls {
 
   private static final int VARIABLE_LENGTH = 2;
-  private static final int MOST_RANGES = 4096;
+  private static final int MAX_RANGES = 4096;
 
-  private final Cluster cluster;
+  private final ClusterApiClient cluster;
   private final SnapshotCalls snapshots;
 
-  BlockCalls(Cluster cluster, SnapshotCalls snapshots) {
+  BlockCalls(ClusterApiClient cluster, SnapshotCalls snapshots) {
     this.cluster = cluster;
     this.snapshots = snapshots;
   }
@@ -43,12 +43,12 @@ final class BlockCalls {
     String path = SnapshotCalls.pathOf(view);
     long size = view.path("sizeBytes").asLong();
     if (start < 0 || start > size) {
-      throw Refusal.outOfRange("the starting offset is outside the snapshot's " + size + " bytes");
+      throw CsiException.outOfRange("the starting offset is outside the snapshot's " + size + " bytes");
     }
     if (maxResults < 0) {
-      throw Refusal.invalid("max_results can't be negative");
+      throw CsiException.invalid("max_results can't be negative");
     }
-    int most = maxResults == 0 ? MOST_RANGES : Math.min(maxResults, MOST_RANGES);
+    int most = maxResults == 0 ? MAX_RANGES : Math.min(maxResults, MAX_RANGES);
     for (long offset = start; offset < size; ) {
       JsonNode page =
           cluster.get(path + "/changes?offset=" + offset + AdminClient.parameter("since", base));

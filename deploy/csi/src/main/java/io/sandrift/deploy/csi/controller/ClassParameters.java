@@ -2,8 +2,8 @@ package io.sandrift.deploy.csi.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.deploy.csi.wire.Identity;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.IdentityService;
+import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.VolumeProperty;
 import java.util.List;
@@ -34,12 +34,12 @@ final class ClassParameters {
   private ClassParameters() {}
 
   static String label(String name) {
-    return Identity.DRIVER + "/" + name;
+    return IdentityService.DRIVER + "/" + name;
   }
 
   /**
    * @param allowed the properties that may be given
-   * @throws Refusal if a parameter is unknown, or its value can't be read
+   * @throws CsiException if a parameter is unknown, or its value can't be read
    */
   static ObjectNode properties(Map<String, String> parameters, List<VolumeProperty> allowed) {
     Map<String, VolumeProperty> known = new TreeMap<>();
@@ -51,7 +51,7 @@ final class ClassParameters {
           if (!name.startsWith(RESERVED)) {
             VolumeProperty property = known.get(name);
             if (property == null) {
-              throw Refusal.invalid(
+              throw CsiException.invalid(
                   "parameter '"
                       + name
                       + "' is unknown here; "
@@ -79,13 +79,13 @@ final class ClassParameters {
 
   private static JsonNode value(VolumeProperty property, String text) {
     if (property.isSwitch() && !text.matches("(?i)true|false")) {
-      throw Refusal.invalid(
+      throw CsiException.invalid(
           "parameter " + property.field() + " is '" + text + "', and neither true nor false");
     }
     try {
       return property.parse(text);
     } catch (IllegalArgumentException e) {
-      throw Refusal.invalid("parameter " + property.field() + ": " + e.getMessage());
+      throw CsiException.invalid("parameter " + property.field() + ": " + e.getMessage());
     }
   }
 }

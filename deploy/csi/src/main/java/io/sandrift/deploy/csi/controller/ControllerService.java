@@ -1,9 +1,9 @@
 package io.sandrift.deploy.csi.controller;
 
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Calls;
-import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
+import io.sandrift.deploy.csi.wire.IdentityService;
 
 /**
  * Registers the handlers of the CSI controller's gRPC methods, and declares its capabilities.
@@ -32,15 +32,15 @@ public final class ControllerService {
    * @param prefix begins the names of new volumes
    */
   public static void serve(
-      Endpoint endpoint, Cluster cluster, AttachmentCalls attachments, String prefix) {
+      GrpcEndpoint endpoint, ClusterApiClient cluster, AttachmentCalls attachments, String prefix) {
     SnapshotCalls snapshots = new SnapshotCalls(cluster);
     VolumeCalls volumes = new VolumeCalls(cluster, snapshots, attachments, prefix);
     BlockCalls blocks = new BlockCalls(cluster, snapshots);
     endpoint
         .read(
-            Calls.CONTROLLER_CAPABILITIES,
+            CsiMethods.CONTROLLER_CAPABILITIES,
             none ->
-                Identity.capabilities(
+                IdentityService.capabilities(
                     CREATE_VOLUME,
                     PUBLISH,
                     LIST_VOLUMES,
@@ -55,29 +55,29 @@ public final class ControllerService {
                     SINGLE_NODE_MULTI_WRITER,
                     MODIFY,
                     GET_SNAPSHOT))
-        .change(Calls.CREATE_VOLUME, volumes::idOf, volumes::create)
-        .change(Calls.DELETE_VOLUME, Csi.VolumeRequest::getVolumeId, volumes::delete)
-        .change(Calls.EXPAND_VOLUME, Csi.ExpandVolumeRequest::getVolumeId, volumes::expand)
-        .change(Calls.MODIFY_VOLUME, Csi.ModifyVolumeRequest::getVolumeId, volumes::modify)
-        .read(Calls.VALIDATE, volumes::validate)
-        .read(Calls.GET_VOLUME, volumes::get)
-        .read(Calls.LIST_VOLUMES, volumes::list)
-        .read(Calls.CAPACITY, volumes::capacity)
-        .change(Calls.ATTACH, Csi.PublishVolumeRequest::getVolumeId, attachments::attach)
-        .change(Calls.DETACH, Csi.UnpublishVolumeRequest::getVolumeId, attachments::detach)
+        .change(CsiMethods.CREATE_VOLUME, volumes::idOf, volumes::create)
+        .change(CsiMethods.DELETE_VOLUME, Csi.VolumeRequest::getVolumeId, volumes::delete)
+        .change(CsiMethods.EXPAND_VOLUME, Csi.ExpandVolumeRequest::getVolumeId, volumes::expand)
+        .change(CsiMethods.MODIFY_VOLUME, Csi.ModifyVolumeRequest::getVolumeId, volumes::modify)
+        .read(CsiMethods.VALIDATE, volumes::validate)
+        .read(CsiMethods.GET_VOLUME, volumes::get)
+        .read(CsiMethods.LIST_VOLUMES, volumes::list)
+        .read(CsiMethods.CAPACITY, volumes::capacity)
+        .change(CsiMethods.ATTACH, Csi.PublishVolumeRequest::getVolumeId, attachments::attach)
+        .change(CsiMethods.DETACH, Csi.UnpublishVolumeRequest::getVolumeId, attachments::detach)
         .change(
-            Calls.CREATE_SNAPSHOT, request -> "snapshot " + request.getName(), snapshots::create)
-        .change(Calls.DELETE_SNAPSHOT, Csi.SnapshotRequest::getSnapshotId, snapshots::delete)
-        .read(Calls.GET_SNAPSHOT, snapshots::get)
-        .read(Calls.LIST_SNAPSHOTS, snapshots::list)
-        .read(Calls.GROUP_CAPABILITIES, none -> Identity.capabilities(GROUP_SNAPSHOTS))
-        .change(Calls.CREATE_GROUP, request -> "group " + request.getName(), snapshots::createGroup)
+            CsiMethods.CREATE_SNAPSHOT, request -> "snapshot " + request.getName(), snapshots::create)
+        .change(CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest::getSnapshotId, snapshots::delete)
+        .read(CsiMethods.GET_SNAPSHOT, snapshots::get)
+        .read(CsiMethods.LIST_SNAPSHOTS, snapshots::list)
+        .read(CsiMethods.GROUP_CAPABILITIES, none -> IdentityService.capabilities(GROUP_SNAPSHOTS))
+        .change(CsiMethods.CREATE_GROUP, request -> "group " + request.getName(), snapshots::createGroup)
         .change(
-            Calls.DELETE_GROUP,
+            CsiMethods.DELETE_GROUP,
             request -> "group " + request.getGroupSnapshotId(),
             snapshots::deleteGroup)
-        .read(Calls.GET_GROUP, snapshots::getGroup)
-        .stream(Calls.ALLOCATED_BLOCKS, blocks::allocated)
-        .stream(Calls.CHANGED_BLOCKS, blocks::changed);
+        .read(CsiMethods.GET_GROUP, snapshots::getGroup)
+        .stream(CsiMethods.ALLOCATED_BLOCKS, blocks::allocated)
+        .stream(CsiMethods.CHANGED_BLOCKS, blocks::changed);
   }
 }

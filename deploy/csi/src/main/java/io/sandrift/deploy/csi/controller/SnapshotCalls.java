@@ -3,9 +3,9 @@ package io.sandrift.deploy.csi.controller;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Identity;
-import io.sandrift.deploy.csi.wire.Names;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.IdentityService;
+import io.sandrift.deploy.csi.wire.CsiNames;
+import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminClient;
 import java.time.Instant;
@@ -28,14 +28,14 @@ final class SnapshotCalls {
 
   private static final String GROUP = ClassParameters.label("group");
 
-  private final Cluster cluster;
+  private final ClusterApiClient cluster;
 
-  SnapshotCalls(Cluster cluster) {
+  SnapshotCalls(ClusterApiClient cluster) {
     this.cluster = cluster;
   }
 
   Csi.SnapshotEntry create(Csi.CreateSnapshotRequest request) {
-    String volume = Refusal.require(request.getSourceVolumeId(), "source volume id");
+    String volume = CsiException.require(request.getSourceVolumeId(), "source volume id");
     return entry(take(NAME, request.getName(), List.of(volume), request.getParametersMap()).get(0));
   }
 
@@ -45,20 +45,20 @@ final class SnapshotCalls {
 
   Csi.Empty delete(Csi.SnapshotRequest request) {
     delete(request.getSnapshotId());
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   Csi.ListSnapshotsResponse list(Csi.ListSnapshotsRequest request) {
     Csi.ListSnapshotsResponse.Builder list = Csi.ListSnapshotsResponse.newBuilder();
     String volume = request.getSourceVolumeId();
     if (!request.getSnapshotId().isEmpty()) {
-      Cluster.ifFound(() -> read(request.getSnapshotId()))
+      ClusterApiClient.ifFound(() -> read(request.getSnapshotId()))
           .filter(found -> volume.isEmpty() || volume.equals(found.getSourceVolumeId()))
           .ifPresent(found -> list.addEntries(entry(found)));
-    } else if (volume.isEmpty() || Names.isValid(volume)) {
+    } else if (volume.isEmpty() || CsiNames.isValid(volume)) {
       // The API's filter would leave out the snapshots of an earlier volume of that name.
       list.setNextToken(
-          Pages.read(
+          ListPaging.read(
               cluster,
               ALL,
               "snapshots",
@@ -76,7 +76,7 @@ final class SnapshotCalls {
 
   Csi.GroupResponse createGroup(Csi.CreateGroupRequest request) {
     if (request.getSourceVolumeIdsList().isEmpty()) {
-      throw Refusal.invalid("the request has no source volume ids");
+      throw CsiException.invalid("the request has no source volume ids");
     }
     return group(
         take(
@@ -89,23 +89,23 @@ final class SnapshotCalls {
   Csi.GroupResponse getGroup(Csi.GroupRequest request) {
     List<Csi.Snapshot> members = members(request);
     if (members.isEmpty()) {
-      throw Refusal.notFound("there is no group snapshot '" + request.getGroupSnapshotId() + "'");
+      throw CsiException.notFound("there is no group snapshot '" + request.getGroupSnapshotId() + "'");
     }
     return group(members);
   }
 
   Csi.Empty deleteGroup(Csi.GroupRequest request) {
     members(request).forEach(member -> delete(member.getSnapshotId()));
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   /** A deletion that was interrupted has left fewer members than the caller names, never others. */
   private List<Csi.Snapshot> members(Csi.GroupRequest request) {
-    String id = Refusal.require(request.getGroupSnapshotId(), "group snapshot id");
-    List<Csi.Snapshot> members = Names.isValid(id) ? labelled(GROUP, id) : List.of();
+    String id = CsiException.require(request.getGroupSnapshotId(), "group snapshot id");
+    List<Csi.Snapshot> members = CsiNames.isValid(id) ? labelled(GROUP, id) : List.of();
     if (request.getSnapshotIdsCount() > 0
         && !request.getSnapshotIdsList().containsAll(ids(members))) {
-      throw Refusal.invalid("group snapshot '" + id + "' has other members: " + ids(members));
+      throw CsiException.invalid("group snapshot '" + id + "' has other members: " + ids(members));
     }
     return members;
   }
@@ -113,13 +113,13 @@ final class SnapshotCalls {
   /** Takes a consistent snapshot of all the volumes, unless an earlier call has done so. */
   private List<Csi.Snapshot> take(
       String label, String requested, List<String> volumes, Map<String, String> parameters) {
-    String name = Names.fitted("", Refusal.require(requested, "name"));
+    String name = CsiNames.fitted("", CsiException.require(requested, "name"));
     ClassParameters.properties(parameters, List.of());
     Set<String> wanted = new TreeSet<>();
     volumes.forEach(volume -> wanted.add(volume + ":" + name));
     List<Csi.Snapshot> taken = labelled(label, name);
     if (taken.isEmpty()) {
-      wanted.forEach(Cluster::snapshot);
+      wanted.forEach(ClusterApiClient::snapshot);
       ObjectNode body = Json.MAPPER.createObjectNode();
       wanted.forEach(body.putArray("names")::add);
       cluster.post(
@@ -127,7 +127,7 @@ final class SnapshotCalls {
       return wanted.stream().map(this::read).toList();
     }
     if (!ids(taken).equals(wanted)) {
-      throw Refusal.exists("the name '" + name + "' is taken by " + ids(taken));
+      throw CsiException.exists("the name '" + name + "' is taken by " + ids(taken));
     }
     return taken;
   }
@@ -137,16 +137,16 @@ final class SnapshotCalls {
    * has taken the name of its own, as after a restore from a backup.
    */
   JsonNode find(String id) {
-    String path = Cluster.snapshot(id);
+    String path = ClusterApiClient.snapshot(id);
     String name = id.substring(id.indexOf(':') + 1);
-    return Cluster.ifFound(() -> cluster.get(path + "?sizes=false"))
+    return ClusterApiClient.ifFound(() -> cluster.get(path + "?sizes=false"))
         .or(
             () ->
                 Stream.of(NAME, GROUP)
                     .flatMap(label -> views(label, name))
                     .filter(view -> idOf(view).equals(id))
                     .findFirst())
-        .orElseThrow(() -> Refusal.notFound("there is no snapshot '" + id + "'"));
+        .orElseThrow(() -> CsiException.notFound("there is no snapshot '" + id + "'"));
   }
 
   /** Whether a volume has snapshots, schedules took them all, and nobody has published one. */
@@ -176,14 +176,14 @@ final class SnapshotCalls {
   }
 
   private void delete(String id) {
-    Cluster.ifFound(() -> cluster.delete(pathOf(find(id))));
+    ClusterApiClient.ifFound(() -> cluster.delete(pathOf(find(id))));
   }
 
   /** Only the names that the driver gave are unique among all volumes that have had one name. */
   private static String idOf(JsonNode view) {
     String name = view.path("name").asText();
     return view.path("labels").has(NAME) || view.path("labels").has(GROUP)
-        ? Names.beforeDeletion(name)
+        ? CsiNames.beforeDeletion(name)
         : name;
   }
 
@@ -197,7 +197,7 @@ final class SnapshotCalls {
     Instant taken = Instant.parse(view.path("taken").asText());
     return Csi.Snapshot.newBuilder()
         .setSnapshotId(idOf(view))
-        .setSourceVolumeId(Names.beforeDeletion(view.path("volume").asText()))
+        .setSourceVolumeId(CsiNames.beforeDeletion(view.path("volume").asText()))
         .setSizeBytes(view.path("sizeBytes").asLong())
         .setCreationTime(
             Csi.Timestamp.newBuilder().setSeconds(taken.getEpochSecond()).setNanos(taken.getNano()))

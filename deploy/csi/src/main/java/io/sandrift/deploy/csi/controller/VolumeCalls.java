@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Identity;
-import io.sandrift.deploy.csi.wire.Names;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.IdentityService;
+import io.sandrift.deploy.csi.wire.CsiNames;
+import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CacheMode;
@@ -20,13 +20,13 @@ import java.util.Locale;
  */
 final class VolumeCalls {
 
-  private final Cluster cluster;
+  private final ClusterApiClient cluster;
   private final SnapshotCalls snapshots;
   private final AttachmentCalls attachments;
   private final String prefix;
 
   VolumeCalls(
-      Cluster cluster, SnapshotCalls snapshots, AttachmentCalls attachments, String prefix) {
+      ClusterApiClient cluster, SnapshotCalls snapshots, AttachmentCalls attachments, String prefix) {
     this.cluster = cluster;
     this.snapshots = snapshots;
     this.attachments = attachments;
@@ -34,7 +34,7 @@ final class VolumeCalls {
   }
 
   String idOf(Csi.CreateVolumeRequest request) {
-    return Names.fitted(prefix, Refusal.require(request.getName(), "name"));
+    return CsiNames.fitted(prefix, CsiException.require(request.getName(), "name"));
   }
 
   Csi.CreateVolumeResponse create(Csi.CreateVolumeRequest request) {
@@ -53,32 +53,32 @@ final class VolumeCalls {
         source.hasSnapshot()
             ? source.getSnapshot().getSnapshotId()
             : source.getVolume().getVolumeId();
-    JsonNode existing = Cluster.ifFound(() -> cluster.get(Cluster.volume(id))).orElse(null);
+    JsonNode existing = ClusterApiClient.ifFound(() -> cluster.get(ClusterApiClient.volume(id))).orElse(null);
     if (existing == null) {
       if (!body.has(CacheMode.FIELD)) {
         // Write-back caching is safe, because Linux hosts send flushes.
         body.put(CacheMode.FIELD, CacheMode.WRITE_BACK.word());
       }
-      long least = isXfs ? Sizes.LEAST_FOR_XFS : 0;
+      long least = isXfs ? VolumeSizing.MIN_XFS_BYTES : 0;
       if (request.hasVolumeContentSource()) {
         JsonNode origin =
-            source.hasSnapshot() ? snapshots.find(from) : cluster.get(Cluster.volume(from));
+            source.hasSnapshot() ? snapshots.find(from) : cluster.get(ClusterApiClient.volume(from));
         body.set("from", origin.path("name"));
         least = size(origin);
       } else {
-        requireRoom();
+        requireFreeSpace();
       }
-      body.put("sizeBytes", Sizes.choose(request.getCapacityRange(), least));
-    } else if (Sizes.fits(request.getCapacityRange(), size(existing))
-        && Names.beforeDeletion(existing.path("from").asText())
-            .equals(Names.beforeDeletion(from))) {
+      body.put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), least));
+    } else if (VolumeSizing.fits(request.getCapacityRange(), size(existing))
+        && CsiNames.beforeDeletion(existing.path("from").asText())
+            .equals(CsiNames.beforeDeletion(from))) {
       // The server compares the other properties.
       body.put("sizeBytes", size(existing));
       if (!from.isEmpty()) {
         body.set("from", existing.path("from"));
       }
     } else {
-      throw Refusal.exists("volume '" + id + "' exists with another size or source");
+      throw CsiException.exists("volume '" + id + "' exists with another size or source");
     }
     Csi.Volume.Builder volume = volume(cluster.post("/v1/volumes", body));
     return Csi.CreateVolumeResponse.newBuilder()
@@ -88,20 +88,20 @@ final class VolumeCalls {
 
   /** Deletes a volume; the server refuses if it is attached or in use. If it has only scheduled snapshots, they are deleted with it, because Kubernetes would never delete them. */
   Csi.Empty delete(Csi.VolumeRequest request) {
-    Cluster.ifFound(
+    ClusterApiClient.ifFound(
         () ->
             cluster.delete(
-                Cluster.volume(request.getVolumeId())
+                ClusterApiClient.volume(request.getVolumeId())
                     + (snapshots.areAllDisposable(request.getVolumeId())
                         ? "?withSnapshots=true"
                         : "?keepSnapshots=true")));
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   Csi.ExpandVolumeResponse expand(Csi.ExpandVolumeRequest request) {
-    String path = Cluster.volume(request.getVolumeId());
+    String path = ClusterApiClient.volume(request.getVolumeId());
     if (!request.hasCapacityRange()) {
-      throw Refusal.invalid("the request has no capacity range");
+      throw CsiException.invalid("the request has no capacity range");
     }
     JsonNode volume = cluster.get(path);
     if (size(volume) < request.getCapacityRange().getRequiredBytes()) {
@@ -110,7 +110,7 @@ final class VolumeCalls {
               path + "/size",
               Json.MAPPER
                   .createObjectNode()
-                  .put("sizeBytes", Sizes.choose(request.getCapacityRange(), 0)));
+                  .put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), 0)));
     }
     return Csi.ExpandVolumeResponse.newBuilder()
         .setCapacityBytes(size(volume))
@@ -119,7 +119,7 @@ final class VolumeCalls {
   }
 
   Csi.Empty modify(Csi.ModifyVolumeRequest request) {
-    String path = Cluster.volume(request.getVolumeId());
+    String path = ClusterApiClient.volume(request.getVolumeId());
     JsonNode volume = cluster.get(path);
     ObjectNode changes =
         ClassParameters.properties(request.getAttributesMap(), VolumeProperties.CHANGEABLE);
@@ -140,7 +140,7 @@ final class VolumeCalls {
     if (movesRelatives
         || change.judge(volume.path("relatives")::isEmpty, () -> true)
             != ReplicaChange.Verdict.ALLOWED) {
-      throw Refusal.invalid(
+      throw CsiException.invalid(
           "volume '"
               + request.getVolumeId()
               + "' shares its copies with "
@@ -150,16 +150,16 @@ final class VolumeCalls {
     if (!changes.isEmpty()) {
       cluster.put(path + "/properties", changes);
     }
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   Csi.ValidateResponse validate(Csi.ValidateRequest request) {
-    Refusal.require(request.getVolumeId(), "volume id");
+    CsiException.require(request.getVolumeId(), "volume id");
     requireSome(request.getVolumeCapabilitiesList());
-    cluster.get(Cluster.volume(request.getVolumeId()));
+    cluster.get(ClusterApiClient.volume(request.getVolumeId()));
     try {
       uses(request.getVolumeCapabilitiesList());
-    } catch (Refusal unsupported) {
+    } catch (CsiException unsupported) {
       return Csi.ValidateResponse.newBuilder().setMessage(unsupported.getMessage()).build();
     }
     return Csi.ValidateResponse.newBuilder()
@@ -170,13 +170,13 @@ final class VolumeCalls {
   }
 
   Csi.VolumeEntry get(Csi.VolumeRequest request) {
-    return entry(cluster.get(Cluster.volume(request.getVolumeId())));
+    return entry(cluster.get(ClusterApiClient.volume(request.getVolumeId())));
   }
 
   Csi.ListVolumesResponse list(Csi.ListVolumesRequest request) {
     Csi.ListVolumesResponse.Builder list = Csi.ListVolumesResponse.newBuilder();
     String next =
-        Pages.read(
+        ListPaging.read(
             cluster,
             "/v1/volumes?sort=name",
             "volumes",
@@ -193,25 +193,25 @@ final class VolumeCalls {
             .path("replicas")
             .asInt();
     String diskClass = asked.path("diskClass").asText().toLowerCase(Locale.ROOT);
-    JsonNode room = diskClass.isEmpty() ? cluster.get("/v1/quota") : roomByClass();
-    long all = room.path("freeBytes").asLong();
-    JsonNode byClass = room.path("freeBytesByClass");
+    JsonNode space = diskClass.isEmpty() ? cluster.get("/v1/quota") : freeSpaceByClass();
+    long all = space.path("freeBytes").asLong();
+    JsonNode byClass = space.path("freeBytesByClass");
     long inClass = byClass.isEmpty() ? all : byClass.path(diskClass).asLong();
     long free = Math.min(all, inClass) / Math.max(1, replicas);
-    long quota = room.path("quotaBytes").asLong();
+    long quota = space.path("quotaBytes").asLong();
     return Csi.GetCapacityResponse.newBuilder()
         .setAvailableCapacity(
             quota == 0
                 ? free
-                : Math.min(free, Math.max(0, quota - room.path("usedBytes").asLong())))
+                : Math.min(free, Math.max(0, quota - space.path("usedBytes").asLong())))
         .build();
   }
 
   /** Servers of 0.3 refuse the parameter, and know only the whole cluster's free space. */
-  private JsonNode roomByClass() {
+  private JsonNode freeSpaceByClass() {
     try {
       return cluster.get("/v1/quota?classes=true");
-    } catch (Refusal refusal) {
+    } catch (CsiException refusal) {
       if (refusal.code() != Status.Code.INVALID_ARGUMENT) {
         throw refusal;
       }
@@ -220,9 +220,9 @@ final class VolumeCalls {
   }
 
   /** Refuses a new volume in a full cluster, where it could be created but not written. Clones are exempt, since they can still be read. */
-  private void requireRoom() {
+  private void requireFreeSpace() {
     if (cluster.get("/v1/quota").path("full").asBoolean()) {
-      throw new Refusal(
+      throw new CsiException(
           Status.Code.RESOURCE_EXHAUSTED,
           "the Sandrift cluster is full; delete claims or snapshots, or add space (see 'sandrift cluster capacity'). The claim is then bound by itself");
     }
@@ -235,7 +235,7 @@ final class VolumeCalls {
             Csi.VolumeStatus.newBuilder()
                 .addAllPublishedNodeIds(
                     attachments.hostsOf(volume.path("name").asText()).stream()
-                        .map(Identity::nodeId)
+                        .map(IdentityService::nodeId)
                         .toList()))
         .build();
   }
@@ -247,7 +247,7 @@ final class VolumeCalls {
 
   private static void requireSome(List<Csi.VolumeCapability> capabilities) {
     if (capabilities.isEmpty()) {
-      throw Refusal.invalid("the request has no volume capabilities");
+      throw CsiException.invalid("the request has no volume capabilities");
     }
   }
 

@@ -2,7 +2,7 @@ package io.sandrift.deploy.csi.failover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class PodVolumes {
           "hostPath",
           "image");
 
-  private static final String OPT_IN = Identity.DRIVER + "/failover";
+  private static final String OPT_IN = IdentityService.DRIVER + "/failover";
 
   private PodVolumes() {}
 
@@ -91,7 +91,7 @@ final class PodVolumes {
               .filter(name -> !name.isEmpty())
               .map(name -> get.apply("/api/v1/persistentvolumes/" + name).at("/spec/csi"))
               .orElse(MissingNode.getInstance());
-      if (source.path("driver").asText().equals(Identity.DRIVER)) {
+      if (source.path("driver").asText().equals(IdentityService.DRIVER)) {
         ours.add(source.path("volumeHandle").asText());
       } else if (!volume.findPath("readOnly").asBoolean()) {
         return List.of();

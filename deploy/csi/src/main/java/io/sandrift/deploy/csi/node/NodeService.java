@@ -1,12 +1,12 @@
 package io.sandrift.deploy.csi.node;
 
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Calls;
+import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.ChapKey;
-import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.PublishContext;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.linux.FileSystems;
 import io.sandrift.deploy.linux.Host;
@@ -17,7 +17,7 @@ import io.sandrift.deploy.linux.Mounts;
 import io.sandrift.deploy.linux.ReadOnlyDevices;
 import io.sandrift.deploy.linux.TargetQueries;
 import io.sandrift.deploy.linux.TargetQueries.Admission;
-import io.sandrift.deploy.linux.Waiting;
+import io.sandrift.deploy.linux.KernelWait;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -76,39 +76,39 @@ public final class NodeService {
     this.key = key;
   }
 
-  public void serve(Endpoint endpoint) {
+  public void serve(GrpcEndpoint endpoint) {
     endpoint
         .read(
-            Calls.NODE_CAPABILITIES,
-            none -> Identity.capabilities(STAGE, STATS, EXPAND, SINGLE_NODE_MULTI_WRITER))
+            CsiMethods.NODE_CAPABILITIES,
+            none -> IdentityService.capabilities(STAGE, STATS, EXPAND, SINGLE_NODE_MULTI_WRITER))
         .read(
-            Calls.NODE_INFO,
-            none -> Csi.NodeInfo.newBuilder().setNodeId(Identity.nodeId(name)).build())
-        .change(Calls.STAGE, request -> keyOf(request.getVolumeId()), this::stage)
-        .change(Calls.UNSTAGE, request -> keyOf(request.getVolumeId()), this::unstage)
-        .change(Calls.PUBLISH, Csi.NodePublishRequest::getTargetPath, this::publish)
-        .change(Calls.UNPUBLISH, Csi.NodePathRequest::getPath, this::unpublish)
-        .change(Calls.NODE_EXPAND, request -> keyOf(request.getVolumeId()), this::expand)
-        .read(Calls.STATS, this::stats);
+            CsiMethods.NODE_INFO,
+            none -> Csi.NodeInfo.newBuilder().setNodeId(IdentityService.nodeId(name)).build())
+        .change(CsiMethods.STAGE, request -> keyOf(request.getVolumeId()), this::stage)
+        .change(CsiMethods.UNSTAGE, request -> keyOf(request.getVolumeId()), this::unstage)
+        .change(CsiMethods.PUBLISH, Csi.NodePublishRequest::getTargetPath, this::publish)
+        .change(CsiMethods.UNPUBLISH, Csi.NodePathRequest::getPath, this::unpublish)
+        .change(CsiMethods.NODE_EXPAND, request -> keyOf(request.getVolumeId()), this::expand)
+        .read(CsiMethods.STATS, this::stats);
   }
 
   /**
    * Ends the sessions of fenced and deleted disks. Their I/O would wait for a day, and so would
    * their pods. One thread calls this periodically.
    */
-  public void cutOffFenced(Endpoint endpoint) {
+  public void cutOffFenced(GrpcEndpoint endpoint) {
     Map<String, Integer> before = Map.copyOf(roundsWithoutTarget);
     roundsWithoutTarget.clear();
     for (HostDisks.Disk disk : disks.all()) {
       if (!disk.isUp()) {
         int rounds = before.getOrDefault(disk.key(), 0) + 1;
         try {
-          if (endpoint.alone(
+          if (endpoint.exclusively(
                   disk.key(), () -> cutOffIfFenced(disk.key(), rounds >= ROUNDS_UNTIL_DELETED))
               == Admission.NO_TARGET) {
             roundsWithoutTarget.put(disk.key(), rounds);
           }
-        } catch (Refusal | HostFailure refusal) {
+        } catch (CsiException | HostFailure refusal) {
           roundsWithoutTarget.put(disk.key(), rounds - 1);
           LOG.info(
               "The session to {} is looked at again later: {}",
@@ -153,7 +153,7 @@ public final class NodeService {
         .ifPresent(
             earlier -> {
               if (TargetQueries.admission(earlier) != Admission.FENCED) {
-                throw Refusal.precondition(
+                throw CsiException.precondition(
                     "this node still uses the volume as "
                         + earlier.initiator()
                         + ", which isn't known to be fenced");
@@ -180,14 +180,14 @@ public final class NodeService {
       // A clone may be larger than its origin.
       fileSystems.grow(disk, staged(disk, point));
     }
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   private Csi.Empty unstage(Csi.NodePathRequest request) {
     String diskKey = keyOf(request.getVolumeId());
     String point = path(request.getPath(), "staging path");
     if (cutOffIfFenced(diskKey, false) == Admission.NO_TARGET) {
-      throw Refusal.unavailable(
+      throw CsiException.unavailable(
           "the servers have no target for volume '"
               + request.getVolumeId()
               + "'; if that lasts for two minutes, it counts as deleted and is unstaged");
@@ -195,14 +195,14 @@ public final class NodeService {
     disks.find(diskKey).ifPresent(disk -> mounts.flush(point, disk));
     mounts.unmount(point);
     if (disks.find(diskKey).filter(mounts::isMounted).isPresent()) {
-      throw Refusal.precondition(
+      throw CsiException.precondition(
           "volume '" + request.getVolumeId() + "' is still mounted elsewhere on this node");
     }
     disks.find(diskKey).ifPresent(readOnlyDevices::removeUnused);
     disks.find(diskKey).ifPresent(fileSystems::undoInterruptedFormat);
     disks.disconnect(diskKey);
     fileSystems.forget(diskKey);
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   private Csi.Empty publish(Csi.NodePublishRequest request) {
@@ -215,7 +215,7 @@ public final class NodeService {
             .find(diskKey)
             .orElseThrow(
                 () ->
-                    Refusal.precondition(
+                    CsiException.precondition(
                         "volume '" + request.getVolumeId() + "' is not staged at this node"));
     // Without this check, a pod could write into the empty directory on the node's own disk.
     boolean isReadOnly =
@@ -226,7 +226,7 @@ public final class NodeService {
     Optional<Mounts.Mount> present = mounts.at(target).filter(mount -> mounts.shows(mount, disk));
     if (present.isEmpty()) {
       if (use.isForOnePod() && mounts.count(disk) > (use.isBlock() ? 0 : 1)) {
-        throw Refusal.precondition(
+        throw CsiException.precondition(
             "volume '" + request.getVolumeId() + "' is ReadWriteOncePod, and another pod has it");
       }
       mounts.unmount(target);
@@ -242,9 +242,9 @@ public final class NodeService {
       mounts.bind(
           isReadOnly && isDiskWritable ? readOnlyDevices.create(disk) : source, target, isReadOnly);
     } else if (present.get().isReadOnly() != isReadOnly) {
-      throw Refusal.exists(target + " is published in another mode");
+      throw CsiException.exists(target + " is published in another mode");
     }
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   private Csi.Empty unpublish(Csi.NodePathRequest request) {
@@ -253,13 +253,13 @@ public final class NodeService {
     mounts.unmount(target);
     disks.find(diskKey).ifPresent(readOnlyDevices::removeUnused);
     host.run("rm", "--force", "--dir", "--", target);
-    return Identity.EMPTY;
+    return IdentityService.EMPTY;
   }
 
   private Csi.NodeExpandResponse expand(Csi.NodeExpandRequest request) {
     HostDisks.Disk disk = mountedAt(request.getVolumeId(), request.getVolumePath());
     disks.rescan(disk);
-    Waiting.until(
+    KernelWait.until(
         "the disk to grow", () -> sizeOf(disk) >= request.getCapacityRange().getRequiredBytes());
     readOnlyDevices.resize(disk);
     // The pod's own mount may be read-only.
@@ -310,21 +310,21 @@ public final class NodeService {
 
   private HostDisks.Disk mountedAt(String volume, String path) {
     String diskKey = keyOf(volume);
-    Refusal.require(path, "volume path");
+    CsiException.require(path, "volume path");
     return disks
         .find(diskKey)
         .filter(
             disk ->
                 path.startsWith("/")
                     && mounts.at(path).filter(mount -> mounts.shows(mount, disk)).isPresent())
-        .orElseThrow(() -> Refusal.notFound("volume '" + volume + "' is not mounted at " + path));
+        .orElseThrow(() -> CsiException.notFound("volume '" + volume + "' is not mounted at " + path));
   }
 
   private Mounts.Mount staged(HostDisks.Disk disk, String point) {
     return mounts
         .at(point)
         .filter(mount -> mounts.shows(mount, disk))
-        .orElseThrow(() -> Refusal.precondition(disk.target() + " is not mounted at " + point));
+        .orElseThrow(() -> CsiException.precondition(disk.target() + " is not mounted at " + point));
   }
 
   private long sizeOf(HostDisks.Disk disk) {
@@ -337,18 +337,18 @@ public final class NodeService {
         ? ""
         : key.orElseThrow(
                 () ->
-                    Refusal.precondition(
+                    CsiException.precondition(
                         "the controller uses CHAP, and this node has no key; give both the same --chap-key-file"))
             .secret(volume, name);
   }
 
   private static String keyOf(String volume) {
-    return HostDisks.keyOf(Refusal.require(volume, "volume id"));
+    return HostDisks.keyOf(CsiException.require(volume, "volume id"));
   }
 
   private static String path(String path, String field) {
-    if (!Refusal.require(path, field).matches("/.*[^/].*")) {
-      throw Refusal.invalid("the " + field + " is not absolute");
+    if (!CsiException.require(path, field).matches("/.*[^/].*")) {
+      throw CsiException.invalid("the " + field + " is not absolute");
     }
     return path;
   }

@@ -1,9 +1,9 @@
 package io.sandrift.deploy.csi.node;
 
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.Calls;
-import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.CsiMethods;
+import io.sandrift.deploy.csi.wire.GrpcEndpoint;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,26 +20,26 @@ public final class Registration {
   /**
    * @param socket the driver's, as kubelet sees it
    */
-  public static Endpoint of(Path socket) {
-    return new Endpoint()
+  public static GrpcEndpoint of(Path socket) {
+    return new GrpcEndpoint()
         .read(
-            Calls.REGISTRATION_INFO,
+            CsiMethods.REGISTRATION_INFO,
             none ->
                 Csi.PluginInfo.newBuilder()
                     .setType("CSIPlugin")
-                    .setName(Identity.DRIVER)
+                    .setName(IdentityService.DRIVER)
                     .setEndpoint(socket.toString())
                     .addSupportedVersions("1.0.0")
                     .build())
         .read(
-            Calls.REGISTRATION_STATUS,
+            CsiMethods.REGISTRATION_STATUS,
             status -> {
               if (status.getPluginRegistered()) {
                 LOG.info("Kubelet has registered the driver");
               } else {
                 LOG.error("Kubelet refuses the driver: {}", status.getError());
               }
-              return Identity.EMPTY;
+              return IdentityService.EMPTY;
             });
   }
 }

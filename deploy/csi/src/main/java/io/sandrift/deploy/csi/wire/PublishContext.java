@@ -32,7 +32,7 @@ public final class PublishContext {
 
   public static Login login(Map<String, String> context) {
     UnaryOperator<String> field =
-        name -> Refusal.require(context.getOrDefault(name, ""), name + " in its publish context");
+        name -> CsiException.require(context.getOrDefault(name, ""), name + " in its publish context");
     try {
       return new Login(
           field.apply("initiator"),
@@ -43,7 +43,7 @@ public final class PublishContext {
           Boolean.parseBoolean(field.apply("readOnly")),
           context.getOrDefault("chapUser", ""));
     } catch (IllegalArgumentException e) {
-      throw Refusal.invalid("the publish context is not one of this driver");
+      throw CsiException.invalid("the publish context is not one of this driver");
     }
   }
 }

@@ -27,12 +27,12 @@ public record VolumeUse(
   private static final int LAST_MODE = 7;
 
   /**
-   * @throws Refusal if the capability is incomplete, or the driver doesn't offer it
+   * @throws CsiException if the capability is incomplete, or the driver doesn't offer it
    */
   public static VolumeUse of(Csi.VolumeCapability capability) {
     int mode = capability.getAccessMode().getMode();
     if (mode < 1 || mode > LAST_MODE || capability.hasBlock() == capability.hasMount()) {
-      throw Refusal.invalid("the request has no complete volume capability");
+      throw CsiException.invalid("the request has no complete volume capability");
     }
     VolumeUse use =
         new VolumeUse(
@@ -43,11 +43,11 @@ public record VolumeUse(
             mode == SINGLE_NODE_SINGLE_WRITER,
             mode == SINGLE_NODE_READER || mode == MULTI_NODE_READER);
     if (!use.isBlock && use.isShared && !use.isReadOnly) {
-      throw Refusal.invalid(
+      throw CsiException.invalid(
           "ext4 and XFS break if several nodes mount them and one writes; use ReadWriteOnce, ReadOnlyMany, or volumeMode Block");
     }
     if (!use.fileSystem.isEmpty() && !FileSystems.TYPES.contains(use.fileSystem)) {
-      throw Refusal.invalid("file system '" + use.fileSystem + "' is neither ext4 nor xfs");
+      throw CsiException.invalid("file system '" + use.fileSystem + "' is neither ext4 nor xfs");
     }
     return use;
   }

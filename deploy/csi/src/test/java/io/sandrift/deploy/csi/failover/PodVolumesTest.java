@@ -3,7 +3,7 @@ package io.sandrift.deploy.csi.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,6 +84,6 @@ class PodVolumesTest {
         {"metadata": {"labels": {"%s/failover": "%s"}}, "status": {"phase": "%s"},
          "spec": {"volumes": [{"persistentVolumeClaim": {"claimName": "data"}}]}}
         """
-            .formatted(Identity.DRIVER, optIn, phase));
+            .formatted(IdentityService.DRIVER, optIn, phase));
   }
 }
