@@ -43,7 +43,7 @@ class DeclaredOnceTest {
 
   @Test
   void onlyADiskOpensItsLedger() throws IOException {
-    assertThat(sourcesWith("Ledger\\.open\\(")).containsExactly("Disk.java");
+    assertThat(sourcesWith("ReplicaMetadataStore\\.open\\(")).containsExactly("Disk.java");
   }
 
   @Test

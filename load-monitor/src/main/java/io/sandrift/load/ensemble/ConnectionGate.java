@@ -54,7 +54,7 @@ public final class ConnectionGate {
         if (now == null) {
           return host;
         }
-        // An interrupt means that the pause is to be skipped; see PacedAttempts.
+        // An interrupt means that the pause is to be skipped; see PacedHostProvider.
         boolean skipsPause = Thread.interrupted();
         if (!passes(now, probes, new OneAttempt(host, hosts.size()))) {
           LockSupport.parkNanos(skipsPause ? 0 : RETRY_DELAY.toNanos());

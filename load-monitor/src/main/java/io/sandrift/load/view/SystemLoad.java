@@ -66,7 +66,7 @@ public record SystemLoad(Instant at, SortedMap<ServerId, ServerLoad> servers) {
   }
 
   /**
-   * The largest pressure divided by the mean. Values below {@link #NEGLIGIBLE_PRESSURE} count as {@code LITTLE},
+   * The largest pressure divided by the mean. Values below {@link #NEGLIGIBLE_PRESSURE} count as {@code NEGLIGIBLE_PRESSURE},
    * so that a nearly idle cluster is balanced.
    */
   public static double imbalance(double max, double mean) {

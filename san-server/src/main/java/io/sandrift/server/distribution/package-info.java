@@ -8,7 +8,7 @@
  *                         │       └───────▶ the master's MasterRole ──▶ its ServerSelector
  *                         │                    then the selected server reserves, in Reservations
  *                         └─▶ ClientLinks: serve here, redirect, or relay
- *   target ──began──▶ Arrivals: tells the servers that wait for the session
+ *   target ──began──▶ SessionArrivals: tells the servers that wait for the session
  *   Balancer, Drainer or a user ──▶ SessionMover ──▶ Handover
  * </pre>
  *

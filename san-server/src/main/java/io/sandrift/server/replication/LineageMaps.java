@@ -88,7 +88,7 @@ final class LineageMaps implements MapSource {
     }
   }
 
-  /** See {@link EntryChanges#change}. */
+  /** See {@link PartitionStateWriter#change}. */
   CompletableFuture<PartitionMap> change(int partition, PartitionState to) {
     return context.entries().change(follower, partition, to);
   }

@@ -127,7 +127,7 @@ final class ServerProcess implements AutoCloseable {
     disk.measure();
   }
 
-  /** As {@code CatalogStart} and {@code DiskArrivals} do before a disk is used. */
+  /** As {@code StartupCatalogCheck} and {@code DiskAdmissionCheck} do before a disk is used. */
   private void reportLosses(Disk disk, CatalogMirror mirror) throws IOException {
     DiskLosses losses = new DiskLosses(machine.id, zookeeper, mirror, () -> {});
     BiPredicate<VolumeId, Integer> isOnIt =

@@ -42,7 +42,7 @@ public record LiveProperties(
             words = "Maximum reads and writes per second, over all servers: 10 or more, or none",
             byDefault = Limits.UNSET,
             min = 0,
-            max = Limits.MOST_IOPS)
+            max = Limits.MAX_IOPS)
         int maxIops,
     @Described(
             title = "Max bandwidth",
@@ -63,7 +63,7 @@ public record LiveProperties(
                 "Reads and writes per second that are reserved for it by limiting busy neighbours, or none",
             byDefault = Limits.UNSET,
             min = 0,
-            max = Limits.MOST_IOPS)
+            max = Limits.MAX_IOPS)
         int minIops,
     @Described(
             title = "Cache mode",

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param volumes the names of the volumes that the request concerns
  * @param status the answer's HTTP status
  * @param detail why it was refused; empty if it wasn't
- * @param changes see {@link Differences}; null if the route doesn't report them
+ * @param changes see {@code JsonDiff}; null if the route doesn't report them
  */
 record AuditEntry(
     Instant at,

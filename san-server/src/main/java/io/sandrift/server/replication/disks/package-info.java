@@ -1,5 +1,5 @@
 /**
- * The disks of one server, and the mapping from each partition to its <em>location</em>: the one disk that holds this server's replica of it. Each disk has a store for data, and a {@code Ledger} for replica metadata.
+ * The disks of one server, and the mapping from each partition to its <em>location</em>: the one disk that holds this server's replica of it. Each disk has a store for data, and a {@code ReplicaMetadataStore} for replica metadata.
  *
  * <p>Two rules keep data safe. A replica's data count only at its location, and a location that can't be reached is never treated as empty.
  *

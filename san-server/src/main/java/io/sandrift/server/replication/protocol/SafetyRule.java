@@ -207,7 +207,7 @@ enum SafetyRule {
   /** A write counts as durable only if the primary and every member have synced it. */
   DURABLE_WRITES_NEED_EVERY_SYNC,
   /**
-   * A resyncing replica may have ended its own sync before the write, and enter the set after it.
+   * A resyncing replica may have ended its own sync before the write, and join the in-sync set after it.
    */
   DURABLE_WRITES_NEED_A_COMPLETE_SET,
 

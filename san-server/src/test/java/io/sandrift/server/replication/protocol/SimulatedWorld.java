@@ -279,7 +279,7 @@ final class SimulatedWorld {
         .toString()
         .replaceAll("PartitionId\\[volume=[^,]*, number=(\\d+)]", "$1")
         .replaceAll(
-            "PartitionEntry|, ids=Known\\[[^]]*]]?]|, content=\\[?|, id=null|replicas=\\[[^]]*], ",
+            "PartitionState|, ids=Known\\[[^]]*]]?]|, content=\\[?|, id=null|replicas=\\[[^]]*], ",
             "")
         .replaceAll("Range\\[offset=(\\d+), length=(\\d+)]", "$1+$2")
         .replaceAll("Link\\[since=(\\d+), number=(\\d+)]", "$1.$2");

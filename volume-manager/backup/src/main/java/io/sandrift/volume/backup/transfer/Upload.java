@@ -57,7 +57,7 @@ public final class Upload {
    *
    * @param from at first the base's tree or an empty one, later a checkpoint
    * @param changed the pieces in which the snapshot may differ from that first tree
-   * @throws DamageException if a page of the first tree is needed, and damaged
+   * @throws BackupDamageException if a page of the first tree is needed, and damaged
    */
   public @Nullable ObjectId run(
       Position from, PieceDevice.Selection changed, Executor threads, Consumer<Position> checkpoint) {
