@@ -32,7 +32,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift monitor}: runs a machine's load monitor in the foreground. The servers on that machine report their load to it, and it publishes the machine's load in ZooKeeper.
+ * {@code sandrift monitor}: runs a machine's load monitor in the foreground. The servers on that
+ * machine report their load to it, and it publishes the machine's load in ZooKeeper.
  */
 @Command(
     name = "monitor",

@@ -54,9 +54,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
-/**
- * The entry point of the {@code sandrift} program, and the root of its tree of commands.
- */
+/** The entry point of the {@code sandrift} program, and the root of its tree of commands. */
 @Command(
     name = "sandrift",
     description = "A storage area network made of ordinary servers.",
@@ -84,7 +82,10 @@ public final class Sandrift {
             .execute(arguments));
   }
 
-  /** Builds only the part of the command tree that this first word needs. Building the whole tree takes most of a second. */
+  /**
+   * Builds only the part of the command tree that this first word needs. Building the whole tree
+   * takes most of a second.
+   */
   public static CommandLine commandLineFor(String command, Map<String, String> environment) {
     return groups(environment).stream()
         .flatMap(group -> group.commands().stream())

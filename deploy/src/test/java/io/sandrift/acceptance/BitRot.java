@@ -11,7 +11,8 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * Simulates bit rot: finds a block of an image in a server's extent files, and flips one of its bits.
+ * Simulates bit rot: finds a block of an image in a server's extent files, and flips one of its
+ * bits.
  */
 public final class BitRot {
   private static final int BLOCK = 4096;

@@ -20,8 +20,8 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * How the tests start Java. Loading and compiling classes is most of a short-lived process's cost,
- * and the tests start hundreds of processes. So a {@link ClassArchiveWarmup} writes a class data sharing
- * archive, once for each build, which the others map into memory.
+ * and the tests start hundreds of processes. So a {@link ClassArchiveWarmup} writes a class data
+ * sharing archive, once for each build, which the others map into memory.
  */
 public final class ClassArchive {
 
@@ -121,7 +121,8 @@ public final class ClassArchive {
     Path archive = DIRECTORY.resolve("sandrift.jsa");
     List<String> command = new ArrayList<>(List.of(JAVA, "-XX:ArchiveClassesAtExit=" + archive));
     command.addAll(options);
-    command.addAll(List.of(ClassArchiveWarmup.class.getName(), DIRECTORY.resolve("data").toString()));
+    command.addAll(
+        List.of(ClassArchiveWarmup.class.getName(), DIRECTORY.resolve("data").toString()));
     Tool.run(Duration.ofMinutes(5), command.toArray(String[]::new)).expectSuccess();
     if (Files.exists(archive)) { // not every Java makes one
       options.add(0, "-XX:SharedArchiveFile=" + archive);

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * Drives the dashboard in a browser as its user would: its pages, and the dialog of an action.
- */
+/** Drives the dashboard in a browser as its user would: its pages, and the dialog of an action. */
 public final class Dashboard {
 
   /** The text of an action's dialog, before and after the action was run. */

@@ -13,7 +13,10 @@ import java.util.function.Function;
  * on leases, the second doesn't; all time limits are the defaults.
  */
 public record FragileCluster(
-    RunningCluster running, Map<String, FaultyDisk> disks, GroupAddress group, ReplicaInspector copies)
+    RunningCluster running,
+    Map<String, FaultyDisk> disks,
+    GroupAddress group,
+    ReplicaInspector copies)
     implements AutoCloseable {
 
   /** Java flags that make a server log its replicas' roles. */

@@ -8,9 +8,9 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,9 @@ import org.apache.curator.retry.RetryOneTime;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * Lets test harnesses wait until servers have joined or left the partitions' in-sync sets. It reads the sets from ZooKeeper, since a server's own view may be from before a fault. Safe for all threads.
+ * Lets test harnesses wait until servers have joined or left the partitions' in-sync sets. It reads
+ * the sets from ZooKeeper, since a server's own view may be from before a fault. Safe for all
+ * threads.
  */
 public final class InSyncSets implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

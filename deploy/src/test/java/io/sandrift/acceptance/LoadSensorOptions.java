@@ -1,7 +1,9 @@
 package io.sandrift.acceptance;
 
 /**
- * JVM options that decide whether a test's server measures the load of the machine that it runs on. The test harnesses pass {@link #CALM}, and a later option overrides it. The POM does the same for servers inside a test's process.
+ * JVM options that decide whether a test's server measures the load of the machine that it runs on.
+ * The test harnesses pass {@link #CALM}, and a later option overrides it. The POM does the same for
+ * servers inside a test's process.
  */
 public final class LoadSensorOptions {
 

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RunningCluster.Server;
 
-/**
- * The ways in which a test makes a server fail, and brings it back.
- */
+/** The ways in which a test makes a server fail, and brings it back. */
 public enum Loss {
   KILL,
   SIGSTOP,

@@ -34,7 +34,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * An iSCSI login in which the test chooses every parameter, including the ISID, which real initiators don't allow. It follows redirects.
+ * An iSCSI login in which the test chooses every parameter, including the ISID, which real
+ * initiators don't allow. It follows redirects.
  */
 public final class RawLogin implements AutoCloseable {
 

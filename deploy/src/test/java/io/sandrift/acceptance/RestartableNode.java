@@ -128,8 +128,8 @@ public final class RestartableNode implements AutoCloseable {
   }
 
   /**
-   * Stops this server, and returns once the others keep serving without it. After {@link #close} it can be
-   * back before they notice, and their sets from before the stop would pass for whole.
+   * Stops this server, and returns once the others keep serving without it. After {@link #close} it
+   * can be back before they notice, and their sets from before the stop would pass for whole.
    */
   public void stop() {
     close();

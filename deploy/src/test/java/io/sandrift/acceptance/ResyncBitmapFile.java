@@ -6,7 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Accesses the resync bitmap file in a server's data directory. The file has a header page with the format, followed by words of resync marks.
+ * Accesses the resync bitmap file in a server's data directory. The file has a header page with the
+ * format, followed by words of resync marks.
  */
 public final class ResyncBitmapFile {
 

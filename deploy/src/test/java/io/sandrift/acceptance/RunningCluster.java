@@ -120,7 +120,8 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     /**
-     * Stops the server with SIGTERM, and returns its exit code once the others keep serving without it.
+     * Stops the server with SIGTERM, and returns its exit code once the others keep serving without
+     * it.
      */
     public int stop() throws InterruptedException {
       int exitCode = terminate();

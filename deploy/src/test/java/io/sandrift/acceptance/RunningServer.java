@@ -68,7 +68,8 @@ public final class RunningServer implements AutoCloseable {
 
   /** The options of Java for a server with real {@link LoadSensorOptions}. */
   public static List<String> measuring() {
-    return Stream.concat(Stream.of(LoadSensorOptions.REAL), ClassArchive.options().stream()).toList();
+    return Stream.concat(Stream.of(LoadSensorOptions.REAL), ClassArchive.options().stream())
+        .toList();
   }
 
   /** Starts {@code sandrift server}, on the data of a demo that was there before. */

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Writes and checks runs of a single byte value, for tests that only need some data in a volume. Each call opens its own session with Sandrift's client.
+ * Writes and checks runs of a single byte value, for tests that only need some data in a volume.
+ * Each call opens its own session with Sandrift's client.
  */
 public record TestVolume(String url) {
   public static final int KIB = 1 << 10;

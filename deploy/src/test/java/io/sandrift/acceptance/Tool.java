@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs external programs for tests. A program that a base system lacks is only found after {@link Program#require}.
+ * Runs external programs for tests. A program that a base system lacks is only found after {@link
+ * Program#require}.
  */
 public final class Tool {
 

@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 /**
  * Generates the random values for one try of a property-based test. All bounds are inclusive.
  *
- * <p>Bugs gather at the edges of a range. So in the first five tries every number and size is the smallest, then the largest, then the nearest to 0, to 1 and to -1. Later, one value in eight is an edge.
+ * <p>Bugs gather at the edges of a range. So in the first five tries every number and size is the
+ * smallest, then the largest, then the nearest to 0, to 1 and to -1. Later, one value in eight is
+ * an edge.
  */
 public final class Draws {
   private static final int OPENING_TRIES = 5;

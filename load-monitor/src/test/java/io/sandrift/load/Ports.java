@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Allocates TCP ports for tests whose programs must be told their port, or must restart on the same one. They lie below the ephemeral
- * ports, which any connection may take while a server is down. A process claims a block by
- * listening on its first port until it ends, so tests that run side by side never get the same
- * port. Safe for all threads.
+ * Allocates TCP ports for tests whose programs must be told their port, or must restart on the same
+ * one. They lie below the ephemeral ports, which any connection may take while a server is down. A
+ * process claims a block by listening on its first port until it ends, so tests that run side by
+ * side never get the same port. Safe for all threads.
  */
 public final class Ports {
   /** Browsers refuse the port 10080. */

@@ -19,10 +19,11 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Restricts the programs that tests can find on their PATH, as if the machine had only a base system. The POM gives each process of tests one folder as its PATH. This
- * class fills it with Java, a base system's commands, and each {@link Program} that the running
- * tests have required. So a test that forgets to require one fails on its author's machine too.
- * JUnit loads this class as a service. For all threads.
+ * Restricts the programs that tests can find on their PATH, as if the machine had only a base
+ * system. The POM gives each process of tests one folder as its PATH. This class fills it with
+ * Java, a base system's commands, and each {@link Program} that the running tests have required. So
+ * a test that forgets to require one fails on its author's machine too. JUnit loads this class as a
+ * service. For all threads.
  */
 public final class TestPath implements TestExecutionListener {
 

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A remote disk, read and written through an iSCSI session. Safe for all threads; many requests may be in flight
- * at once, and concurrent requests are not ordered.
+ * A remote disk, read and written through an iSCSI session. Safe for all threads; many requests may
+ * be in flight at once, and concurrent requests are not ordered.
  *
  * <pre>{@code
  * try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);

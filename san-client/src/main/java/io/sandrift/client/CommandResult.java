@@ -1,7 +1,8 @@
 package io.sandrift.client;
 
 /**
- * The SCSI status and sense data with which a target has completed a command, and whether they call for a retry.
+ * The SCSI status and sense data with which a target has completed a command, and whether they call
+ * for a retry.
  *
  * @param status a SCSI status code (SAM-5 clause 5.3.1)
  */

@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of an iSCSI device: {@code iscsi://[user%secret@]host[:port][,host[:port]...]/target/lun}.
+ * The address of an iSCSI device: {@code
+ * iscsi://[user%secret@]host[:port][,host[:port]...]/target/lun}.
  *
  * @param portals the addresses to try, in this order; one or more
  * @param lun 0 to 255

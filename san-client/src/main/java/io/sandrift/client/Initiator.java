@@ -28,8 +28,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * An iSCSI initiator, and the entry point of this library: it opens {@link BlockDevice}s and discovers targets. Safe for all threads. Closing the initiator closes the devices
- * that it opened.
+ * An iSCSI initiator, and the entry point of this library: it opens {@link BlockDevice}s and
+ * discovers targets. Safe for all threads. Closing the initiator closes the devices that it opened.
  */
 public final class Initiator implements AutoCloseable {
 

@@ -7,7 +7,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of an {@link Initiator}: its name, CHAP credentials, session parameters and timeouts.
+ * The settings of an {@link Initiator}: its name, CHAP credentials, session parameters and
+ * timeouts.
  *
  * @param initiatorName the initiator's iSCSI name
  * @param chap the initiator's credentials, used if a target requires authentication, or null

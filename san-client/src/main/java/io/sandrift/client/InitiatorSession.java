@@ -45,8 +45,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of an iSCSI session at the initiator: it logs in, follows redirections, sends commands and reconnects. It keeps one I_T nexus for as long as the device is open, over successive connections.
- * Confined to its event loop, except for the methods that say otherwise.
+ * The state machine of an iSCSI session at the initiator: it logs in, follows redirections, sends
+ * commands and reconnects. It keeps one I_T nexus for as long as the device is open, over
+ * successive connections. Confined to its event loop, except for the methods that say otherwise.
  *
  * <pre>
  *              ┌──────── redirected ────────┐

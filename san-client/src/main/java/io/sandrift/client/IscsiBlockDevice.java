@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
 
-/** The default {@link BlockDevice}, which turns each call into SCSI commands on an {@link InitiatorSession}. Safe for all threads. */
+/**
+ * The default {@link BlockDevice}, which turns each call into SCSI commands on an {@link
+ * InitiatorSession}. Safe for all threads.
+ */
 final class IscsiBlockDevice implements BlockDevice {
 
   /** Longer requests are split into commands of this length, which run concurrently. */
@@ -217,7 +220,9 @@ final class IscsiBlockDevice implements BlockDevice {
                   Cdb.write(lba, blocks, kind == Kind.DURABLE_WRITE), slice, deadline(options));
       session.submit(request);
       parts.add(
-          isRead ? request.outcome.thenAccept(received -> requireComplete(received, part)) : request.outcome);
+          isRead
+              ? request.outcome.thenAccept(received -> requireComplete(received, part))
+              : request.outcome);
     }
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
   }

@@ -24,7 +24,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of an iSCSI login at the initiator (RFC 7143 clause 6.3). It does no I/O: it takes each response PDU, and returns the next step.
+ * The state machine of an iSCSI login at the initiator (RFC 7143 clause 6.3). It does no I/O: it
+ * takes each response PDU, and returns the next step.
  *
  * <pre>
  *   SECURITY ── AuthMethod=None ─────────────▶ OPERATIONAL ──▶ full feature phase

@@ -34,9 +34,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift client bench}: measures the throughput and latency of an iSCSI device.
- */
+/** {@code sandrift client bench}: measures the throughput and latency of an iSCSI device. */
 @Command(
     name = "bench",
     description =

@@ -3,7 +3,8 @@ package io.sandrift.deploy.client;
 import picocli.CommandLine.Command;
 
 /**
- * {@code sandrift client}: the parent of the commands that use an iSCSI device through the Java initiator, without mounting it.
+ * {@code sandrift client}: the parent of the commands that use an iSCSI device through the Java
+ * initiator, without mounting it.
  */
 @Command(
     name = "client",

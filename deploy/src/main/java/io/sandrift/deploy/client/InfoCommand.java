@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift client info}: prints a device's identity and size, and the session's negotiated parameters.
+ * {@code sandrift client info}: prints a device's identity and size, and the session's negotiated
+ * parameters.
  */
 @Command(
     name = "info",

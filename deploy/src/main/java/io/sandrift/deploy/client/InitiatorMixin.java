@@ -23,7 +23,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The command-line options that configure the iSCSI initiator: engine, initiator name, CHAP, digests and timeout. Also opens devices with those options.
+ * The command-line options that configure the iSCSI initiator: engine, initiator name, CHAP,
+ * digests and timeout. Also opens devices with those options.
  */
 public final class InitiatorMixin {
 

@@ -20,9 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift client ls}: lists a portal's targets by iSCSI discovery.
- */
+/** {@code sandrift client ls}: lists a portal's targets by iSCSI discovery. */
 @Command(
     name = "ls",
     description = "List the targets that a portal offers (iSCSI discovery).",

@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift client read}: copies a byte range of an iSCSI device to a file or to standard output.
+ * {@code sandrift client read}: copies a byte range of an iSCSI device to a file or to standard
+ * output.
  */
 @Command(
     name = "read",

@@ -23,9 +23,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift client write}: copies a file or standard input to an iSCSI device.
- */
+/** {@code sandrift client write}: copies a file or standard input to an iSCSI device. */
 @Command(
     name = "write",
     description = {
@@ -60,9 +58,7 @@ final class WriteCommand implements Runnable {
       description = "What to write; - is standard input (the default).")
   private String input = "-";
 
-  @Option(
-      names = "--no-flush",
-      description = "Don't flush the device's cache at the end.")
+  @Option(names = "--no-flush", description = "Don't flush the device's cache at the end.")
   private boolean noFlush;
 
   @Mixin private InitiatorMixin how = new InitiatorMixin();

@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TCP proxy that gives the demo's dashboard and admin API one address that survives the loss of any server. It forwards each connection to a server that answers, using two threads per connection.
+ * A TCP proxy that gives the demo's dashboard and admin API one address that survives the loss of
+ * any server. It forwards each connection to a server that answers, using two threads per
+ * connection.
  */
 final class AdminForwarder implements AutoCloseable {
 

@@ -23,9 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * The demo's HTTP client for one server's admin API. All methods block.
- */
+/** The demo's HTTP client for one server's admin API. All methods block. */
 record AdminRequests(HostPort admin) {
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
@@ -72,7 +70,10 @@ record AdminRequests(HostPort admin) {
     send("POST", "/v1/disks/" + server + "/data-dir/drain", "{}");
   }
 
-  /** Whether this server has load reports from at least that many servers, all with about the same capacity. */
+  /**
+   * Whether this server has load reports from at least that many servers, all with about the same
+   * capacity.
+   */
   boolean knowsEqualCapacities(int servers) throws IOException {
     LongSummaryStatistics bytes = new LongSummaryStatistics();
     for (JsonNode server : get("/v1/load").path("servers")) {

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a demo with several servers: starts them, prints the banner, and plays the scripted scenarios ({@link Scene}).
+ * Runs a demo with several servers: starts them, prints the banner, and plays the scripted
+ * scenarios ({@link Scene}).
  */
 final class ClusterDemo implements VolumeListener {
 
@@ -71,7 +72,10 @@ final class ClusterDemo implements VolumeListener {
   private volatile @Nullable SlowDiskScene show;
   private volatile boolean isStopping;
 
-  /** Whether a signal ends the demo with exit code 0: the demo is ready, and no scene's result is pending. */
+  /**
+   * Whether a signal ends the demo with exit code 0: the demo is ready, and no scene's result is
+   * pending.
+   */
   private volatile boolean mayStop;
 
   private ClusterDemo(
@@ -142,7 +146,10 @@ final class ClusterDemo implements VolumeListener {
     tell(step + " ...");
   }
 
-  /** Adds two disks to each server, but only at its first start, so that a disk which the user has removed stays removed. Returns whether it added any. */
+  /**
+   * Adds two disks to each server, but only at its first start, so that a disk which the user has
+   * removed stays removed. Returns whether it added any.
+   */
   private boolean addDisks() throws IOException {
     boolean hasAdded = false;
     List<HostPort> admins = cluster.admins();
@@ -161,7 +168,10 @@ final class ClusterDemo implements VolumeListener {
     return hasAdded;
   }
 
-  /** Waits until an older demo's data have moved to the new disks, because the user is about to kill servers. */
+  /**
+   * Waits until an older demo's data have moved to the new disks, because the user is about to kill
+   * servers.
+   */
   private void awaitDrains() throws IOException, InterruptedException {
     tell("Waiting for the data to move to new disks.");
     if (!Polling.within(DRAIN_TIMEOUT, new AdminRequests(admin)::hasEndedDrains)
@@ -173,7 +183,8 @@ final class ClusterDemo implements VolumeListener {
   private void prepareVolume() throws IOException, InterruptedException {
     VolumeName name = wishes.volume().name();
     if (cluster.catalog().find(name).isEmpty()) {
-      // Placement uses the reported capacities, and would put too little on the server whose disks were added last.
+      // Placement uses the reported capacities, and would put too little on the server whose disks
+      // were added last.
       for (HostPort server : cluster.admins()) {
         Polling.within(
             ANNOUNCEMENT_TIMEOUT,

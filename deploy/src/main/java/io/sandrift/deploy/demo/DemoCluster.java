@@ -25,7 +25,9 @@ import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The processes of a demo cluster. ZooKeeper runs in this process, and each server is a child process, so that any server can be killed. Started by the command's thread; any thread may close it.
+ * The processes of a demo cluster. ZooKeeper runs in this process, and each server is a child
+ * process, so that any server can be killed. Started by the command's thread; any thread may close
+ * it.
  */
 final class DemoCluster implements AutoCloseable {
 

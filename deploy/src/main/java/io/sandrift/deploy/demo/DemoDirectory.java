@@ -12,7 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 /**
- * The demo's working directory, with a data directory and a log for each server. A lock file admits one demo at a time.
+ * The demo's working directory, with a data directory and a log for each server. A lock file admits
+ * one demo at a time.
  */
 final class DemoDirectory implements AutoCloseable {
 

@@ -74,7 +74,10 @@ final class DemoServer {
     return process;
   }
 
-  /** Kills the process as {@code kill -9} does, and returns it. It will be restarted after the given delay. */
+  /**
+   * Kills the process as {@code kill -9} does, and returns it. It will be restarted after the given
+   * delay.
+   */
   synchronized Process kill(Duration away) {
     restartDelay = away;
     return process.destroyForcibly();

@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Builds the last part of the demo's banner, which suggests commands for the user to try.
- */
+/** Builds the last part of the demo's banner, which suggests commands for the user to try. */
 record DemoSuggestions(
-    ClusterDemo.DemoOptions wishes, DemoCluster cluster, Path data, HostPort group, HostPort admin) {
+    ClusterDemo.DemoOptions wishes,
+    DemoCluster cluster,
+    Path data,
+    HostPort group,
+    HostPort admin) {
 
   List<String> lines() throws IOException {
     List<String> lines = new ArrayList<>();

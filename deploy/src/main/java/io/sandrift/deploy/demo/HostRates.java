@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records the hosts' I/O rate in each interval after the demo has slowed a disk down, and compares it with the rate before.
+ * Records the hosts' I/O rate in each interval after the demo has slowed a disk down, and compares
+ * it with the rate before.
  */
 final class HostRates {
 

@@ -12,7 +12,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Prints the steps of a demo scenario to the terminal, and writes them to the file that the dashboard shows. Safe for all threads.
+ * Prints the steps of a demo scenario to the terminal, and writes them to the file that the
+ * dashboard shows. Safe for all threads.
  */
 final class Narrator {
 

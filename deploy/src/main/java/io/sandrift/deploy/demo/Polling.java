@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Polls a condition, or retries an operation, until a timeout. The demo uses it to wait for other processes.
+ * Polls a condition, or retries an operation, until a timeout. The demo uses it to wait for other
+ * processes.
  */
 final class Polling {
 

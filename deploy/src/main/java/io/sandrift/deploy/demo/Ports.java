@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * Chooses and opens the TCP ports of a demo with several servers.
- */
+/** Chooses and opens the TCP ports of a demo with several servers. */
 final class Ports {
 
   /** Start of a range below the ephemeral ports. */

@@ -1,8 +1,6 @@
 package io.sandrift.deploy.demo;
 
-/**
- * The scripted scenarios that the demo can play.
- */
+/** The scripted scenarios that the demo can play. */
 enum Scene {
   STORY("story", "Play the story", "Crowded hosts are moved, and then a server is killed."),
   SLOW_DISK("slow-disk", "Slow a disk down", "A disk turns slow, and its work goes elsewhere.");

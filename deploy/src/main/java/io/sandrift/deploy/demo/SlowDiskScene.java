@@ -24,7 +24,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scenario of {@code sandrift demo --slow-disk}. Simulated hosts use a scratch volume, and then one disk is slowed down. It prints the hosts' I/O rate, the planner's decisions, and a summary.
+ * The scenario of {@code sandrift demo --slow-disk}. Simulated hosts use a scratch volume, and then
+ * one disk is slowed down. It prints the hosts' I/O rate, the planner's decisions, and a summary.
  */
 final class SlowDiskScene implements AutoCloseable {
   static final VolumeName VOLUME = new VolumeName("slow-disk-scratch");
@@ -36,7 +37,10 @@ final class SlowDiskScene implements AutoCloseable {
   private static final Duration ROUND = Duration.ofSeconds(4);
   private static final int MAX_HEALTHY_ROUNDS = 10;
 
-  /** If the hosts have recovered, the summary is printed this many intervals after the planner's last action. */
+  /**
+   * If the hosts have recovered, the summary is printed this many intervals after the planner's
+   * last action.
+   */
   private static final int MIN_QUIET_ROUNDS = 3;
 
   private static final int MAX_QUIET_ROUNDS = 15;

@@ -6,7 +6,8 @@ import java.util.LongSummaryStatistics;
 import java.util.OptionalLong;
 
 /**
- * Detects when a measured I/O rate has stabilised: three intervals in a row have about the same rate. Used by one thread.
+ * Detects when a measured I/O rate has stabilised: three intervals in a row have about the same
+ * rate. Used by one thread.
  */
 final class SteadyRate {
 

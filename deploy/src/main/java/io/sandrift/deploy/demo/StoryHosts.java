@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Runs the simulated hosts of the demo's load-balancing scenario, each with its own session and thread, and measures their throughput. Used by one thread.
+ * Runs the simulated hosts of the demo's load-balancing scenario, each with its own session and
+ * thread, and measures their throughput. Used by one thread.
  */
 final class StoryHosts implements AutoCloseable {
 

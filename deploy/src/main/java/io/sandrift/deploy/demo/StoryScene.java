@@ -16,9 +16,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The scenario of {@code sandrift demo --story}. All hosts log in at one server, Sandrift rebalances their sessions, a server is killed, and a summary prints what the hosts measured. Runs on the command's thread.
+ * The scenario of {@code sandrift demo --story}. All hosts log in at one server, Sandrift
+ * rebalances their sessions, a server is killed, and a summary prints what the hosts measured. Runs
+ * on the command's thread.
  *
- * <p>The demo's servers share one machine, where moving a session gains nothing. So each server gets a simulated network link that is just fast enough for its share of the hosts. The rates are low, so that a busy machine doesn't limit them.
+ * <p>The demo's servers share one machine, where moving a session gains nothing. So each server
+ * gets a simulated network link that is just fast enough for its share of the hosts. The rates are
+ * low, so that a busy machine doesn't limit them.
  */
 final class StoryScene {
 
@@ -32,7 +36,10 @@ final class StoryScene {
   private static final int MAX_HOSTS = HOSTS_PER_SERVER * DemoCommand.MAX_SERVERS;
   private static final int LINK_MBITS = 10;
 
-  /** A small number of partitions is created quickly. With a prime number, each host's blocks fall into different partitions. */
+  /**
+   * A small number of partitions is created quickly. With a prime number, each host's blocks fall
+   * into different partitions.
+   */
   private static final int PARTITIONS = 11;
 
   private static final String CROWDING =
@@ -224,8 +231,7 @@ final class StoryScene {
   }
 
   /** What the hosts get. A busy machine may stall them for a while, so a low rate isn't final. */
-  private double measure(double minMbits, String ifLess)
-      throws IOException, InterruptedException {
+  private double measure(double minMbits, String ifLess) throws IOException, InterruptedException {
     return Polling.retry(
         STEP_TIMEOUT,
         () -> {

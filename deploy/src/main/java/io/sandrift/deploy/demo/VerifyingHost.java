@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A simulated host for the demo, which issues I/O at a steady rate, and compares each block that it reads with what it wrote. One
- * thread calls {@link #work}; any may call the rest.
+ * A simulated host for the demo, which issues I/O at a steady rate, and compares each block that it
+ * reads with what it wrote. One thread calls {@link #work}; any may call the rest.
  */
 final class VerifyingHost {
 

@@ -19,7 +19,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Computes shell completions for the last word of a command line. They are the choices that the option's help lists, or names from the cluster, such as volumes and servers.
+ * Computes shell completions for the last word of a command line. They are the choices that the
+ * option's help lists, or names from the cluster, such as volumes and servers.
  */
 @Command
 final class CompletionCandidates {

@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift completion}: prints the completion script for bash or zsh, and answers that script's requests for values.
+ * {@code sandrift completion}: prints the completion script for bash or zsh, and answers that
+ * script's requests for values.
  */
 @Command(
     name = "completion",
@@ -63,7 +64,8 @@ public final class CompletionCommand implements Runnable {
     if (typed != null) {
       // Bash replaces only what follows the last colon of a word.
       int kept = shell == Shell.bash ? typed.replaceFirst(".*[ =]", "").lastIndexOf(':') + 1 : 0;
-      CompletionCandidates.after(spec.root(), typed).forEach(value -> out.println(value.substring(kept)));
+      CompletionCandidates.after(spec.root(), typed)
+          .forEach(value -> out.println(value.substring(kept)));
       out.flush();
       return;
     }

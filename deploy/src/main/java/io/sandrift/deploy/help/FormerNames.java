@@ -10,7 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Accepts the old name of a renamed option, which it finds in the option's description as "Formerly --name". An ordinary alias would appear in the synopsis and in shell completion.
+ * Accepts the old name of a renamed option, which it finds in the option's description as "Formerly
+ * --name". An ordinary alias would appear in the synopsis and in shell completion.
  */
 final class FormerNames implements IParameterPreprocessor {
 

@@ -10,8 +10,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * Adds the common parts to every command's help: {@code --help}, the headings, and the usual exit codes. A command
- * declares only its description, its examples as {@code footer}, and the exit codes that differ.
+ * Adds the common parts to every command's help: {@code --help}, the headings, and the usual exit
+ * codes. A command declares only its description, its examples as {@code footer}, and the exit
+ * codes that differ.
  */
 public final class SharedHelp {
 

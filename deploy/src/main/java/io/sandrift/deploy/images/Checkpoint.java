@@ -11,7 +11,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the progress of a volume import or export in a file, so that an interrupted copy can resume. There is one file for each pair of source and destination, by default in the user's state directory.
+ * Records the progress of a volume import or export in a file, so that an interrupted copy can
+ * resume. There is one file for each pair of source and destination, by default in the user's state
+ * directory.
  */
 public final class Checkpoint {
 

@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A byte range of a volume that is being copied. It holds data, stands for zeros, or marks a range that could not be read.
+ * A byte range of a volume that is being copied. It holds data, stands for zeros, or marks a range
+ * that could not be read.
  *
  * @param data on the heap, from position 0, and never changed; null for zeros, of any length
  * @param isLost whether the source couldn't give these bytes; zeros stand in for them

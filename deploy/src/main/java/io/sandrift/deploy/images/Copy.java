@@ -6,7 +6,8 @@ import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the contents of a volume from a {@link Source} to a {@link Sink}. It detects zeros, applies the rate limit, and prints the progress.
+ * Copies the contents of a volume from a {@link Source} to a {@link Sink}. It detects zeros,
+ * applies the rate limit, and prints the progress.
  */
 public final class Copy {
 
@@ -32,12 +33,17 @@ public final class Copy {
     move(source, sink, totalBytes, null);
   }
 
-  /** Copies from the checkpoint to the end, and updates the checkpoint periodically. The checkpoint never passes a damaged range, so that the run which finishes the copy lists all such ranges. */
-  public void resume(CopyEndpoint from, CopyEndpoint to, Checkpoint checkpoint, DamagedRanges damage)
+  /**
+   * Copies from the checkpoint to the end, and updates the checkpoint periodically. The checkpoint
+   * never passes a damaged range, so that the run which finishes the copy lists all such ranges.
+   */
+  public void resume(
+      CopyEndpoint from, CopyEndpoint to, Checkpoint checkpoint, DamagedRanges damage)
       throws IOException {
     long begin = checkpoint.done();
     if (begin > 0) {
-      err.println(new ByteSize(begin).exact() + " were copied by an earlier run; resuming from there.");
+      err.println(
+          new ByteSize(begin).exact() + " were copied by an earlier run; resuming from there.");
       err.flush();
     }
     move(

@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A device or file with random access that is the source or destination of a copy. Used by one thread, which may have several requests in flight.
+ * A device or file with random access that is the source or destination of a copy. Used by one
+ * thread, which may have several requests in flight.
  */
 public interface CopyEndpoint extends AutoCloseable {
 
@@ -26,7 +27,9 @@ public interface CopyEndpoint extends AutoCloseable {
    */
   boolean clearFrom(long offset) throws IOException;
 
-  /** Returns all ranges from {@code offset} to the end, and marks those that are known to be zeros. */
+  /**
+   * Returns all ranges from {@code offset} to the end, and marks those that are known to be zeros.
+   */
   default Ranges rangesFrom(long offset) {
     return Ranges.of(new Range(offset, sizeBytes() - offset, false));
   }

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tracks the ranges that a copy cannot read from its source, and decides whether they are skipped ({@code --skip-damaged}) or fail the copy. A range that is found in several passes is listed once. Used by one thread.
+ * Tracks the ranges that a copy cannot read from its source, and decides whether they are skipped
+ * ({@code --skip-damaged}) or fail the copy. A range that is found in several passes is listed
+ * once. Used by one thread.
  */
 public final class DamagedRanges {
 

@@ -3,9 +3,7 @@ package io.sandrift.deploy.images;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * Writes chunks to a disk or an image file, with several requests in flight.
- */
+/** Writes chunks to a disk or an image file, with several requests in flight. */
 public final class EndpointSink implements Sink {
 
   private final CopyEndpoint endpoint;
@@ -18,7 +16,10 @@ public final class EndpointSink implements Sink {
     this.mustClear = mustClear;
   }
 
-  /** Returns a sink that replaces everything from the first chunk's offset to the end. It changes nothing before that chunk arrives. */
+  /**
+   * Returns a sink that replaces everything from the first chunk's offset to the end. It changes
+   * nothing before that chunk arrives.
+   */
   public static Sink replacing(CopyEndpoint endpoint) {
     return new EndpointSink(endpoint, true);
   }

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads ranges of a disk or an image file as chunks, with read-ahead. After a medium error, it bisects the range to find the unreadable blocks.
+ * Reads ranges of a disk or an image file as chunks, with read-ahead. After a medium error, it
+ * bisects the range to find the unreadable blocks.
  */
 public final class EndpointSource implements Source {
 
@@ -53,7 +54,8 @@ public final class EndpointSource implements Source {
     }
     Chunk part = salvaged.remove();
     if (part.isLost()) {
-      String cause = DamagedRanges.bytes(part.offset(), part.length()) + " can't be read: medium error";
+      String cause =
+          DamagedRanges.bytes(part.offset(), part.length()) + " can't be read: medium error";
       if (damage == null) {
         throw new IOException(cause);
       }

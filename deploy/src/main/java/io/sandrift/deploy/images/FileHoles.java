@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Finds the holes of a sparse file with lseek(2). Where that is not supported, it reports the whole file as data.
+ * Finds the holes of a sparse file with lseek(2). Where that is not supported, it reports the whole
+ * file as data.
  */
 final class FileHoles implements AutoCloseable {
 

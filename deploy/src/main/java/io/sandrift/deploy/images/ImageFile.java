@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A raw image file as the source or destination of a copy. Zeros are stored as holes.
- */
+/** A raw image file as the source or destination of a copy. Zeros are stored as holes. */
 public final class ImageFile implements CopyEndpoint {
 
   private final FileHoles holes;

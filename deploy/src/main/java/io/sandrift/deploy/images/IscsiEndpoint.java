@@ -6,9 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * An iSCSI device as the source or destination of a copy.
- */
+/** An iSCSI device as the source or destination of a copy. */
 public final class IscsiEndpoint implements CopyEndpoint {
 
   /**

@@ -5,7 +5,8 @@ import io.sandrift.volume.cli.Terminal;
 import java.io.PrintWriter;
 
 /**
- * Prints the progress of a transfer. On a terminal it updates a single line; otherwise it prints a new line every ten seconds. Used by one thread.
+ * Prints the progress of a transfer. On a terminal it updates a single line; otherwise it prints a
+ * new line every ten seconds. Used by one thread.
  */
 public final class Progress {
 

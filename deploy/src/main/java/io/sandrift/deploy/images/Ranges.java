@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the byte ranges to copy, in ascending order. It fetches them a page at a time, since there may be millions.
+ * Iterates over the byte ranges to copy, in ascending order. It fetches them a page at a time,
+ * since there may be millions.
  */
 public final class Ranges {
 
@@ -34,7 +35,10 @@ public final class Ranges {
     return new Ranges(only.offset(), only.end(), at -> new Page(List.of(only), only.end()));
   }
 
-  /** Returns these ranges, cut off at an earlier end. Call this only before any range has been taken. */
+  /**
+   * Returns these ranges, cut off at an earlier end. Call this only before any range has been
+   * taken.
+   */
   Ranges before(long earlierEnd) {
     return new Ranges(nextPage, Math.min(end, earlierEnd), pages);
   }
@@ -51,7 +55,10 @@ public final class Ranges {
     return fetched.isEmpty();
   }
 
-  /** Returns the next range, or null after the last. A range of data is limited to the given length; a range of zeros is not. */
+  /**
+   * Returns the next range, or null after the last. A range of data is limited to the given length;
+   * a range of zeros is not.
+   */
   @Nullable Range next(int maxDataBytes) throws IOException {
     if (isEmpty()) {
       return null;

@@ -2,9 +2,7 @@ package io.sandrift.deploy.images;
 
 import java.io.IOException;
 
-/**
- * The receiving side of a copy. It consumes the chunks that a {@link Source} produces.
- */
+/** The receiving side of a copy. It consumes the chunks that a {@link Source} produces. */
 public interface Sink {
 
   /** May return before the chunk is written. */

@@ -5,9 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
-/**
- * Writes a raw image to a pipe. A pipe has no holes, so zeros are written too.
- */
+/** Writes a raw image to a pipe. A pipe has no holes, so zeros are written too. */
 public final class StreamSink implements Sink {
 
   private final OutputStream out;

@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a raw image from a stream whose length is not known in advance, such as a pipe.
- */
+/** Reads a raw image from a stream whose length is not known in advance, such as a pipe. */
 public final class StreamSource implements Source {
 
   private final BufferedInputStream in;

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Keeps a limited number of asynchronous requests in flight, and handles their results in the order of submission. Used by one thread.
+ * Keeps a limited number of asynchronous requests in flight, and handles their results in the order
+ * of submission. Used by one thread.
  */
 public final class TransferWindow {
 

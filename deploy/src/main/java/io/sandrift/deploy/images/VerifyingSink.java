@@ -6,7 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sink that verifies a copy: it compares each chunk with the contents of a disk or an image, and fails at the first difference. It writes nothing. Where zeros are expected, it reads only the ranges that the endpoint has allocated.
+ * A sink that verifies a copy: it compares each chunk with the contents of a disk or an image, and
+ * fails at the first difference. It writes nothing. Where zeros are expected, it reads only the
+ * ranges that the endpoint has allocated.
  */
 final class VerifyingSink implements Sink {
 

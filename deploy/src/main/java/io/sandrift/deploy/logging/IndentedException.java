@@ -29,6 +29,8 @@ public final class IndentedException extends ThrowableProxyConverter {
 
   private static String indented(String trace) {
     String text = trace.stripTrailing();
-    return "  " + ControlCharacters.escapeLines(text.replace("\t", "  ")).replace("\n", "\n  ") + "\n";
+    return "  "
+        + ControlCharacters.escapeLines(text.replace("\t", "  ")).replace("\n", "\n  ")
+        + "\n";
   }
 }

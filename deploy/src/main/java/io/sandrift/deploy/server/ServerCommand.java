@@ -1,6 +1,5 @@
 package io.sandrift.deploy.server;
 
-
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.task.Daemons;
@@ -34,7 +33,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
- * The command {@code sandrift server}, which reads the settings and runs one server in the foreground.
+ * The command {@code sandrift server}, which reads the settings and runs one server in the
+ * foreground.
  */
 @Command(
     name = "server",

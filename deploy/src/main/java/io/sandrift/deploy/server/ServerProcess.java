@@ -26,7 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link Node} as the main work of a process, and prints its startup banner. On SIGTERM or Ctrl-C it shuts the server down gracefully, and halts the JVM if that takes longer than {@code shutdown.timeout}.
+ * Runs a {@link Node} as the main work of a process, and prints its startup banner. On SIGTERM or
+ * Ctrl-C it shuts the server down gracefully, and halts the JVM if that takes longer than {@code
+ * shutdown.timeout}.
  */
 public final class ServerProcess {
 
@@ -142,9 +144,7 @@ public final class ServerProcess {
     }
     if (volumes.size() > MAX_IN_BANNER) {
       out.println(
-          "  and "
-              + (volumes.size() - MAX_IN_BANNER)
-              + " more; 'sandrift volume list' shows them");
+          "  and " + (volumes.size() - MAX_IN_BANNER) + " more; 'sandrift volume list' shows them");
       out.flush();
     }
   }

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Draws the results of a simulation as an SVG chart: imbalance, clients served, and moves over time.
+ * Draws the results of a simulation as an SVG chart: imbalance, clients served, and moves over
+ * time.
  */
 final class OutcomeChart {
 

@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Runs the distribution policy in the simulation, to place and move sessions. Either a master decides for all servers, or each server decides by itself for the logins that reach it; in that case no session is moved.
+ * Runs the distribution policy in the simulation, to place and move sessions. Either a master
+ * decides for all servers, or each server decides by itself for the logins that reach it; in that
+ * case no session is moved.
  */
 final class PolicyRunner {
 

@@ -3,7 +3,8 @@ package io.sandrift.deploy.simulation;
 import java.util.Arrays;
 
 /**
- * Measures how well the clients were served in the last minute of a simulation. Clients have different demands, so each is rated by the share of its own demand that was served.
+ * Measures how well the clients were served in the last minute of a simulation. Clients have
+ * different demands, so each is rated by the share of its own demand that was served.
  *
  * @param throughput what all clients got, as a share of what they wanted
  * @param slowestTwentieth the mean share of the worst served 5 %, divided by the median share

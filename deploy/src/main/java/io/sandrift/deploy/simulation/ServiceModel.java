@@ -5,7 +5,9 @@ import io.sandrift.load.sample.Waits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Models how a simulated server performs under a given demand for one second. A degraded server has a quarter of its capacity, or fails most commands. Either way it completes little work, and so has few commands in flight.
+ * Models how a simulated server performs under a given demand for one second. A degraded server has
+ * a quarter of its capacity, or fails most commands. Either way it completes little work, and so
+ * has few commands in flight.
  *
  * @param fault null for a healthy server
  * @param answered the share of the demand that gets an answer
@@ -28,11 +30,13 @@ record ServiceModel(@Nullable Bottleneck fault, double answered, double failed, 
    */
   static ServiceModel of(@Nullable Bottleneck fault, double used) {
     if (fault == null || fault == Bottleneck.ERRORS) {
-      return new ServiceModel(fault, 1 / Math.max(1, used), fault != null && used > 0 ? FAILING : 0, 0);
+      return new ServiceModel(
+          fault, 1 / Math.max(1, used), fault != null && used > 0 ? FAILING : 0, 0);
     }
     double full = used / SICK_CAPACITY;
     double queueing = full < 1 ? COMMAND_MILLIS * full / (1 - full) : Double.POSITIVE_INFINITY;
-    return new ServiceModel(fault, 1 / Math.max(1, full), 0, Math.min(queueing, FULL_MILLIS * full));
+    return new ServiceModel(
+        fault, 1 / Math.max(1, full), 0, Math.min(queueing, FULL_MILLIS * full));
   }
 
   /** The share of what they want that the clients get. */

@@ -35,7 +35,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift simulate}: compares distribution policies, or the planner's modes, on a simulated cluster.
+ * {@code sandrift simulate}: compares distribution policies, or the planner's modes, on a simulated
+ * cluster.
  */
 @Command(
     name = "simulate",
@@ -76,7 +77,10 @@ public final class SimulateCommand implements Runnable {
   @Option(names = "--minutes", paramLabel = "N", description = "Simulated time (default 15).")
   private double minutes = Scenario.DEFAULT.time().toMinutes();
 
-  @Option(names = "--seed", paramLabel = "N", description = "Seed of all random choices (default 1).")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Seed of all random choices (default 1).")
   private long seed = Scenario.DEFAULT.seed();
 
   @Option(

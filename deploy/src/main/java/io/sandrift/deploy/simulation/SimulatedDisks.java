@@ -1,20 +1,20 @@
 package io.sandrift.deploy.simulation;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.DataPlanner;
-import io.sandrift.volume.balance.BalanceMode;
-import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.DiskOrServer;
+import io.sandrift.volume.balance.NeighbourLimit;
+import io.sandrift.volume.balance.PlannerInput;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.Speed;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
-import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
-import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
@@ -33,7 +33,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Simulates disks and volumes with two replicas in virtual time, to run the real {@link DataPlanner} on them. Each volume has one host, whose rate is limited by the volume's slowest disk. A replica move takes a third of the time of the disks that it reads and writes. No replica is ever taken out of the in-sync set for being slow, since only one would be left.
+ * Simulates disks and volumes with two replicas in virtual time, to run the real {@link
+ * DataPlanner} on them. Each volume has one host, whose rate is limited by the volume's slowest
+ * disk. A replica move takes a third of the time of the disks that it reads and writes. No replica
+ * is ever taken out of the in-sync set for being slow, since only one would be left.
  */
 final class SimulatedDisks {
 

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * The simulation's queue of future events, in virtual milliseconds. Events with the same time run in the order
- * in which they were added.
+ * The simulation's queue of future events, in virtual milliseconds. Events with the same time run
+ * in the order in which they were added.
  */
 final class SimulatedEventQueue {
 

@@ -17,7 +17,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates how the servers' load samples reach the distribution policy: with delays, with losses, and not at all from dead servers.
+ * Simulates how the servers' load samples reach the distribution policy: with delays, with losses,
+ * and not at all from dead servers.
  */
 final class SimulatedGossip {
 

@@ -24,8 +24,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Simulates one scenario under one distribution policy, in virtual time. A second is a window: clients' demands vary,
- * servers measure, gossip, and the policy balances. Logins and moves happen in between.
+ * Simulates one scenario under one distribution policy, in virtual time. A second is a window:
+ * clients' demands vary, servers measure, gossip, and the policy balances. Logins and moves happen
+ * in between.
  *
  * <p>The same scenario has the same servers, clients and failures under each policy; the effects on
  * a client depend on the policy's decisions.
@@ -92,7 +93,8 @@ final class Simulation {
     SplittableRandom world = seeds.split();
     this.random = seeds.split();
     this.clients =
-        new SimulatedClients(scenario.clients(), scenario.servers(), scenario.noise(), seeds.split());
+        new SimulatedClients(
+            scenario.clients(), scenario.servers(), scenario.noise(), seeds.split());
     double[] relative = new double[scenario.servers()];
     for (int i = 0; i < relative.length; i++) {
       relative[i] = scenario.hardware().get(world.nextInt(scenario.hardware().size()));

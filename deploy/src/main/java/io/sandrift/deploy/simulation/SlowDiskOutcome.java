@@ -10,7 +10,8 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * The result of simulating one mode of the planner: how well hosts are served after some disks have slowed to a tenth of their speed.
+ * The result of simulating one mode of the planner: how well hosts are served after some disks have
+ * slowed to a tenth of their speed.
  *
  * @param got the share of their demand that hosts get
  * @param slowest that share for the worst served twentieth, divided by the median
@@ -25,7 +26,12 @@ record SlowDiskOutcome(
 
   /** Simulates one volume and host for each server. */
   static SlowDiskOutcome of(
-      BalanceMode mode, int servers, double slowShare, double utilisation, Duration time, long seed) {
+      BalanceMode mode,
+      int servers,
+      double slowShare,
+      double utilisation,
+      Duration time,
+      long seed) {
     if (servers < 3 || !(slowShare >= 0 && slowShare <= 1)) {
       throw new IllegalArgumentException(
           "--slow-disks needs a share from 0 to 1, and 3 servers or more");

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.BitRot;
+import io.sandrift.acceptance.RawLogin;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;

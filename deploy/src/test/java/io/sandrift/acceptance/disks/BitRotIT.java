@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.acceptance.ReplicaInspector;
-import io.sandrift.acceptance.OpenApiCheck;
 import io.sandrift.acceptance.BitRot;
+import io.sandrift.acceptance.OpenApiCheck;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;

@@ -35,7 +35,9 @@ class HungDiskIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
   private static final Duration NEVER = Duration.ofMinutes(10);
   private static final InitiatorOptions TRUSTING =
-      InitiatorOptions.DEFAULT.withTimeouts(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT).withKeepAlive(NEVER, NEVER);
+      InitiatorOptions.DEFAULT
+          .withTimeouts(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT)
+          .withKeepAlive(NEVER, NEVER);
 
   @TempDir static Path directory;
   private static FragileCluster cluster;

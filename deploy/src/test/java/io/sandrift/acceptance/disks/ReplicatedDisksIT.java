@@ -244,7 +244,8 @@ class ReplicatedDisksIT {
    * partitions, and stops.
    */
   private void moveUnknownToAllCatalogs() throws Exception {
-    // During a slow stop, b would record that a continued alone, and then be primary of nothing after its recovery.
+    // During a slow stop, b would record that a continued alone, and then be primary of nothing
+    // after its recovery.
     b.stopSpare(
         () -> {
           wayOfB.cut();

@@ -153,9 +153,7 @@ class RepartitionIT {
       assertThat(refused.body()).contains("sandrift server undrain server-0");
 
       leaving.kill();
-      await()
-          .atMost(TIMEOUT)
-          .until(() -> !cluster.sandrift("server", "list").contains("server-0"));
+      await().atMost(TIMEOUT).until(() -> !cluster.sandrift("server", "list").contains("server-0"));
       used.awaitSteps(100);
     }
   }

@@ -9,7 +9,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Records each session's longest I/O stall during each server failure, and formats the stalls as a table.
+ * Records each session's longest I/O stall during each server failure, and formats the stalls as a
+ * table.
  */
 final class IoStallTable {
 

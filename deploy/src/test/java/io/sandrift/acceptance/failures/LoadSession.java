@@ -41,7 +41,8 @@ final class LoadSession {
   private long measuredFrom = System.nanoTime();
   private @Nullable AssertionError failure;
 
-  LoadSession(Server home, SectorVersions sectors, BlockDevice device, boolean isWriteBack, long seed) {
+  LoadSession(
+      Server home, SectorVersions sectors, BlockDevice device, boolean isWriteBack, long seed) {
     this.isWriteBack = isWriteBack;
     this.home = home;
     this.sectors = sectors;
@@ -81,7 +82,8 @@ final class LoadSession {
     }
     // Take the partitions in turn, so that a few requests reach every server.
     int unit =
-        random.nextInt(ReplicaInspector.UNITS / ReplicaInspector.PARTITIONS) * ReplicaInspector.PARTITIONS
+        random.nextInt(ReplicaInspector.UNITS / ReplicaInspector.PARTITIONS)
+                * ReplicaInspector.PARTITIONS
             + changes++ % ReplicaInspector.PARTITIONS;
     int first = Math.min(unit * UNIT + random.nextInt(UNIT), ReplicaInspector.UNITS * UNIT - count);
     switch (random.nextInt(maySync ? 20 : 18)) {

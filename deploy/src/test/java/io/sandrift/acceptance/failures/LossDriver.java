@@ -1,8 +1,8 @@
 package io.sandrift.acceptance.failures;
 
-import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.Loss;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.failures.IoStallTable.Seen;
 import io.sandrift.load.membership.ServerId;
@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Fails one server after the other in a cluster under load. Each server stays down until it is out of all in-sync sets and I/O continues without it. The next loss follows when all replicas are in
+ * Fails one server after the other in a cluster under load. Each server stays down until it is out
+ * of all in-sync sets and I/O continues without it. The next loss follows when all replicas are in
  * sync again. The seed chooses kinds and servers; the timing depends on the machine.
  */
 final class LossDriver {

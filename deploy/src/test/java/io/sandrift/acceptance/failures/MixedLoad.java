@@ -1,7 +1,7 @@
 package io.sandrift.acceptance.failures;
 
-import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.FragileCluster;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -23,16 +23,15 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A light, steady load of reads, writes, unmaps and flushes, by a session for each volume at each
- * server. The policy must be round-robin. {@link SectorVersions} judges every read. Used by the test's
- * thread; a timer begins the requests.
+ * server. The policy must be round-robin. {@link SectorVersions} judges every read. Used by the
+ * test's thread; a timer begins the requests.
  */
 final class MixedLoad implements AutoCloseable {
 
   /** An initiator drops its connection after this long a silence. */
   static final Duration DETECTION = Duration.ofSeconds(2);
 
-  private static final Duration TIMEOUT =
-      Duration.ofSeconds(Long.getLong("sandrift.timeout", 90));
+  private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("sandrift.timeout", 90));
   private static final long STEP_MILLIS = 40;
   private static final int SECTORS = ReplicaInspector.VOLUME_BYTES / SectorVersions.BYTES;
 

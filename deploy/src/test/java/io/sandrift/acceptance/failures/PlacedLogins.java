@@ -8,7 +8,8 @@ import java.util.Objects;
 import org.awaitility.Awaitility;
 
 /**
- * Logs hosts in at a chosen server, by repeating the login until the round-robin policy picks that server.
+ * Logs hosts in at a chosen server, by repeating the login until the round-robin policy picks that
+ * server.
  */
 final class PlacedLogins {
 

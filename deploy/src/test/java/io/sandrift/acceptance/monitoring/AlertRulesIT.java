@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.sandrift.acceptance.FaultyDisk;
 import io.sandrift.acceptance.BitRot;
+import io.sandrift.acceptance.FaultyDisk;
+import io.sandrift.acceptance.LoadSensorOptions;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.LoadSensorOptions;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;

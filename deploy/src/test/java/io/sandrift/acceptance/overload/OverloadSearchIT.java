@@ -2,8 +2,8 @@ package io.sandrift.acceptance.overload;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.LoadSensorOptions;
+import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.load.Seeded;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Applies the faults of an {@link OverloadPlan} to the servers: CPU quotas, pauses and a kill.
- */
+/** Applies the faults of an {@link OverloadPlan} to the servers: CPU quotas, pauses and a kill. */
 final class Trigger {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(3);
   private static final Duration OUTAGE = Duration.ofSeconds(3);

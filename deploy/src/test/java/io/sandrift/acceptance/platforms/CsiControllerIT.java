@@ -119,7 +119,8 @@ class CsiControllerIT {
 
     assertThat(csi.call(CsiMethods.GET_VOLUME, request).getStatus().getPublishedNodeIdsList())
         .containsExactly("node/a");
-    csi.refuses(CsiMethods.ATTACH, attachment(id, "b", block(WRITER)), Code.FAILED_PRECONDITION, "'a'");
+    csi.refuses(
+        CsiMethods.ATTACH, attachment(id, "b", block(WRITER)), Code.FAILED_PRECONDITION, "'a'");
     csi.refuses(CsiMethods.DELETE_VOLUME, request, Code.FAILED_PRECONDITION, "attached");
     csi.detach(id, "a");
     csi.delete(id);
@@ -152,7 +153,8 @@ class CsiControllerIT {
         csi.create(
             claim("restored", MIB, block(WRITER)).setVolumeContentSource(fromSnapshot(snapshot)));
     csi.twice(
-        CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+        CsiMethods.DELETE_SNAPSHOT,
+        Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     assertThat(allocated(csi.snapshot(restored, "later"))).containsExactly(MIB);
   }
@@ -171,7 +173,8 @@ class CsiControllerIT {
     assertThat(allocated(csi.snapshot(restored, "of-earlier"))).containsExactly(MIB);
     assertThat(allocated(snapshot)).containsExactly(MIB);
     csi.twice(
-        CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+        CsiMethods.DELETE_SNAPSHOT,
+        Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     assertThat(cluster.get("/v1/snapshots").toString()).doesNotContain("of-replaced");
   }
@@ -186,7 +189,8 @@ class CsiControllerIT {
     csi.refuses(CsiMethods.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "quota");
 
     csi.twice(
-        CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+        CsiMethods.DELETE_SNAPSHOT,
+        Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
 
     csi.delete(csi.create(next));
   }

@@ -8,8 +8,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.deploy.csi.controller.AttachmentCalls;
 import io.sandrift.deploy.csi.controller.ClusterApiClient;
-import io.sandrift.deploy.csi.failover.PodFailover;
 import io.sandrift.deploy.csi.failover.KubernetesClient;
+import io.sandrift.deploy.csi.failover.PodFailover;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminOption;
 import java.io.IOException;
@@ -125,7 +125,9 @@ class CsiFailoverIT {
   }
 
   private void pass(int time, boolean isNodeAlive) {
-    for (long end = seconds + time; seconds < end; seconds += PodFailover.CHECK_INTERVAL.toSeconds()) {
+    for (long end = seconds + time;
+        seconds < end;
+        seconds += PodFailover.CHECK_INTERVAL.toSeconds()) {
       if (isNodeAlive) {
         renewals = seconds;
       }

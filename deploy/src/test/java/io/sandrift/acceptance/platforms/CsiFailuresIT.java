@@ -160,7 +160,9 @@ class CsiFailuresIT {
   }
 
   private static void awaitFull(boolean isFull) {
-    await().atMost(TIMEOUT).until(() -> cluster.get("/v1/quota").path("full").asBoolean() == isFull);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> cluster.get("/v1/quota").path("full").asBoolean() == isFull);
   }
 
   /** A node's only disk, whose sessions are down. */

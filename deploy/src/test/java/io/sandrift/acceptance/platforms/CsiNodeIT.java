@@ -15,8 +15,8 @@ import io.grpc.Status.Code;
 import io.sandrift.acceptance.LoopDisks;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.ChapKey;
+import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostDisks;
@@ -190,7 +190,10 @@ class CsiNodeIT {
     String id = damagedExt4("broken", "clri <2>");
 
     node.refuses(
-        CsiMethods.STAGE, staging(id, mount("ext4", WRITER)), Code.FAILED_PRECONDITION, "run 'e2fsck");
+        CsiMethods.STAGE,
+        staging(id, mount("ext4", WRITER)),
+        Code.FAILED_PRECONDITION,
+        "run 'e2fsck");
     remove(id);
   }
 
@@ -211,7 +214,8 @@ class CsiNodeIT {
     publish(id, mount("ext4", WRITER));
     remove(id);
 
-    node.refuses(CsiMethods.STAGE, staging(id, mount("xfs", WRITER)), Code.FAILED_PRECONDITION, "ext4");
+    node.refuses(
+        CsiMethods.STAGE, staging(id, mount("xfs", WRITER)), Code.FAILED_PRECONDITION, "ext4");
     remove(id);
   }
 

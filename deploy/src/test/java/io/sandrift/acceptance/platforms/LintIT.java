@@ -83,6 +83,7 @@ class LintIT {
   @Test
   void composeReadsItsFile() throws Exception {
     Program.COMPOSE.require();
-    Tool.run(TIMEOUT, "docker-compose", "-f", "compose/compose.yaml", "config", "-q").expectSuccess();
+    Tool.run(TIMEOUT, "docker-compose", "-f", "compose/compose.yaml", "config", "-q")
+        .expectSuccess();
   }
 }

@@ -65,7 +65,8 @@ class ProxmoxPluginIT {
   @Test
   void perlcriticFindsNothing() throws Exception {
     Program.PERLCRITIC.require();
-    Tool.run(TIMEOUT, "perlcritic", "--profile", "proxmox/.perlcriticrc", "proxmox").expectSuccess();
+    Tool.run(TIMEOUT, "perlcritic", "--profile", "proxmox/.perlcriticrc", "proxmox")
+        .expectSuccess();
   }
 
   @Test

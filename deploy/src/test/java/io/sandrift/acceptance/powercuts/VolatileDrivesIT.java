@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.ClassArchive;
-import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.LoadSensorOptions;
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Program;
 import io.sandrift.load.Seeds;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the scripts in {@code src/test/python}, which need root, FUSE and loop devices. With {@code
- * -Dsandrift.proofs=true}, the busy cluster suffers all ten faults, and the test harness shows that it finds
- * lost writes.
+ * -Dsandrift.proofs=true}, the busy cluster suffers all ten faults, and the test harness shows that
+ * it finds lost writes.
  */
 @Tag("S12")
 @Tag("long")

@@ -2,9 +2,9 @@ package io.sandrift.acceptance.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.Loss;
+import io.sandrift.acceptance.ReplicaInspector;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.Initiator;

@@ -108,7 +108,10 @@ final class WriteChain implements AutoCloseable {
     return switch (random.nextInt(20)) {
       case 0 ->
           new Step(
-              volume, offset / ReplicaInspector.UNIT_BYTES * ReplicaInspector.UNIT_BYTES, ReplicaInspector.UNIT_BYTES, (byte) 0);
+              volume,
+              offset / ReplicaInspector.UNIT_BYTES * ReplicaInspector.UNIT_BYTES,
+              ReplicaInspector.UNIT_BYTES,
+              (byte) 0);
       case 1, 2, 3, 4 -> new Step(volume, 0, HOT_BYTES, value);
       // Stay within one unit: a cut may fall between the parts of a longer write, as a power
       // cut may.

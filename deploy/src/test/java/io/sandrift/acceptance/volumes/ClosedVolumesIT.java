@@ -2,8 +2,8 @@ package io.sandrift.acceptance.volumes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.BitRot;
+import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;

@@ -93,7 +93,9 @@ class CommandLineHelpTest {
     "volume set db --cache-mode=w, write-through write-back"
   })
   void choicesAreCompleted(String line, String offered) {
-    assertThat(String.join(" ", CompletionCandidates.after(SANDRIFT.getCommandSpec(), "sandrift " + line)))
+    assertThat(
+            String.join(
+                " ", CompletionCandidates.after(SANDRIFT.getCommandSpec(), "sandrift " + line)))
         .isEqualTo(offered);
   }
 }

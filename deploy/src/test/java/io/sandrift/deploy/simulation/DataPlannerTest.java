@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.SimulatedDisks.Disk;
 import io.sandrift.deploy.simulation.SimulatedDisks.Volume;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.PlannerDecision;
 import io.sandrift.volume.balance.PlannerDecision.ActionKind;
-import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.Standing;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -138,7 +138,9 @@ class LocalityTest {
     cluster.replaceMaster();
     volume.sessions = List.of(A, B);
     cluster.run(35 * MINUTE);
-    assertThat(HomeServer.primaryCounts(volume.entries()).values()).hasSize(4).allMatch(led -> led <= 8);
+    assertThat(HomeServer.primaryCounts(volume.entries()).values())
+        .hasSize(4)
+        .allMatch(led -> led <= 8);
   }
 
   @Test

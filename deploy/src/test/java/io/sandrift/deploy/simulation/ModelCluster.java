@@ -2,22 +2,22 @@ package io.sandrift.deploy.simulation;
 
 import io.sandrift.deploy.simulation.ModelPartition.Copy;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.DataPlanner;
-import io.sandrift.volume.balance.PlannerDecision;
-import io.sandrift.volume.balance.BalanceMode;
-import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.DiskOrServer;
+import io.sandrift.volume.balance.NeighbourLimit;
+import io.sandrift.volume.balance.PlannerDecision;
+import io.sandrift.volume.balance.PlannerInput;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.LatePeer;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
-import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
-import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import java.time.Duration;
@@ -36,7 +36,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Simulates servers that store data and fail, to run the real {@link DataPlanner} in virtual time. It tracks each replica, unlike {@link SimulatedDisks}, which is made for thousands of servers.
+ * Simulates servers that store data and fail, to run the real {@link DataPlanner} in virtual time.
+ * It tracks each replica, unlike {@link SimulatedDisks}, which is made for thousands of servers.
  */
 final class ModelCluster {
 
@@ -63,7 +64,8 @@ final class ModelCluster {
   private final Random random;
   private final List<ReplicaMove> inFlight = new ArrayList<>();
   private final Map<ServerId, ModelServer> servers = new LinkedHashMap<>();
-  private PlacementTopology topology = new PlacementTopology(Map.of(), Set.of(), Set.of(), Set.of());
+  private PlacementTopology topology =
+      new PlacementTopology(Map.of(), Set.of(), Set.of(), Set.of());
   private DataPlanner planner = new DataPlanner();
   private DataPlanner.Outcome outcome =
       new DataPlanner.Outcome(BalanceState.EMPTY, Set.of(), List.of(), List.of(), false);

@@ -5,7 +5,8 @@ import io.sandrift.volume.balance.ServerReport.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the load of a {@link ModelDisk}, or of a {@link ModelServer}'s link, in I/O operations per second.
+ * Measures the load of a {@link ModelDisk}, or of a {@link ModelServer}'s link, in I/O operations
+ * per second.
  */
 final class ModelGauge {
 

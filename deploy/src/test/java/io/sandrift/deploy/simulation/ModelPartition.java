@@ -4,15 +4,15 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.partition.PartitionState;
-import io.sandrift.volume.placement.PlacementStep;
-import io.sandrift.volume.placement.ReplicaPolicy;
 import io.sandrift.volume.placement.PartitionPlacementState;
+import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.PlacementTopology;
+import io.sandrift.volume.placement.ReplicaPolicy;
 import io.sandrift.volume.repartition.Move;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated partition of a {@link ModelCluster}, whose primary follows the real {@link ReplicaPolicy}. Its data consist of one old block that no host rewrites, and the latest writes.
+ * A simulated partition of a {@link ModelCluster}, whose primary follows the real {@link
+ * ReplicaPolicy}. Its data consist of one old block that no host rewrites, and the latest writes.
  */
 final class ModelPartition {
 

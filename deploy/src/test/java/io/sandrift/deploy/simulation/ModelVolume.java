@@ -4,10 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.placement.ReplicaShares;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementTopology;
+import io.sandrift.volume.placement.ReplicaShares;
 import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated volume of a {@link ModelCluster}. It has one host, whose rate is limited by the volume's slowest disk.
+ * A simulated volume of a {@link ModelCluster}. It has one host, whose rate is limited by the
+ * volume's slowest disk.
  */
 final class ModelVolume {
 
@@ -91,7 +92,8 @@ final class ModelVolume {
   ReplicaShares shares(PlacementTopology servers) {
     if (shares == null) {
       shares =
-          new ReplicaShares(new PartitionMap(id, 0, entries()), copies, servers, ClusterSpace.UNKNOWN);
+          new ReplicaShares(
+              new PartitionMap(id, 0, entries()), copies, servers, ClusterSpace.UNKNOWN);
     }
     return shares;
   }

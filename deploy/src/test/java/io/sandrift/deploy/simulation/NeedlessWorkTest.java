@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
 import io.sandrift.load.Seeded;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.PlannerDecision;
 import io.sandrift.volume.balance.PlannerDecision.ActionKind;
-import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.ReplicaMove;
 import java.util.HashSet;
 import java.util.List;
@@ -74,7 +74,9 @@ class NeedlessWorkTest {
 
     cluster.run(300);
 
-    assertThat(cluster.decisions).extracting(PlannerDecision::lever).doesNotContain(ActionKind.ASIDE);
+    assertThat(cluster.decisions)
+        .extracting(PlannerDecision::lever)
+        .doesNotContain(ActionKind.ASIDE);
     assertThat(cluster.shifts).extracting(ReplicaMove::goal).doesNotContain(ReplicaMove.Goal.SLOW);
   }
 

@@ -115,7 +115,10 @@ class PlannerHarmTest {
   @Test
   void theSeedsMoveCopiesForEachGoal() {
     assertThat(
-            trials.stream().flatMap(trial -> trial.on.shifts.stream()).map(ReplicaMove::goal).distinct())
+            trials.stream()
+                .flatMap(trial -> trial.on.shifts.stream())
+                .map(ReplicaMove::goal)
+                .distinct())
         .contains(ReplicaMove.Goal.values());
   }
 

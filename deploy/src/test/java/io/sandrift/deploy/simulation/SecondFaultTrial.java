@@ -3,9 +3,9 @@ package io.sandrift.deploy.simulation;
 import io.sandrift.deploy.simulation.ModelPartition.Copy;
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
 import io.sandrift.load.Seeds;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.PlannerDecision;
 import io.sandrift.volume.balance.PlannerDecision.ActionKind;
-import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.Locality;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,7 +15,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Tests whether the planner makes a second fault worse. It builds two identical clusters from a seed, with the planner on in only one. Both get a problem that calls for a planner action. Soon after that action, both get the same second fault, on a disk that the planner then relies on.
+ * Tests whether the planner makes a second fault worse. It builds two identical clusters from a
+ * seed, with the planner on in only one. Both get a problem that calls for a planner action. Soon
+ * after that action, both get the same second fault, on a disk that the planner then relies on.
  */
 final class SecondFaultTrial {
 

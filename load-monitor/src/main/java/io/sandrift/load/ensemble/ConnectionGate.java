@@ -16,14 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a ZooKeeper client from connecting until the ZooKeeper server has passed a check. Thread-safe.
+ * Keeps a ZooKeeper client from connecting until the ZooKeeper server has passed a check.
+ * Thread-safe.
  *
- * <p>ZooKeeper may have been restored from a backup while the client was disconnected. So each connection attempt first opens a short session of its own, the probe, and runs the check there. Until a check passes, ZooKeeper looks down to the client's users. None of their requests, retries or watches can reach an outdated ZooKeeper.
+ * <p>ZooKeeper may have been restored from a backup while the client was disconnected. So each
+ * connection attempt first opens a short session of its own, the probe, and runs the check there.
+ * Until a check passes, ZooKeeper looks down to the client's users. None of their requests, retries
+ * or watches can reach an outdated ZooKeeper.
  */
 public final class ConnectionGate {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionGate.class);
 
-  /** The pause after a failed check. It replaces the pause that the client makes between attempts. */
+  /**
+   * The pause after a failed check. It replaces the pause that the client makes between attempts.
+   */
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   /** Decides whether the client may connect. */
@@ -44,7 +50,9 @@ public final class ConnectionGate {
     check = next;
   }
 
-  /** Wraps a list of hosts, so that each is handed to the client only after it has passed the check. */
+  /**
+   * Wraps a list of hosts, so that each is handed to the client only after it has passed the check.
+   */
   HostProvider before(HostProvider hosts, Probes probes) {
     return new HostProvider() {
       @Override

@@ -32,7 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings for connecting to a cluster's ZooKeeper ensemble. It creates the Curator clients, and sets the access lists of the cluster's znodes.
+ * The settings for connecting to a cluster's ZooKeeper ensemble. It creates the Curator clients,
+ * and sets the access lists of the cluster's znodes.
  *
  * @param connectString host:port of its members with commas, then a path if the cluster's znodes
  *     are to lie below one
@@ -58,7 +59,10 @@ public record Ensemble(
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
   private static final int WHO_AM_I_ATTEMPTS = 5;
 
-  /** The maximum size of a response. The client's default is 1 MiB, which the names of 26,000 znodes exceed; ZooKeeper's server sends responses of any length. */
+  /**
+   * The maximum size of a response. The client's default is 1 MiB, which the names of 26,000 znodes
+   * exceed; ZooKeeper's server sends responses of any length.
+   */
   private static final int MAX_ANSWER_BYTES = 256 << 20;
 
   /** Maximum number of concurrent access list requests. */
@@ -142,7 +146,9 @@ public record Ensemble(
   }
 
   /**
-   * Prepares ZooKeeper for a server. It creates the path of the connect string, checks that ZooKeeper knows our identity, and corrects the access list of every znode of the cluster, including those created under other settings. Sends a request for each znode, and blocks.
+   * Prepares ZooKeeper for a server. It creates the path of the connect string, checks that
+   * ZooKeeper knows our identity, and corrects the access list of every znode of the cluster,
+   * including those created under other settings. Sends a request for each znode, and blocks.
    *
    * @param client connected
    * @throws EnsembleException if ZooKeeper authenticates this process as another user, or denies
@@ -152,7 +158,11 @@ public record Ensemble(
     prepareAccess(client, Integer.MAX_VALUE);
   }
 
-  /** Like {@link #prepareAccess}, for a process that has called that with these settings before, and has used no others since. Unless an access list turns out wrong, it skips long lists of znodes, such as thousands of volumes. */
+  /**
+   * Like {@link #prepareAccess}, for a process that has called that with these settings before, and
+   * has used no others since. Unless an access list turns out wrong, it skips long lists of znodes,
+   * such as thousands of volumes.
+   */
   public void recheckAccess(CuratorFramework client) throws EnsembleException {
     prepareAccess(client, LONG_LIST);
   }
@@ -209,7 +219,8 @@ public record Ensemble(
   /** A client below the path can't make the path itself. */
   private void makePath() throws Exception {
     int slash = connectString.indexOf('/');
-    try (CuratorFramework above = client(connectString.substring(0, slash), CONNECT_TIMEOUT, null)) {
+    try (CuratorFramework above =
+        client(connectString.substring(0, slash), CONNECT_TIMEOUT, null)) {
       above.start();
       above.create().creatingParentsIfNeeded().forPath(connectString.substring(slash));
     } catch (KeeperException.NodeExistsException e) {

@@ -1,6 +1,8 @@
 package io.sandrift.load.ensemble;
 
-/** Thrown when ZooKeeper can't be used as configured; the message gives the cause and the remedy. */
+/**
+ * Thrown when ZooKeeper can't be used as configured; the message gives the cause and the remedy.
+ */
 public final class EnsembleException extends Exception {
 
   public EnsembleException(String message) {

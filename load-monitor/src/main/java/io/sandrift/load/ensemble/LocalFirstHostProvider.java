@@ -9,9 +9,12 @@ import java.util.function.Supplier;
 import org.apache.zookeeper.client.HostProvider;
 
 /**
- * Makes a ZooKeeper client connect to the ensemble member on its own machine, and to the other members only if that one stays unreachable.
+ * Makes a ZooKeeper client connect to the ensemble member on its own machine, and to the other
+ * members only if that one stays unreachable.
  *
- * <p>A client of a hung member waits for two thirds of its session timeout. The local member notices a hung leader much sooner, and drops its clients. During the election that follows, a client that tried other members might reach the hung one. Thread-safe.
+ * <p>A client of a hung member waits for two thirds of its session timeout. The local member
+ * notices a hung leader much sooner, and drops its clients. During the election that follows, a
+ * client that tried other members might reach the hung one. Thread-safe.
  */
 final class LocalFirstHostProvider implements HostProvider {
 

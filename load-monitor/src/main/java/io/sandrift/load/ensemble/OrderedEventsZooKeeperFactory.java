@@ -55,7 +55,8 @@ public final class OrderedEventsZooKeeperFactory implements ZookeeperFactory {
   public ZooKeeper newZooKeeper(
       String connectString, int sessionTimeout, Watcher watcher, boolean canBeReadOnly)
       throws Exception {
-    return handles.newZooKeeper(connectString, sessionTimeout, new OrderingWatcher(watcher), canBeReadOnly);
+    return handles.newZooKeeper(
+        connectString, sessionTimeout, new OrderingWatcher(watcher), canBeReadOnly);
   }
 
   @Override
@@ -69,7 +70,11 @@ public final class OrderedEventsZooKeeperFactory implements ZookeeperFactory {
     if (fallback == null && gate == null) {
       // Only such a handle can change the ensemble's configuration.
       return handles.newZooKeeper(
-          connectString, sessionTimeout, new OrderingWatcher(watcher), canBeReadOnly, configuration);
+          connectString,
+          sessionTimeout,
+          new OrderingWatcher(watcher),
+          canBeReadOnly,
+          configuration);
     }
     ConnectionGate.Probes probes =
         host -> {
@@ -95,7 +100,8 @@ public final class OrderedEventsZooKeeperFactory implements ZookeeperFactory {
     }
     InetSocketAddress local =
         new InetSocketAddress(named.get(0).getHostString(), named.get(0).getPort());
-    return new PacedHostProvider(new LocalFirstHostProvider(local, fallback, System::nanoTime), System::nanoTime);
+    return new PacedHostProvider(
+        new LocalFirstHostProvider(local, fallback, System::nanoTime), System::nanoTime);
   }
 
   /** Puts one handle's events in order. Called only on that handle's event thread. */

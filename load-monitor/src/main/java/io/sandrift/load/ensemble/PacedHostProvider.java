@@ -8,9 +8,13 @@ import java.util.function.LongSupplier;
 import org.apache.zookeeper.client.HostProvider;
 
 /**
- * Controls the pause between a ZooKeeper client's connection attempts, so that it reconnects quickly after an election. Thread-safe.
+ * Controls the pause between a ZooKeeper client's connection attempts, so that it reconnects
+ * quickly after an election. Thread-safe.
  *
- * <p>ZooKeeper's client has no setting for this. Until a member has accepted a TCP connection, it doesn't pause at all. From then on it sleeps for up to a second before each attempt, which would add to the time that hosts wait after an election. It sleeps right after {@link #next}, on the same thread, and an interrupt ends that sleep.
+ * <p>ZooKeeper's client has no setting for this. Until a member has accepted a TCP connection, it
+ * doesn't pause at all. From then on it sleeps for up to a second before each attempt, which would
+ * add to the time that hosts wait after an election. It sleeps right after {@link #next}, on the
+ * same thread, and an interrupt ends that sleep.
  */
 final class PacedHostProvider implements HostProvider {
 

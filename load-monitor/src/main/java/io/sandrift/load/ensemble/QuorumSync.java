@@ -30,7 +30,9 @@ public final class QuorumSync {
 
   private QuorumSync() {}
 
-  /** Curator repeats the request while ZooKeeper is unreachable, perhaps for minutes. Doesn't block. */
+  /**
+   * Curator repeats the request while ZooKeeper is unreachable, perhaps for minutes. Doesn't block.
+   */
   public static CompletableFuture<Void> send(CuratorFramework zookeeper) {
     CompletableFuture<Void> synced = new CompletableFuture<>();
     try {

@@ -13,7 +13,10 @@ import org.apache.curator.framework.api.Pathable;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
-/** Sends ZooKeeper requests asynchronously. Each future completes with the response, whatever its result code. Curator retries a request while ZooKeeper is unreachable. Thread-safe; never blocks. */
+/**
+ * Sends ZooKeeper requests asynchronously. Each future completes with the response, whatever its
+ * result code. Curator retries a request while ZooKeeper is unreachable. Thread-safe; never blocks.
+ */
 public final class ZnodeRequests {
 
   private interface Sending {
@@ -48,7 +51,10 @@ public final class ZnodeRequests {
     };
   }
 
-  /** Restores the thread's interrupt flag if the failure is an interrupt. For callers that catch everything that Curator throws. */
+  /**
+   * Restores the thread's interrupt flag if the failure is an interrupt. For callers that catch
+   * everything that Curator throws.
+   */
   public static void keepInterrupt(Throwable failure) {
     if (failure instanceof InterruptedException) {
       Thread.currentThread().interrupt();

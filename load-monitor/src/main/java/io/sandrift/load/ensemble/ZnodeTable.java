@@ -35,7 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small key-value table in ZooKeeper, with one znode for each key, changed by compare-and-set. A cached copy in memory stays readable while ZooKeeper is unreachable, and shows this process's own changes at once.
+ * A small key-value table in ZooKeeper, with one znode for each key, changed by compare-and-set. A
+ * cached copy in memory stays readable while ZooKeeper is unreachable, and shows this process's own
+ * changes at once.
  *
  * <p>Thread-safe. {@link #cached} never blocks; other reads and all changes wait for ZooKeeper.
  *
@@ -162,7 +164,8 @@ public final class ZnodeTable<T> implements AutoCloseable {
    */
   public Optional<T> update(String key, UnaryOperator<Optional<T>> change) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      ChildData znode = callZooKeeper("read", key, () -> Optional.ofNullable(fetch(key))).orElse(null);
+      ChildData znode =
+          callZooKeeper("read", key, () -> Optional.ofNullable(fetch(key))).orElse(null);
       Optional<T> before = callZooKeeper("read", key, () -> decoded(znode));
       Optional<T> after = change.apply(before);
       if (after.equals(before) || callZooKeeper("change", key, () -> write(key, znode, after))) {

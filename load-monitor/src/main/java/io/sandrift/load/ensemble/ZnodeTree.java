@@ -4,7 +4,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Lists the trees of znodes beneath {@link Ensemble#ROOT}, and says what happens to each when the catalog is recovered or a volume is deleted. {@code docs/architecture.md} describes their contents. */
+/**
+ * Lists the trees of znodes beneath {@link Ensemble#ROOT}, and says what happens to each when the
+ * catalog is recovered or a volume is deleted. {@code docs/architecture.md} describes their
+ * contents.
+ */
 public enum ZnodeTree {
   VOLUMES("volumes", Recovery.SAVES),
   /** A map is deleted with its volume's record, unless an older server deleted the volume. */
@@ -82,7 +86,10 @@ public enum ZnodeTree {
   }
 
   private enum Deletion {
-    /** The tree's children are named by volume ids, and are removed with a deleted volume's deletion marker. */
+    /**
+     * The tree's children are named by volume ids, and are removed with a deleted volume's deletion
+     * marker.
+     */
     WITH_VOLUME,
     BY_ITS_OWNER
   }

@@ -4,7 +4,9 @@ import io.sandrift.load.sample.SampleJson;
 import java.time.Duration;
 
 /**
- * How often servers publish their load samples, and how large a sample may be, for a given number of servers. Each of N load monitors receives N samples per period, so the period grows and the size shrinks with N to bound the traffic.
+ * How often servers publish their load samples, and how large a sample may be, for a given number
+ * of servers. Each of N load monitors receives N samples per period, so the period grows and the
+ * size shrinks with N to bound the traffic.
  *
  * @param heartbeat the longest time between two samples
  * @param shortest the shortest time between two samples, and between two reads of other servers'

@@ -6,7 +6,11 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when a server publishes its load sample: when it differs enough from the last published sample and the minimum interval has passed, and always at the heartbeat. Confined to the thread of its load monitor. */
+/**
+ * Decides when a server publishes its load sample: when it differs enough from the last published
+ * sample and the minimum interval has passed, and always at the heartbeat. Confined to the thread
+ * of its load monitor.
+ */
 public final class SamplePublishRule {
 
   /**

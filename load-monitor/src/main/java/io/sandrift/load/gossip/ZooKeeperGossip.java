@@ -33,15 +33,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges load samples between servers through ZooKeeper. The ephemeral znode {@code /sandrift/load/<id>} holds a server's last sample.
+ * Exchanges load samples between servers through ZooKeeper. The ephemeral znode {@code
+ * /sandrift/load/<id>} holds a server's last sample.
  *
- * <p>One persistent recursive watch reports every change, without being set again. Changed znodes are noted, and read at this monitor's own pace, many in one request. So a monitor's reads are bounded, however often other servers write.
+ * <p>One persistent recursive watch reports every change, without being set again. Changed znodes
+ * are noted, and read at this monitor's own pace, many in one request. So a monitor's reads are
+ * bounded, however often other servers write.
  *
  * <pre>
  *   watch: changed a, b, a ──▶ {a, b} ──every "shortest"──▶ one multi-read of a and b ──▶ listener
  * </pre>
  *
- * <p>When the connection comes back, with the old session or a new one, the watch is set again and everything is read once. This server's znode is created again if it has vanished, or belongs to a session that is about to expire. All requests are made on one thread, {@code load-gossip}, so that a ZooKeeper that doesn't answer blocks nothing else.
+ * <p>When the connection comes back, with the old session or a new one, the watch is set again and
+ * everything is read once. This server's znode is created again if it has vanished, or belongs to a
+ * session that is about to expire. All requests are made on one thread, {@code load-gossip}, so
+ * that a ZooKeeper that doesn't answer blocks nothing else.
  */
 public final class ZooKeeperGossip implements AutoCloseable {
 

@@ -131,7 +131,10 @@ public final class Membership implements AutoCloseable {
     return Optional.ofNullable(members.get(id));
   }
 
-  /** Whether that server's id sorts before those of all other members, so that it runs the jobs that any member could run. The server itself need not be registered. */
+  /**
+   * Whether that server's id sorts before those of all other members, so that it runs the jobs that
+   * any member could run. The server itself need not be registered.
+   */
   public boolean isFirst(ServerId id) {
     return isFirst(id, Stream.concat(Stream.of(id), members.keySet().stream()).toList());
   }
@@ -144,7 +147,10 @@ public final class Membership implements AutoCloseable {
     return candidates.contains(id) && Collections.min(candidates).equals(id);
   }
 
-  /** The members, sorted by uptime, longest first, and then by id. This order suits a job that depends on what a server has seen: a restarted server doesn't take it over. */
+  /**
+   * The members, sorted by uptime, longest first, and then by id. This order suits a job that
+   * depends on what a server has seen: a restarted server doesn't take it over.
+   */
   public List<ServerId> longestRunning() {
     return members().stream()
         .sorted(Comparator.comparing(Member::started))

@@ -1,6 +1,9 @@
 package io.sandrift.load.membership;
 
-/** Thrown when the server can't register as a member of the cluster, or can't stay registered; the message says what to do. */
+/**
+ * Thrown when the server can't register as a member of the cluster, or can't stay registered; the
+ * message says what to do.
+ */
 public final class MembershipException extends RuntimeException {
 
   public MembershipException(String message) {

@@ -11,9 +11,9 @@ import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.task.Deferral;
 import io.sandrift.load.task.Worker;
-import io.sandrift.load.view.ServerAvailability;
-import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.LoadTrend;
+import io.sandrift.load.view.ReservedLoad;
+import io.sandrift.load.view.ServerAvailability;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.load.view.SystemLoadTracker;
 import io.sandrift.load.view.TrendPoint;
@@ -30,7 +30,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures this server's load once a second, publishes it, and keeps a view of the load of all servers.
+ * Measures this server's load once a second, publishes it, and keeps a view of the load of all
+ * servers.
  *
  * <pre>
  *   sampler ──each window──▶ own sample ──▶ tracker ──▶ SystemLoad
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  *                             gossip ◀──▶ others' samples
  * </pre>
  *
- * <p>A server's own sample goes into its own view directly, not through ZooKeeper, so that a server that is cut off still knows its own load.
+ * <p>A server's own sample goes into its own view directly, not through ZooKeeper, so that a server
+ * that is cut off still knows its own load.
  */
 public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
 
@@ -90,7 +92,8 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
     this.sampler = sampler;
     this.formula = formula;
     this.membership = membership;
-    this.tracker = new SystemLoadTracker(clock, formula, availability, () -> pace().suspectTimeout());
+    this.tracker =
+        new SystemLoadTracker(clock, formula, availability, () -> pace().suspectTimeout());
     this.gossip = new ZooKeeperGossip(zookeeper, self, this::pace, tracker::recordSample);
     membership.addListener(
         new Membership.Listener() {

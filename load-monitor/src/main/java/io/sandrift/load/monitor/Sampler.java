@@ -2,7 +2,10 @@ package io.sandrift.load.monitor;
 
 import io.sandrift.load.sample.Sample;
 
-/** Measures this server's load for the {@link LoadMonitor}. Called only on the {@code load-monitor} thread, once in each window. */
+/**
+ * Measures this server's load for the {@link LoadMonitor}. Called only on the {@code load-monitor}
+ * thread, once in each window.
+ */
 @FunctionalInterface
 public interface Sampler {
 

@@ -8,11 +8,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects whether one server performs worse than the other servers, and remembers the finding. Confined to one thread.
+ * Detects whether one server performs worse than the other servers, and remembers the finding.
+ * Confined to one thread.
  *
- * <p>Waiting alone is no impairment, because a healthy server under too much load makes clients wait too. A server is impaired if its clients wait under a load that a typical server handles well. Disks are left to the planner, which can tell a slow disk from a busy one.
+ * <p>Waiting alone is no impairment, because a healthy server under too much load makes clients
+ * wait too. A server is impaired if its clients wait under a load that a typical server handles
+ * well. Disks are left to the planner, which can tell a slow disk from a busy one.
  *
- * <p>The waiting ends when the clients leave, but its cause doesn't. So the finding stays until the server handles the same load without waits, or until it expires. A finding that recurs is kept longer.
+ * <p>The waiting ends when the clients leave, but its cause doesn't. So the finding stays until the
+ * server handles the same load without waits, or until it expires. A finding that recurs is kept
+ * longer.
  */
 public final class ImpairmentDetector {
 
@@ -151,7 +156,8 @@ public final class ImpairmentDetector {
     Bottleneck cause = finding.cause();
     double pressure = formula.measured(own, cause);
     if (cause == Bottleneck.ERRORS) {
-      return pressure < HEALTHY_PRESSURE_RATIO && own.operationsPerSecond() >= KneeEstimate.MIN_OPERATIONS;
+      return pressure < HEALTHY_PRESSURE_RATIO
+          && own.operationsPerSecond() >= KneeEstimate.MIN_OPERATIONS;
     }
     double now = work(cause, own);
     if (cause == Bottleneck.LINK && SLOW_LINK * now > work) {

@@ -3,7 +3,9 @@ package io.sandrift.load.pressure;
 import java.util.Arrays;
 
 /**
- * Estimates a server's capacity from its measured latencies: its knee, which is the queue depth above which latency climbs, and its latency under light load. Immutable; each window yields a new instance.
+ * Estimates a server's capacity from its measured latencies: its knee, which is the queue depth
+ * above which latency climbs, and its latency under light load. Immutable; each window yields a new
+ * instance.
  *
  * <p><em>Unloaded latency</em> is a low quantile of the windows' percentiles. It falls fast, but
  * rises slowly and only in windows with light load, so that load is never mistaken for the

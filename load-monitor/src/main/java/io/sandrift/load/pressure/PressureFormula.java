@@ -9,7 +9,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Computes a server's pressure, its normalised load, from a load sample. The pressure is the largest of these parts.
+ * Computes a server's pressure, its normalised load, from a load sample. The pressure is the
+ * largest of these parts.
  *
  * <pre>
  * DEPTH    (in flight − held by hosts) / knee
@@ -39,7 +40,10 @@ public final class PressureFormula {
   static final double WORK_WAIT_MILLIS = 10;
   private static final double FAILED_SHARE = 0.01;
 
-  /** As the server's own CPU use rises from this share to twice as much, processor waits are increasingly attributed to its own load. */
+  /**
+   * As the server's own CPU use rises from this share to twice as much, processor waits are
+   * increasingly attributed to its own load.
+   */
   private static final double OWN_CPU = 0.4;
 
   private final PressureScale scale;

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The median load figures of a group of servers, with which a server compares itself to find out whether it is impaired. All are 0 if the group is empty.
+ * The median load figures of a group of servers, with which a server compares itself to find out
+ * whether it is impaired. All are 0 if the group is empty.
  *
  * @param knee of all servers; the other figures are of the servers that serve commands
  * @param work commands per second, where large commands count as several

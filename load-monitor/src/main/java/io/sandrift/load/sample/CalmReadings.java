@@ -1,6 +1,9 @@
 package io.sandrift.load.sample;
 
-/** A switch for system tests that makes a server report no latency or waits, so that the speed of the test machine doesn't affect its decisions. */
+/**
+ * A switch for system tests that makes a server report no latency or waits, so that the speed of
+ * the test machine doesn't affect its decisions.
+ */
 public final class CalmReadings {
 
   /**

@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's load measurements over one time window, usually a second. Servers exchange these samples in order to distribute clients.
+ * One server's load measurements over one time window, usually a second. Servers exchange these
+ * samples in order to distribute clients.
  *
  * @param server the measured server
  * @param sequence counts this server's samples since its start; distinguishes new samples from

@@ -3,7 +3,8 @@ package io.sandrift.load.sample;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a server's commands wait for the network, the disks and the processors. Each time is the mean for one request, and is scaled down while fewer than one request waits on average.
+ * How long a server's commands wait for the network, the disks and the processors. Each time is the
+ * mean for one request, and is scaled down while fewer than one request waits on average.
  *
  * @param linkMillis in sockets and on the network between this server and its hosts
  * @param peersMillis on the network to the other servers

@@ -14,7 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rates the server instances on one machine (node) and computes the node's load, from the instances' service messages. It also keeps the node's list of intakes, the servers that take each service's new clients. The caller passes the time with each call. Safe for all threads.
+ * Rates the server instances on one machine (node) and computes the node's load, from the
+ * instances' service messages. It also keeps the node's list of intakes, the servers that take each
+ * service's new clients. The caller passes the time with each call. Safe for all threads.
  *
  * <pre>
  *   rating    = max(0, 1 − pressure) × a factor for the status:
@@ -100,7 +102,8 @@ public final class InstanceRatings {
     ServerId next = pick(claim, failed, now);
     if (next != null) {
       entered.put(
-          claim.service(), new ClaimedIntake(new NodeIntake(claim.service(), next, claim.epoch()), now));
+          claim.service(),
+          new ClaimedIntake(new NodeIntake(claim.service(), next, claim.epoch()), now));
     }
   }
 
@@ -134,7 +137,10 @@ public final class InstanceRatings {
   private Map<String, NodeIntake> intakes(Instant now) {
     Map<String, NodeIntake> list = new TreeMap<>();
     for (LastMessage heard : instances.values()) {
-      heard.message().intakes().forEach(each -> list.merge(each.service(), each, InstanceRatings::later));
+      heard
+          .message()
+          .intakes()
+          .forEach(each -> list.merge(each.service(), each, InstanceRatings::later));
     }
     entered
         .values()

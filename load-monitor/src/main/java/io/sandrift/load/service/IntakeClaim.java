@@ -5,7 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server instance's request that its machine's control process record the next intake of a service (the server that takes its new clients), before that intake is announced.
+ * A server instance's request that its machine's control process record the next intake of a
+ * service (the server that takes its new clients), before that intake is announced.
  *
  * @param service the type of service
  * @param epoch the next intake's epoch

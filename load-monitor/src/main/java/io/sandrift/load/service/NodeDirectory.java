@@ -12,7 +12,11 @@ import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
-/** Caches the reports that the control processes of all machines (nodes) publish in ZooKeeper: which servers share a machine, and how fit each is. An intake uses this list to prefer a successor on its own node. Thread-safe; nothing here waits for ZooKeeper. */
+/**
+ * Caches the reports that the control processes of all machines (nodes) publish in ZooKeeper: which
+ * servers share a machine, and how fit each is. An intake uses this list to prefer a successor on
+ * its own node. Thread-safe; nothing here waits for ZooKeeper.
+ */
 public final class NodeDirectory implements AutoCloseable {
 
   /** The parent znode of the nodes' reports. */

@@ -6,7 +6,11 @@ import java.net.InetSocketAddress;
 import java.time.Clock;
 import org.apache.curator.framework.CuratorFramework;
 
-/** The control process of a machine (node) that runs several server instances. It receives their service messages, rates them, and publishes the node's load and its list of instances in ZooKeeper. */
+/**
+ * The control process of a machine (node) that runs several server instances. It receives their
+ * service messages, rates them, and publishes the node's load and its list of instances in
+ * ZooKeeper.
+ */
 public final class NodeMonitor implements AutoCloseable {
 
   private final InstanceRatings ratings;

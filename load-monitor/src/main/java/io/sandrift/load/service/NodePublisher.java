@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes a machine's {@link NodeReport} as the ephemeral znode {@code /sandrift/nodes/<node>}. It writes when the instances, their status or an intake have changed, when a rating or the load has changed enough, and at each heartbeat.
+ * Publishes a machine's {@link NodeReport} as the ephemeral znode {@code /sandrift/nodes/<node>}.
+ * It writes when the instances, their status or an intake have changed, when a rating or the load
+ * has changed enough, and at each heartbeat.
  *
  * <p>Runs on its own thread, {@code node-publish}.
  */

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load of a machine (node) and the list of its server instances, as its control process publishes them.
+ * The load of a machine (node) and the list of its server instances, as its control process
+ * publishes them.
  *
  * @param node the machine's name: 1 to 63 lower-case letters, digits, dots and hyphens
  * @param at when the report was made, by the node's clock

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes and decodes {@link ServiceMessage}s and {@link NodeReport}s as JSON, one line each. Fields that a newer version added are ignored. */
+/**
+ * Encodes and decodes {@link ServiceMessage}s and {@link NodeReport}s as JSON, one line each.
+ * Fields that a newer version added are ignored.
+ */
 final class ServiceJson {
 
   /** The size limit of a line. */

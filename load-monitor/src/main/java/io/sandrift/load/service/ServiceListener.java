@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives, in a machine's control process, the status messages of the server instances on that machine. Each message is one JSON line, and is
- * answered with one line, the node's report. Listens on a loopback address only, because the
- * instances are on the same machine.
+ * Receives, in a machine's control process, the status messages of the server instances on that
+ * machine. Each message is one JSON line, and is answered with one line, the node's report. Listens
+ * on a loopback address only, because the instances are on the same machine.
  *
- * <p>Each connection has its own thread, up to {@link InstanceRatings#MAX_INSTANCES}. A connection is
- * closed after an instance's silence timeout.
+ * <p>Each connection has its own thread, up to {@link InstanceRatings#MAX_INSTANCES}. A connection
+ * is closed after an instance's silence timeout.
  */
 public final class ServiceListener implements AutoCloseable {
 
@@ -54,7 +54,8 @@ public final class ServiceListener implements AutoCloseable {
    * @param address on the loopback interface; port 0 picks a free port
    * @throws IOException if listening fails, with a message that says what to do
    */
-  public ServiceListener(InetSocketAddress address, InstanceRatings ratings, Clock clock) throws IOException {
+  public ServiceListener(InetSocketAddress address, InstanceRatings ratings, Clock clock)
+      throws IOException {
     this.ratings = ratings;
     this.clock = clock;
     InetAddress host = address.getAddress();
@@ -104,7 +105,8 @@ public final class ServiceListener implements AutoCloseable {
           threads.execute(() -> serve(connection));
         } catch (RejectedExecutionException e) {
           LOG.warn(
-              "Closing a connection: more than {} instances are connected", InstanceRatings.MAX_INSTANCES);
+              "Closing a connection: more than {} instances are connected",
+              InstanceRatings.MAX_INSTANCES);
           end(connection);
         }
       } catch (IOException e) {
@@ -126,7 +128,8 @@ public final class ServiceListener implements AutoCloseable {
       while (true) {
         ServiceMessage message = ServiceJson.message(lines.next());
         if (!ratings.heard(message, clock.instant())) {
-          throw new IOException("the node has " + InstanceRatings.MAX_INSTANCES + " instances already");
+          throw new IOException(
+              "the node has " + InstanceRatings.MAX_INSTANCES + " instances already");
         }
         byte[] report = ServiceJson.encode(ratings.report(clock.instant()));
         byte[] line = new byte[report.length + 1];

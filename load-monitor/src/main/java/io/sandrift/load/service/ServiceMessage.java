@@ -7,7 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status and load that a server instance sends periodically to the control process of its machine.
+ * The status and load that a server instance sends periodically to the control process of its
+ * machine.
  *
  * @param instance the sender's id
  * @param status the sender's operational status

@@ -4,7 +4,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** A wall clock with error bounds, for code that deletes or ends something at a given time. While this server's clock agrees with the other servers' clocks and with its own past, {@link #earliest}, {@link #instant} and {@link #latest} are equal. Thread-safe, and never blocks. */
+/**
+ * A wall clock with error bounds, for code that deletes or ends something at a given time. While
+ * this server's clock agrees with the other servers' clocks and with its own past, {@link
+ * #earliest}, {@link #instant} and {@link #latest} are equal. Thread-safe, and never blocks.
+ */
 public interface CheckedClock extends InstantSource {
 
   /** A lower bound of the true time. Something has expired only if its end is before this. */

@@ -6,7 +6,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Creates named daemon threads and thread pools. Most background work belongs on a {@link Worker} instead. */
+/**
+ * Creates named daemon threads and thread pools. Most background work belongs on a {@link Worker}
+ * instead.
+ */
 public final class Daemons {
 
   private Daemons() {}

@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** A periodic task that repeats only while there is work, and wakes no thread otherwise. Created by {@link Worker#whileNeeded}. Thread-safe. */
+/**
+ * A periodic task that repeats only while there is work, and wakes no thread otherwise. Created by
+ * {@link Worker#whileNeeded}. Thread-safe.
+ */
 public final class OnDemandTask {
   private final Worker worker;
   private final Supplier<Duration> pause;

@@ -67,7 +67,9 @@ public final class ProcessorLag {
     measuredAt = now;
   }
 
-  /** A thread's scheduler statistics: time on a processor, time waiting for one, and time slices. */
+  /**
+   * A thread's scheduler statistics: time on a processor, time waiting for one, and time slices.
+   */
   private static final class WatchedThread {
     private final Thread thread = Thread.currentThread();
     private final RandomAccessFile statistics;

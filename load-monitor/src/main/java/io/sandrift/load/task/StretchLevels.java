@@ -1,6 +1,10 @@
 package io.sandrift.load.task;
 
-/** Defines the overload levels (lagging, overloaded, starved) of the factor by which a server stretches its timeouts while it is short of processor time. {@link ProcessorLag} measures the factor. */
+/**
+ * Defines the overload levels (lagging, overloaded, starved) of the factor by which a server
+ * stretches its timeouts while it is short of processor time. {@link ProcessorLag} measures the
+ * factor.
+ */
 public final class StretchLevels {
 
   /** The maximum factor. A server that answers even later counts as failed. */

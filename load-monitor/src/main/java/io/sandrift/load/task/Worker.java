@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs background tasks on a named thread, at once, after a delay, or repeatedly. Safe for all threads.
+ * Runs background tasks on a named thread, at once, after a delay, or repeatedly. Safe for all
+ * threads.
  *
  * <ul>
  *   <li>A task that throws is reported to the {@link FaultHandler}. It affects no other task, and
@@ -256,7 +257,10 @@ public final class Worker implements Executor, AutoCloseable {
     executor.shutdown();
   }
 
-  /** Waits for the thread's end after {@link #close} or {@link #finish}; false if it is still running. */
+  /**
+   * Waits for the thread's end after {@link #close} or {@link #finish}; false if it is still
+   * running.
+   */
   public boolean awaitEnd(Duration timeout) {
     try {
       return executor.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -5,7 +5,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the queued tasks, delays and failures of all {@link Worker}s of one name since this process started. The counters are kept for the whole process, so that they include workers that no {@link ServerRuntime} has created. Thread-safe. */
+/**
+ * Counts the queued tasks, delays and failures of all {@link Worker}s of one name since this
+ * process started. The counters are kept for the whole process, so that they include workers that
+ * no {@link ServerRuntime} has created. Thread-safe.
+ */
 public final class WorkerStats {
 
   private static final Map<String, WorkerStats> BY_NAME = new ConcurrentSkipListMap<>();

@@ -1,6 +1,9 @@
 package io.sandrift.load.view;
 
-/** Whether a server is alive, suspect or dead, judging by its load samples and its registration in ZooKeeper. */
+/**
+ * Whether a server is alive, suspect or dead, judging by its load samples and its registration in
+ * ZooKeeper.
+ */
 public enum Liveness {
   /** The server has sent a sample recently. */
   ALIVE,

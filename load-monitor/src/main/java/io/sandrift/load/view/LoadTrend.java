@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The recent history of the cluster's load, as a bounded list of points. The oldest point is dropped first. Thread-safe. */
+/**
+ * The recent history of the cluster's load, as a bounded list of points. The oldest point is
+ * dropped first. Thread-safe.
+ */
 public final class LoadTrend {
 
   /** In a larger cluster, the points omit the load of individual servers, to bound memory. */

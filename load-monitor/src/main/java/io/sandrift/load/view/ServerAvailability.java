@@ -3,7 +3,10 @@ package io.sandrift.load.view;
 import io.sandrift.load.membership.ServerId;
 import java.util.Set;
 
-/** Tells the load monitor which servers may take sessions: whether each is draining, and which services it serves. Implemented by client distribution; called on any thread, and must not block. */
+/**
+ * Tells the load monitor which servers may take sessions: whether each is draining, and which
+ * services it serves. Implemented by client distribution; called on any thread, and must not block.
+ */
 public interface ServerAvailability {
 
   /** Every server takes sessions of every type of service. */

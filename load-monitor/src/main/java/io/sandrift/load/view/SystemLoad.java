@@ -66,8 +66,8 @@ public record SystemLoad(Instant at, SortedMap<ServerId, ServerLoad> servers) {
   }
 
   /**
-   * The largest pressure divided by the mean. Values below {@link #NEGLIGIBLE_PRESSURE} count as {@code NEGLIGIBLE_PRESSURE},
-   * so that a nearly idle cluster is balanced.
+   * The largest pressure divided by the mean. Values below {@link #NEGLIGIBLE_PRESSURE} count as
+   * {@code NEGLIGIBLE_PRESSURE}, so that a nearly idle cluster is balanced.
    */
   public static double imbalance(double max, double mean) {
     return Math.max(max, NEGLIGIBLE_PRESSURE) / Math.max(mean, NEGLIGIBLE_PRESSURE);

@@ -35,7 +35,10 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /** How long a dead server is still shown. */
   private static final Duration DEAD_SERVER_RETENTION = Duration.ofMinutes(5);
 
-  /** A sample that is older than the last one by more than this wasn't reordered in transit: a clock was set back. */
+  /**
+   * A sample that is older than the last one by more than this wasn't reordered in transit: a clock
+   * was set back.
+   */
   private static final Duration MAX_REORDERING = Duration.ofSeconds(10);
 
   /** Maximum number of expected sessions; beyond it the oldest is dropped. */
@@ -189,7 +192,9 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     Instant now = clock.instant();
     known
         .values()
-        .removeIf(server -> !server.isRegistered && server.since.plus(DEAD_SERVER_RETENTION).isBefore(now));
+        .removeIf(
+            server ->
+                !server.isRegistered && server.since.plus(DEAD_SERVER_RETENTION).isBefore(now));
     Map<ServerId, Double> reserved = new HashMap<>();
     for (ReservedLoad session : expected()) {
       reserved.merge(session.server(), session.pressure(), Double::sum);

@@ -13,7 +13,8 @@ class LocalFirstHostProviderTest {
   private static final InetSocketAddress OTHER = new InetSocketAddress("192.0.2.12", 3262);
 
   private long now;
-  private final LocalFirstHostProvider hosts = new LocalFirstHostProvider(LOCAL, () -> List.of(OTHER), () -> now);
+  private final LocalFirstHostProvider hosts =
+      new LocalFirstHostProvider(LOCAL, () -> List.of(OTHER), () -> now);
 
   @Test
   void onlyTheLocalMemberIsTriedDuringAnElection() {

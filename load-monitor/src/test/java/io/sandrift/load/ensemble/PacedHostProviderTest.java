@@ -53,7 +53,8 @@ class PacedHostProviderTest {
   @Timeout(60)
   void aListOfHostsAddsNoPauseOfItsOwn() {
     InetSocketAddress only = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-    PacedHostProvider attempts = new PacedHostProvider(new StaticHostProvider(List.of(only)), () -> now);
+    PacedHostProvider attempts =
+        new PacedHostProvider(new StaticHostProvider(List.of(only)), () -> now);
     long anHour = Duration.ofHours(1).toMillis();
 
     attempts.next(anHour);

@@ -59,7 +59,8 @@ class InstanceRatingsTest {
   void anInstanceWhoseMessagesStopIsForgotten() {
     hear("a", OperationalStatus.SERVING, 0, 32);
     assertThat(book.report(NOON.plus(InstanceRatings.SILENCE_TIMEOUT)).instances()).hasSize(1);
-    assertThat(book.report(NOON.plus(InstanceRatings.SILENCE_TIMEOUT).plusMillis(1)).instances()).isEmpty();
+    assertThat(book.report(NOON.plus(InstanceRatings.SILENCE_TIMEOUT).plusMillis(1)).instances())
+        .isEmpty();
   }
 
   @Test
@@ -148,7 +149,8 @@ class InstanceRatingsTest {
     assertThat(gold(NOON)).isEqualTo(id("b"));
     Instant late = NOON.plus(InstanceRatings.ANNOUNCED_WITHIN).plusMillis(1);
     assertThat(gold(late)).isEqualTo(id("gone"));
-    book.heard(message("a", OperationalStatus.SERVING, 8, 32).withClaim(claim(8, "gone", null)), late);
+    book.heard(
+        message("a", OperationalStatus.SERVING, 8, 32).withClaim(claim(8, "gone", null)), late);
     assertThat(gold(late)).isEqualTo(id("a"));
   }
 

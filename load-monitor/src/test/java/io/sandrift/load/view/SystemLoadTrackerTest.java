@@ -229,10 +229,12 @@ class SystemLoadTrackerTest {
                 any.gone(id);
                 registered.remove(id);
               }
-              case 2 -> any.recordSample(Samples.of(id.value(), step, clock.instant(), 1, 32, 0, 0));
+              case 2 ->
+                  any.recordSample(Samples.of(id.value(), step, clock.instant(), 1, 32, 0, 0));
               case 3 -> clock.advance(Duration.ofSeconds(random.nextInt(10)));
               default ->
-                  any.expect(new ReservedLoad("x" + step % 3, id, 0.1, clock.instant().plusSeconds(5)));
+                  any.expect(
+                      new ReservedLoad("x" + step % 3, id, 0.1, clock.instant().plusSeconds(5)));
             }
             SystemLoad load = any.get();
             load.servers()

@@ -20,9 +20,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link BlockDevice} that uses the jSCSI library as its initiator. One request is in flight at a time, and each has a deadline. jSCSI may hang forever after an error, so its instance and threads are then abandoned, and the next request creates new ones.
+ * A {@link BlockDevice} that uses the jSCSI library as its initiator. One request is in flight at a
+ * time, and each has a deadline. jSCSI may hang forever after an error, so its instance and threads
+ * are then abandoned, and the next request creates new ones.
  *
- * <p>jSCSI doesn't support redirections, CHAP, digests, flush or unmap. A login with the default engine resolves redirections beforehand; the other features fail with an error that says so.
+ * <p>jSCSI doesn't support redirections, CHAP, digests, flush or unmap. A login with the default
+ * engine resolves redirections beforehand; the other features fail with an error that says so.
  */
 public final class JscsiBlockDevice implements BlockDevice {
 
@@ -211,7 +214,9 @@ public final class JscsiBlockDevice implements BlockDevice {
     return outcome;
   }
 
-  /** Returns jSCSI's initiator, after logging in if necessary. Runs on the thread of {@code calls}. */
+  /**
+   * Returns jSCSI's initiator, after logging in if necessary. Runs on the thread of {@code calls}.
+   */
   private org.jscsi.initiator.Initiator engine() throws Exception {
     org.jscsi.initiator.Initiator open = engine;
     if (open != null && System.nanoTime() - usedAtNanos > IDLE_TIMEOUT_NANOS) {
@@ -233,7 +238,10 @@ public final class JscsiBlockDevice implements BlockDevice {
     return open;
   }
 
-  /** Runs a call to jSCSI with the command timeout, and abandons the jSCSI instance if the call fails. */
+  /**
+   * Runs a call to jSCSI with the command timeout, and abandons the jSCSI instance if the call
+   * fails.
+   */
   private <T> T call(Callable<T> work) throws IOException {
     Future<T> outcome = calls.submit(work);
     try {

@@ -8,8 +8,8 @@ import io.sandrift.iscsi.pdu.Pdu;
  * Writes PDUs into buffers, with the digests of one connection. Not safe for two threads at once.
  *
  * <p>A caller that has the data segment elsewhere calls {@link #encode}. A caller that writes the
- * data directly into the send buffer calls {@link #begin}, fills the space that it leaves, and calls
- * {@link #end}:
+ * data directly into the send buffer calls {@link #begin}, fills the space that it leaves, and
+ * calls {@link #end}:
  *
  * <pre>
  *   begin ─┐                           end ─┐

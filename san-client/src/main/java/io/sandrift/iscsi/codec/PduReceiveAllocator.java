@@ -1,8 +1,8 @@
 package io.sandrift.iscsi.codec;
 
 /**
- * A Netty receive buffer allocator that makes a socket receive into the {@link ReceiveBuffers} of its {@link PduDecoder}. Each connection
- * has its own instance.
+ * A Netty receive buffer allocator that makes a socket receive into the {@link ReceiveBuffers} of
+ * its {@link PduDecoder}. Each connection has its own instance.
  */
 public final class PduReceiveAllocator extends ReceiveAllocator {
 

@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
-/** A Netty receive buffer allocator that makes a socket receive into {@link ReceiveBuffers}. Each connection has its own instance. */
+/**
+ * A Netty receive buffer allocator that makes a socket receive into {@link ReceiveBuffers}. Each
+ * connection has its own instance.
+ */
 public abstract class ReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
 
   private final ReceiveBuffers buffers;

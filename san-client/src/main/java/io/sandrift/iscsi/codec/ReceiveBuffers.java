@@ -87,7 +87,9 @@ public final class ReceiveBuffers {
 
   /** The buffer for the next receive: the rest of the last one, or a fresh one. */
   public ByteBuf next(ByteBufAllocator allocator, int freshBytes) {
-    if (partial != null && partial.writableBytes() >= MIN_FREE_BYTES && partial.hasMemoryAddress()) {
+    if (partial != null
+        && partial.writableBytes() >= MIN_FREE_BYTES
+        && partial.hasMemoryAddress()) {
       offered = partial.retainedSlice(partial.writerIndex(), partial.writableBytes()).clear();
     } else {
       offered = fresh(allocator, freshBytes);

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines one volume's backup status at one target with its schedules, to decide whether a backup or a verification is due or overdue. Does no I/O.
+ * Combines one volume's backup status at one target with its schedules, to decide whether a backup
+ * or a verification is due or overdue. Does no I/O.
  *
  * @param schedules that cover the volume there; may be empty
  */
@@ -66,7 +67,10 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
     return failure == null || Duration.between(failure.at(), now).abs().compareTo(RETRY_AFTER) >= 0;
   }
 
-  /** Whether the newest backup is older than one interval, plus a grace period: another interval, but 10 minutes to 6 hours. */
+  /**
+   * Whether the newest backup is older than one interval, plus a grace period: another interval,
+   * but 10 minutes to 6 hours.
+   */
   public boolean isOverdue(Instant now) {
     Duration interval = every().map(Interval::length).orElse(null);
     if (interval == null) {
@@ -75,8 +79,7 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
     Instant scheduled = Collections.min(schedules.stream().map(BackupSchedule::since).toList());
     Instant taken = status.newest() == null ? Instant.EPOCH : status.newest().taken();
     // A date in the future says nothing about how long ago that was.
-    UnaryOperator<Instant> past =
-        time -> time.isAfter(now.plus(MIN_GRACE)) ? Instant.EPOCH : time;
+    UnaryOperator<Instant> past = time -> time.isAfter(now.plus(MIN_GRACE)) ? Instant.EPOCH : time;
     Instant due =
         Collections.max(
             List.of(
@@ -91,7 +94,8 @@ public record BackupCoverage(Volume volume, BackupStatus status, List<BackupSche
   }
 
   /**
-   * Why the last backup failed. If no schedule will retry it, only the failure of a backup that a user started is reported, and only for a day.
+   * Why the last backup failed. If no schedule will retry it, only the failure of a backup that a
+   * user started is reported, and only for a day.
    */
   public Optional<BackupStatus.Failure> failure(Instant now) {
     return Optional.ofNullable(status.failure())

@@ -1,7 +1,8 @@
 package io.sandrift.server.backup;
 
 /**
- * Signals that a backup request is refused, or that a backup job can't succeed. The message tells the user what to do.
+ * Signals that a backup request is refused, or that a backup job can't succeed. The message tells
+ * the user what to do.
  */
 public final class BackupException extends RuntimeException {
 

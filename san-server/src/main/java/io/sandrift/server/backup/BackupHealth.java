@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the volumes whose backups are missing, overdue, failed or damaged, for status pages, metrics and alerts. It reads only the cached ZooKeeper tables. Safe for all threads; never blocks.
+ * Finds the volumes whose backups are missing, overdue, failed or damaged, for status pages,
+ * metrics and alerts. It reads only the cached ZooKeeper tables. Safe for all threads; never
+ * blocks.
  */
 public final class BackupHealth {
 

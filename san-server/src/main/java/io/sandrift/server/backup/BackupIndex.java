@@ -2,12 +2,12 @@ package io.sandrift.server.backup;
 
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
-import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.RelatedBackups;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.backup.transfer.RequestWindow;
 import java.time.Instant;
@@ -28,7 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cached view of the backups at one target, which lists them and finds a volume's newest. It leaves out backups that this cluster has deleted, but whose objects garbage collection hasn't removed yet. Used by one thread; blocks.
+ * A cached view of the backups at one target, which lists them and finds a volume's newest. It
+ * leaves out backups that this cluster has deleted, but whose objects garbage collection hasn't
+ * removed yet. Used by one thread; blocks.
  */
 public final class BackupIndex {
 
@@ -103,7 +105,9 @@ public final class BackupIndex {
             .toList());
   }
 
-  /** Whether the target has the backups of all volumes that were backed up together with this one. */
+  /**
+   * Whether the target has the backups of all volumes that were backed up together with this one.
+   */
   boolean isComplete(BackupRoot backup) {
     return backup.group().stream()
         .allMatch(
@@ -131,7 +135,9 @@ public final class BackupIndex {
   }
 
   /**
-   * Builds the record of related backups for a volume's new backup. It searches the target for other volumes of the same name only if the previous backup hasn't done so under that name, since a volume that gets the name later does its own search.
+   * Builds the record of related backups for a volume's new backup. It searches the target for
+   * other volumes of the same name only if the previous backup hasn't done so under that name,
+   * since a volume that gets the name later does its own search.
    */
   RelatedBackups relatives(
       BackupJob job, BackupName backup, String name, @Nullable BackupRoot previous, String origin) {
@@ -203,7 +209,9 @@ public final class BackupIndex {
         .stream()
         .collect(
             Collectors.toMap(
-                root -> root.name().volume(), root -> root, BinaryOperator.maxBy(BackupRoot.BY_DESCENT)))
+                root -> root.name().volume(),
+                root -> root,
+                BinaryOperator.maxBy(BackupRoot.BY_DESCENT)))
         .values()
         .stream()
         .filter(root -> root.volumeName().equals(name))
@@ -228,7 +236,8 @@ public final class BackupIndex {
   }
 
   /**
-   * Returns for each of these volumes the readable backup with the highest id. If a clock was wrong, that may not be the newest.
+   * Returns for each of these volumes the readable backup with the highest id. If a clock was
+   * wrong, that may not be the newest.
    */
   List<BackupRoot> latestOfEach(Predicate<String> volumes) {
     List<BackupRoot> latest = new ArrayList<>();
@@ -266,7 +275,10 @@ public final class BackupIndex {
         .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
   }
 
-  /** A root from an earlier version doesn't list its predecessors, so the timestamps in the ids are compared then. */
+  /**
+   * A root from an earlier version doesn't list its predecessors, so the timestamps in the ids are
+   * compared then.
+   */
   private static boolean isOlder(BackupName damaged, BackupRoot readable, List<BackupName> all) {
     RelatedBackups relatives = readable.relatives();
     return relatives == null

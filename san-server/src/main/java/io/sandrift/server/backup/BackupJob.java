@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ZooKeeper record of one backup, restore, standby update, verification or garbage collection. It holds everything that another server needs to resume the job.
+ * The ZooKeeper record of one backup, restore, standby update, verification or garbage collection.
+ * It holds everything that another server needs to resume the job.
  *
  * @param id also the id of the backups that it creates
  * @param leader the server process that runs it; empty if none has begun
@@ -80,8 +81,9 @@ public record BackupJob(
     }
 
     /**
-     * Records the tree that the root will name, and refuses a different one later. A former leader's write of the root may arrive at
-     * any time, and would bring back a tree whose objects a collection has deleted.
+     * Records the tree that the root will name, and refuses a different one later. A former
+     * leader's write of the root may arrive at any time, and would bring back a tree whose objects
+     * a collection has deleted.
      */
     Part settledOn(@Nullable ObjectId top) {
       String own = top == null ? "" : top.name();

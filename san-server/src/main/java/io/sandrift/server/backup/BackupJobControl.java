@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Controls one backup job on the server that runs it, its leader. It saves the job's progress, throttles the transfer, retries while the target is unreachable, and aborts the work when the job is cancelled or has a new leader. Safe for all threads.
+ * Controls one backup job on the server that runs it, its leader. It saves the job's progress,
+ * throttles the transfer, retries while the target is unreachable, and aborts the work when the job
+ * is cancelled or has a new leader. Safe for all threads.
  */
 final class BackupJobControl implements TransferControl {
 

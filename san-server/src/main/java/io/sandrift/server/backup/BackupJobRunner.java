@@ -28,9 +28,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Claims and runs this server's share of the cluster's backup jobs. A job whose leader is no longer a member is claimed by another server, which resumes it from its checkpoint.
+ * Claims and runs this server's share of the cluster's backup jobs. A job whose leader is no longer
+ * a member is claimed by another server, which resumes it from its checkpoint.
  *
- * <p>A waiting job doesn't count against the limit of running jobs. If it waits for a volume, it backs off: its thread ends, and it is retried after the others. If it waits for its target, it delays only the jobs of that target.
+ * <p>A waiting job doesn't count against the limit of running jobs. If it waits for a volume, it
+ * backs off: its thread ends, and it is retried after the others. If it waits for its target, it
+ * delays only the jobs of that target.
  */
 final class BackupJobRunner implements AutoCloseable {
 
@@ -64,7 +67,10 @@ final class BackupJobRunner implements AutoCloseable {
   private final LongAdder writtenBytes = new LongAdder();
 
   BackupJobRunner(
-      BackupContext host, BackupTables tables, BackupTargets targets, Map<BackupJob.Kind, BackupJobTask> tasks) {
+      BackupContext host,
+      BackupTables tables,
+      BackupTargets targets,
+      Map<BackupJob.Kind, BackupJobTask> tasks) {
     this.runtime = host.runtime();
     this.claiming = runtime.worker("backup-claims");
     this.leading = runtime.worker("backup-jobs", MAX_THREADS);

@@ -4,8 +4,8 @@ import io.sandrift.volume.backup.format.Repository;
 import java.util.concurrent.Executor;
 
 /**
- * The implementation of one kind of backup job, which {@link BackupJobRunner} calls. Both methods may be repeated after a failure or by the next leader,
- * and block.
+ * The implementation of one kind of backup job, which {@link BackupJobRunner} calls. Both methods
+ * may be repeated after a failure or by the next leader, and block.
  */
 interface BackupJobTask {
 

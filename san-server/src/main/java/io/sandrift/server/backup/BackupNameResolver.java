@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Resolves a volume's name or id, as a user gives it, to backups at a target. The name of an existing volume means that
- * volume, whatever it was called when its backups were made. Used by one thread; blocks.
+ * Resolves a volume's name or id, as a user gives it, to backups at a target. The name of an
+ * existing volume means that volume, whatever it was called when its backups were made. Used by one
+ * thread; blocks.
  */
 final class BackupNameResolver {
 
@@ -31,7 +32,11 @@ final class BackupNameResolver {
   private final List<BackupRoot> namesakes;
 
   BackupNameResolver(
-      BackupContext host, BackupTables tables, BackupTarget target, BackupIndex index, String name) {
+      BackupContext host,
+      BackupTables tables,
+      BackupTarget target,
+      BackupIndex index,
+      String name) {
     this.index = index;
     this.name = name;
     host.mirror().catchUp();

@@ -24,7 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queues the backups, verifications and garbage collections that are due, triggers the updates of standby volumes, and deletes obsolete records from ZooKeeper. It acts only on the cluster's first server ({@link Membership#isFirst}), and keeps no state that matters, so any server can take over.
+ * Queues the backups, verifications and garbage collections that are due, triggers the updates of
+ * standby volumes, and deletes obsolete records from ZooKeeper. It acts only on the cluster's first
+ * server ({@link Membership#isFirst}), and keeps no state that matters, so any server can take
+ * over.
  */
 final class BackupScheduler implements AutoCloseable {
 
@@ -112,7 +115,8 @@ final class BackupScheduler implements AutoCloseable {
     }
   }
 
-  private void queueIfDue(BackupJob.Kind kind, BackupCoverage seen, Predicate<BackupCoverage> isDue, int maxQueued) {
+  private void queueIfDue(
+      BackupJob.Kind kind, BackupCoverage seen, Predicate<BackupCoverage> isDue, int maxQueued) {
     if (!isDue.test(seen)) {
       return;
     }

@@ -11,7 +11,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ZooKeeper record of one volume's backups at one target: the newest backup, the last failure, and the results of verifications. The target has the backups themselves, so losing this record costs only time.
+ * The ZooKeeper record of one volume's backups at one target: the newest backup, the last failure,
+ * and the results of verifications. The target has the backups themselves, so losing this record
+ * costs only time.
  *
  * @param volume the id under which the target has the backups
  * @param newest null if the cluster has made none

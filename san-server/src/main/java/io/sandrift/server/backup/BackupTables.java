@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The ZooKeeper tables of the backup service: targets, schedules, statuses, standby volumes, jobs and ledgers. Safe for all threads; changes block.
+ * The ZooKeeper tables of the backup service: targets, schedules, statuses, standby volumes, jobs
+ * and ledgers. Safe for all threads; changes block.
  */
 record BackupTables(
     CuratorFramework zookeeper,
@@ -114,7 +115,8 @@ record BackupTables(
         .filter(Objects::nonNull)
         .forEach(
             backup ->
-                changeStatus(target, backup.volume(), status -> status.withUnverified(backup.id())));
+                changeStatus(
+                    target, backup.volume(), status -> status.withUnverified(backup.id())));
   }
 
   /** Queues a verification of a volume's backups, unless one is queued. */

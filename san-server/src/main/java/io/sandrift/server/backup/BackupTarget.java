@@ -5,7 +5,8 @@ import io.sandrift.volume.backup.target.TargetLocation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ZooKeeper record of a backup target: the S3 bucket or directory that holds backups, with its encrypted credentials.
+ * The ZooKeeper record of a backup target: the S3 bucket or directory that holds backups, with its
+ * encrypted credentials.
  *
  * @param repository the id in the target's marker
  * @param sealed the credentials and the key, encrypted with the cluster's secret

@@ -31,7 +31,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Adds, opens and removes the cluster's backup targets (S3 buckets or directories), and encrypts their credentials. Safe for all threads; blocks on ZooKeeper and the targets. */
+/**
+ * Adds, opens and removes the cluster's backup targets (S3 buckets or directories), and encrypts
+ * their credentials. Safe for all threads; blocks on ZooKeeper and the targets.
+ */
 public final class BackupTargets {
 
   private static final Topic<Probe, ProbeResult> PROBE =

@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The backup service of one server, and its entry point for the admin API. It creates, lists, verifies and deletes the cluster's backups, and owns the job runner and the scheduler. Safe for all threads; blocks on ZooKeeper
- * and the targets.
+ * The backup service of one server, and its entry point for the admin API. It creates, lists,
+ * verifies and deletes the cluster's backups, and owns the job runner and the scheduler. Safe for
+ * all threads; blocks on ZooKeeper and the targets.
  *
  * <p>Methods throw {@link BackupException} for a refusal, {@link TargetException} for a target's
  * failure, and {@link CatalogException} when ZooKeeper doesn't answer.
@@ -155,7 +156,8 @@ public final class Backups implements AutoCloseable {
   }
 
   /**
-   * Refuses a user's backup of a damaged volume. Scheduled backups continue, since they are marked as following a loss.
+   * Refuses a user's backup of a damaged volume. Scheduled backups continue, since they are marked
+   * as following a loss.
    */
   public void requireUndamaged(Volume volume) {
     if (host.imports().read(volume.id()).isEmpty()

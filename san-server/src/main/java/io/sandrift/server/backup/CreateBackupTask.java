@@ -4,25 +4,25 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.iscsi.access.AccessList;
-import io.sandrift.volume.backup.format.PieceCounts;
-import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupDamageException;
-import io.sandrift.volume.backup.format.ObjectId;
-import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.ObjectId;
+import io.sandrift.volume.backup.format.PieceCounts;
+import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.retention.BackupRegistration;
 import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.backup.retention.TargetLedger;
-import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.PieceDevice;
+import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.Upload;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,10 +32,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The job that backs up one or more volumes from snapshots of the same point in time, and then applies their schedules' retention rules.
+ * The job that backs up one or more volumes from snapshots of the same point in time, and then
+ * applies their schedules' retention rules.
  */
 final class CreateBackupTask implements BackupJobTask {
-  /** Stands for the id of the last backup before a data loss, if there is no backup from before it. */
+  /**
+   * Stands for the id of the last backup before a data loss, if there is no backup from before it.
+   */
   static final String NO_INTACT_BACKUP = "none";
 
   private final BackupContext host;
@@ -43,7 +46,8 @@ final class CreateBackupTask implements BackupJobTask {
   private final BackupTargets targets;
   private final JobSnapshots snapshots;
 
-  CreateBackupTask(BackupContext host, BackupTables tables, BackupTargets targets, JobSnapshots snapshots) {
+  CreateBackupTask(
+      BackupContext host, BackupTables tables, BackupTargets targets, JobSnapshots snapshots) {
     this.host = host;
     this.tables = tables;
     this.targets = targets;
@@ -67,7 +71,8 @@ final class CreateBackupTask implements BackupJobTask {
   }
 
   /**
-   * A group's backup continues even if a volume is moved to the trash, since the other parts don't count without this one.
+   * A group's backup continues even if a volume is moved to the trash, since the other parts don't
+   * count without this one.
    */
   private Volume volume(BackupJob job, BackupJob.Part part) {
     return host.findVolume(part.volume())
@@ -195,7 +200,8 @@ final class CreateBackupTask implements BackupJobTask {
   }
 
   /**
-   * See {@link BackupRoot.Descent#beforeLoss}. The backups tell if the cluster has forgotten the target.
+   * See {@link BackupRoot.Descent#beforeLoss}. The backups tell if the cluster has forgotten the
+   * target.
    */
   static String beforeLoss(BackupRoot previous, BackupStatus status, LossCount losses) {
     boolean hasLoss =
@@ -212,7 +218,8 @@ final class CreateBackupTask implements BackupJobTask {
     return previous.followsLoss() ? previous.beforeLoss() : previous.name().id();
   }
 
-  private static BackupJob.Part fromScratch(BackupJob.Part part, SnapshotPoint snapshot, long losses) {
+  private static BackupJob.Part fromScratch(
+      BackupJob.Part part, SnapshotPoint snapshot, long losses) {
     return part.at(
         new BackupJob.Checkpoint(snapshot.number(), losses, false, null, 0, PieceRanges.NONE));
   }
@@ -373,7 +380,8 @@ final class CreateBackupTask implements BackupJobTask {
     List<BackupName> names = new ArrayList<>(index.namesOf(volume));
     List<BackupRoot> roots =
         index.readable(isScheduled ? names : List.of(new BackupName(volume, job.id())));
-    BackupCoverage coverage = host.findVolume(volume).map(found -> coverage(target, found)).orElse(null);
+    BackupCoverage coverage =
+        host.findVolume(volume).map(found -> coverage(target, found)).orElse(null);
     if (isScheduled
         && coverage != null
         && host.clock().doubt().isEmpty()
@@ -446,7 +454,8 @@ final class CreateBackupTask implements BackupJobTask {
       snapshots.sweepAfter(job, part.volume());
       if (part.done()
           && tables.status(target.name(), part.volume()).verified().hasDamage()
-          && (wasFull(part) || isMarkedUnverified(target, new BackupName(part.volume(), job.id())))) {
+          && (wasFull(part)
+              || isMarkedUnverified(target, new BackupName(part.volume(), job.id())))) {
         // The backup has sent damaged pieces again, which may have repaired the earlier backups.
         tables.queueVerification(job, part.volume(), part.name(), host.clock().instant());
       }

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The job that runs garbage collection at a backup target, to free the space of deleted and failed backups.
+ * The job that runs garbage collection at a backup target, to free the space of deleted and failed
+ * backups.
  */
 final class GarbageCollectionTask implements BackupJobTask {
 

@@ -17,7 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options for immutable backups (S3 Object Lock) that a user gives when adding a target. It also checks them against what the store supports.
+ * The options for immutable backups (S3 Object Lock) that a user gives when adding a target. It
+ * also checks them against what the store supports.
  *
  * @param period for how long new backups are locked; zero for not at all, null for as before
  * @param asOf backups that the store got later are left out; null for none
@@ -98,7 +99,10 @@ public record ImmutabilityOptions(@Nullable Duration period, @Nullable Instant a
     return new ImmutableStore.Terms(since, period == null ? before : period.toSeconds(), asOf);
   }
 
-  /** Returns warnings for the user about a store with immutable backups, such as signs of tampering. Blocks. */
+  /**
+   * Returns warnings for the user about a store with immutable backups, such as signs of tampering.
+   * Blocks.
+   */
   List<String> warnings(ImmutableStore store, boolean writes, Repository.Retry retry) {
     List<String> warnings = new ArrayList<>();
     retry

@@ -7,16 +7,18 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Prepares an existing volume to be overwritten by a backup: closes it to hosts, takes a snapshot for undoing the restore, and fences its sessions. An ordinary restore job, which a server of any version can run, then writes the data. Used once; blocks. The volume's import mark records the progress, so a crash at any step leaves
- * the volume closed, and its data recoverable:
+ * Prepares an existing volume to be overwritten by a backup: closes it to hosts, takes a snapshot
+ * for undoing the restore, and fences its sessions. An ordinary restore job, which a server of any
+ * version can run, then writes the data. Used once; blocks. The volume's import mark records the
+ * progress, so a crash at any step leaves the volume closed, and its data recoverable:
  *
  * <pre>
  *   none ─▶ closing-JOB ─ snapshot, fence ─▶ restore-JOB ─ job ─▶ none

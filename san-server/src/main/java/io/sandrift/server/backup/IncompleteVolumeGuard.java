@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Refuses snapshots and clones of a volume whose restore or import is unfinished, because hosts could then open half-written data. Does no I/O.
+ * Refuses snapshots and clones of a volume whose restore or import is unfinished, because hosts
+ * could then open half-written data. Does no I/O.
  */
 public final class IncompleteVolumeGuard {
   /** An import takes this snapshot when it has written everything, before it opens the volume. */
@@ -22,7 +23,8 @@ public final class IncompleteVolumeGuard {
    */
   public static void requireComplete(VolumeName volume, Optional<ImportMark> mark) {
     if (mark.isPresent()) {
-      throw new VolumeRefusedException(VolumeRefusedException.Reason.INCOMPLETE, reason(volume, mark.get()));
+      throw new VolumeRefusedException(
+          VolumeRefusedException.Reason.INCOMPLETE, reason(volume, mark.get()));
     }
   }
 

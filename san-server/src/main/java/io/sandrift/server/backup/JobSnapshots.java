@@ -4,13 +4,15 @@ import io.sandrift.server.hosting.snapshot.Hold;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Protects the snapshots that backups, restores and standby volumes still need from deletion, by reporting holds on them, and deletes them afterwards. Each snapshot is named after its job, so the job's record names it before it exists. Safe for all threads; blocks.
+ * Protects the snapshots that backups, restores and standby volumes still need from deletion, by
+ * reporting holds on them, and deletes them afterwards. Each snapshot is named after its job, so
+ * the job's record names it before it exists. Safe for all threads; blocks.
  */
 final class JobSnapshots implements Holds.Holders {
 

@@ -14,7 +14,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Counts how often a lineage (a volume with its snapshots and clones) may have lost data. Backup jobs compare it to decide whether an incremental transfer is safe: after a loss, a snapshot's content may have changed, and no list of changed blocks shows that.
+ * Counts how often a lineage (a volume with its snapshots and clones) may have lost data. Backup
+ * jobs compare it to decide whether an incremental transfer is safe: after a loss, a snapshot's
+ * content may have changed, and no list of changed blocks shows that.
  *
  * <p>Version 0.2 doesn't count the loss of a data directory. It stores a <em>stamp</em> instead: a
  * hash of the count and the ids of the directories with single copies. A stamp can return to an old

@@ -6,9 +6,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Guards requests to a directory target against an unmounted share, by checking that the repository is present before and after each request. While
- * a share is unmounted, its mount point takes writes and lists nothing: a backup would lack pieces,
- * and a collection would find every piece unused. Safe for all threads.
+ * Guards requests to a directory target against an unmounted share, by checking that the repository
+ * is present before and after each request. While a share is unmounted, its mount point takes
+ * writes and lists nothing: a backup would lack pieces, and a collection would find every piece
+ * unused. Safe for all threads.
  *
  * @param isPresent asks the directory, once
  */
@@ -33,7 +34,8 @@ record MountCheck(Repository.Retry retry, BooleanSupplier isPresent, String url)
 
   private void require() {
     if (!isPresent.getAsBoolean()) {
-      throw TargetException.transientFailure("the backups at " + url + " are gone; is it still mounted?");
+      throw TargetException.transientFailure(
+          "the backups at " + url + " are gone; is it still mounted?");
     }
   }
 }

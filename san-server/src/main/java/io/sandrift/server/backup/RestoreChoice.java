@@ -1,8 +1,8 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +31,8 @@ record RestoreChoice(
       throw BackupException.conflict(contents.warning().orElseThrow());
     }
     List<BackupIndex.Entry> entries = index.read(index.names());
-    List<BackupRoot> roots = entries.stream().flatMap(entry -> Stream.ofNullable(entry.root())).toList();
+    List<BackupRoot> roots =
+        entries.stream().flatMap(entry -> Stream.ofNullable(entry.root())).toList();
     Map<String, List<BackupRoot>> byVolume =
         roots.stream().collect(Collectors.groupingBy(root -> root.name().volume()));
     Map<String, List<BackupRoot>> byId =
@@ -40,7 +41,8 @@ record RestoreChoice(
     byVolume.forEach(
         (volume, its) ->
             taken.put(
-                volume, index.counted(its).stream().max(BackupRoot.BY_DESCENT).orElseThrow().name()));
+                volume,
+                index.counted(its).stream().max(BackupRoot.BY_DESCENT).orElseThrow().name()));
     List<RestoreChoice> choices = new ArrayList<>();
     for (BackupIndex.Entry entry : entries) {
       BackupRoot root = entry.root();
@@ -78,9 +80,14 @@ record RestoreChoice(
     return index.isComplete(root) ? "" : "its backups lack other volumes of their group";
   }
 
-  /** Returns a warning if the volumes of its last group would be restored to different points in time. */
+  /**
+   * Returns a warning if the volumes of its last group would be restored to different points in
+   * time.
+   */
   private static Optional<String> apart(
-      List<BackupRoot> ofVolume, Map<String, List<BackupRoot>> byId, Map<String, BackupName> taken) {
+      List<BackupRoot> ofVolume,
+      Map<String, List<BackupRoot>> byId,
+      Map<String, BackupName> taken) {
     return ofVolume.stream()
         .filter(root -> byId.getOrDefault(root.name().id(), List.of()).size() > 1)
         .filter(

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plans the restore of all volumes of a target: decides which of them the cluster lacks, and which of those can be restored without a decision by the user. Does no I/O.
+ * Plans the restore of all volumes of a target: decides which of them the cluster lacks, and which
+ * of those can be restored without a decision by the user. Does no I/O.
  */
 public final class RestorePlan {
 
@@ -101,8 +102,12 @@ public final class RestorePlan {
         .toList();
   }
 
-  /** Whether a volume that was restored from this one has replaced it. Not if the original has the later backup: it may have come back from the trash. */
-  private static boolean isReplaced(BackupRoot root, List<BackupRoot> namesakes, Map<String, BackupRoot> last) {
+  /**
+   * Whether a volume that was restored from this one has replaced it. Not if the original has the
+   * later backup: it may have come back from the trash.
+   */
+  private static boolean isReplaced(
+      BackupRoot root, List<BackupRoot> namesakes, Map<String, BackupRoot> last) {
     BackupRoot own = last.getOrDefault(root.name().volume(), root);
     return namesakes.stream()
         .map(other -> last.getOrDefault(other.name().volume(), other))

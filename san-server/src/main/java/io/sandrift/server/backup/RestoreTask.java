@@ -1,11 +1,11 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
-import io.sandrift.volume.backup.format.PieceCounts;
-import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupDamageException;
-import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.PieceCounts;
+import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.transfer.Download;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.Volume;
@@ -22,7 +22,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The job that writes a backup into a volume that is closed to hosts, either to restore the volume or to update a standby volume.
+ * The job that writes a backup into a volume that is closed to hosts, either to restore the volume
+ * or to update a standby volume.
  */
 final class RestoreTask implements BackupJobTask {
 
@@ -101,7 +102,11 @@ final class RestoreTask implements BackupJobTask {
   }
 
   private void write(
-      BackupJobControl control, Repository repository, BackupRoot root, BackupJob.Part part, Executor threads) {
+      BackupJobControl control,
+      Repository repository,
+      BackupRoot root,
+      BackupJob.Part part,
+      Executor threads) {
     requireClosed(control.job(), part);
     Volume found = host.volume(part);
     Volume volume =
@@ -165,8 +170,7 @@ final class RestoreTask implements BackupJobTask {
       Lineage written = host.snapshots().lineages().read(volume.lineage());
       requireClosed(control.job(), part);
       if (!host.losses(volume).isUnchangedSince(start.losses())) {
-        throw new RetryJobException(
-            "the whole volume is compared, because it may have lost data");
+        throw new RetryJobException("the whole volume is compared, because it may have lost data");
       }
       damage.set(written, volume.id(), root.followsLoss() || skipped.hasAny());
       control.save(at.apply(new Download.Position(0, skipped)).finished());

@@ -5,8 +5,8 @@ import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.server.iscsi.access.AccessRule;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -14,8 +14,8 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the jobs that restore volumes from backups, and creates, updates and promotes standby volumes. Safe for all threads; blocks.
+ * Starts the jobs that restore volumes from backups, and creates, updates and promotes standby
+ * volumes. Safe for all threads; blocks.
  */
 public final class Restores {
 
@@ -170,7 +171,8 @@ public final class Restores {
     return new Begun(job, root, warnings, before.orElse(null));
   }
 
-  private BackupRoot choose(BackupJob.Order order, String source, String backup, List<String> warnings) {
+  private BackupRoot choose(
+      BackupJob.Order order, String source, String backup, List<String> warnings) {
     BackupTarget target = targets.get(order.target());
     Repository repository = targets.open(target);
     BackupIndex index = new BackupIndex(repository, tables.ledger(target).read(), host.runtime());
@@ -358,7 +360,9 @@ public final class Restores {
     BackupRoot newest = backups.stream().max(BackupRoot.BY_DESCENT).orElse(null);
     String behind =
         backups.size() < names.size()
-                && backups.stream().map(BackupRoot::name).noneMatch(index.last(standby.source())::equals)
+                && backups.stream()
+                    .map(BackupRoot::name)
+                    .noneMatch(index.last(standby.source())::equals)
             ? "the root of a newer backup is damaged"
             : StandbyPoller.behind(
                 newest,
@@ -370,7 +374,8 @@ public final class Restores {
         applied != null
             && !standby.isInDoubt(host.losses(volume))
             && host.snapshot(volume, applied.snapshot()).isPresent();
-    Optional<BackupRoot> newer = newestIntact(backups).filter(root -> standby.needs(root, isIntact));
+    Optional<BackupRoot> newer =
+        newestIntact(backups).filter(root -> standby.needs(root, isIntact));
     if (newer.isEmpty()) {
       tables.changeStandby(volumeId, its -> its.failed(null));
     }
@@ -508,7 +513,10 @@ public final class Restores {
     return new Promoted(last, taken, warnings);
   }
 
-  /** Makes all standbys of a group agree on one backup. Concurrent promotions update them in the same order, so the first one decides. */
+  /**
+   * Makes all standbys of a group agree on one backup. Concurrent promotions update them in the
+   * same order, so the first one decides.
+   */
   private Standby.Applied agree(StandbyGroup group) {
     Standby.Applied moment = group.promotionBackup().orElseThrow();
     for (VolumeId member :

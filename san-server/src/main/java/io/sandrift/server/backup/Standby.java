@@ -1,8 +1,8 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.server.backup.BackupStatus.Failure;
-import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Instant;
 import java.util.List;
@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ZooKeeper record of a standby volume: a disaster recovery copy that applies each new backup of another volume, and is closed to hosts until it is promoted.
+ * The ZooKeeper record of a standby volume: a disaster recovery copy that applies each new backup
+ * of another volume, and is closed to hosts until it is promoted.
  *
  * @param source the id under which the target has the backups
  * @param applied the backup that its newest snapshot holds; null before the first is complete

@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Chooses a common point in time for standby volumes whose sources were backed up together. Each standby applies its backups at its own pace, and keeps a snapshot of the group's last common backup, to which a promotion rolls back. Does no I/O.
+ * Chooses a common point in time for standby volumes whose sources were backed up together. Each
+ * standby applies its backups at its own pace, and keeps a snapshot of the group's last common
+ * backup, to which a promotion rolls back. Does no I/O.
  *
  * @param own the standby from whose point of view the choice is made
  * @param partners the other standbys of its group
@@ -15,7 +17,9 @@ import java.util.stream.Stream;
 record StandbyGroup(Standby own, List<Standby> partners) {
 
   /**
-   * After the primary site is lost, a standby can get three newer backups: one that it has applied, one in progress, and one still at the target. More show that the site is still running, and that one volume was promoted on its own.
+   * After the primary site is lost, a standby can get three newer backups: one that it has applied,
+   * one in progress, and one still at the target. More show that the site is still running, and
+   * that one volume was promoted on its own.
    */
   private static final int MAX_AFTER_AGREED = 3;
 

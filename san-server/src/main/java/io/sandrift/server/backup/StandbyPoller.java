@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the targets of standby volumes for new backups, and queues the jobs that apply them. Each target is polled on its own thread. Safe for all threads.
+ * Polls the targets of standby volumes for new backups, and queues the jobs that apply them. Each
+ * target is polled on its own thread. Safe for all threads.
  */
 final class StandbyPoller implements AutoCloseable {
 
@@ -108,7 +109,8 @@ final class StandbyPoller implements AutoCloseable {
    * @param newest the source's newest backup; null if it has none
    * @param namesakes the newest backup of each other volume of its name
    */
-  static @Nullable String behind(@Nullable BackupRoot newest, List<BackupRoot> namesakes, Instant now) {
+  static @Nullable String behind(
+      @Nullable BackupRoot newest, List<BackupRoot> namesakes, Instant now) {
     if (newest == null) {
       return "the target has no backup of its source any more";
     }

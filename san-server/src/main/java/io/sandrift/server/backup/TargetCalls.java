@@ -14,7 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Runs each request to a backup target on its own thread, so that the caller can abandon a request that hangs. A request to a lost NFS server never returns, and can't be interrupted. Safe for all
+ * Runs each request to a backup target on its own thread, so that the caller can abandon a request
+ * that hangs. A request to a lost NFS server never returns, and can't be interrupted. Safe for all
  * threads.
  */
 final class TargetCalls {
@@ -24,7 +25,10 @@ final class TargetCalls {
   private static final Duration SLOW = Duration.ofSeconds(2);
   private static final Duration INTERACTIVE_TIMEOUT = Duration.ofSeconds(15);
 
-  /** The maximum number of callers that wait for an unresponsive target. The admin API has few threads. */
+  /**
+   * The maximum number of callers that wait for an unresponsive target. The admin API has few
+   * threads.
+   */
   private static final int MAX_WAITING = 6;
 
   /** The maximum number of hung threads. */

@@ -1,28 +1,30 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeWalk;
-import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.PieceDevice;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.backup.transfer.RequestWindow;
 import io.sandrift.volume.backup.transfer.TransferControl;
 import io.sandrift.volume.backup.transfer.Verification;
-import io.sandrift.volume.backup.transfer.RequestWindow;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the target really has the pieces of a backup that was just uploaded, and uploads damaged ones again. Used by one thread; blocks.
+ * Checks that the target really has the pieces of a backup that was just uploaded, and uploads
+ * damaged ones again. Used by one thread; blocks.
  */
 record UploadCheck(Repository repository, TransferControl supervisor, Executor threads) {
 
   /**
-   * Looks for each object that the base lacks. Another share may have been mounted for a moment, or the share may have lost acknowledged writes.
+   * Looks for each object that the base lacks. Another share may have been mounted for a moment, or
+   * the share may have lost acknowledged writes.
    *
    * @param forget makes the job send everything again that the target lacks
    */

@@ -1,8 +1,8 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.Verification;
 import io.sandrift.volume.text.Words;
@@ -61,7 +61,8 @@ final class VerifyTask implements BackupJobTask {
 
     control.conclude(Words.counted(chosen.size(), "backup") + " read, no damage");
     record(target, new HashSet<>(chosen), damaged, remaining, parts);
-    // A backup that begins after an iteration knows of the damage. One that is running is told to check its pieces, and one that has ended appears in the next listing.
+    // A backup that begins after an iteration knows of the damage. One that is running is told to
+    // check its pieces, and one that has ended appears in the next listing.
     for (boolean hasNewDamage = !damaged.isEmpty(); hasNewDamage; ) {
       if (target.writable()) {
         tables.markRunningBackupsUnverified(

@@ -7,8 +7,8 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.PieceDevice;
+import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Reads and writes a volume or a snapshot in the backup format's pieces of 1 MiB, through an internal login of this server. An I/O that may succeed after a new login throws {@link CatalogException}.
+ * Reads and writes a volume or a snapshot in the backup format's pieces of 1 MiB, through an
+ * internal login of this server. An I/O that may succeed after a new login throws {@link
+ * CatalogException}.
  */
 final class VolumePieces implements PieceDevice, AutoCloseable {
 

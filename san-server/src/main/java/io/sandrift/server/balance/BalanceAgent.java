@@ -19,18 +19,18 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.DiskOrServer;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.InZone;
 import io.sandrift.volume.balance.ServerReport.Mount;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
-import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +50,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data planner's agent on each server. It carries out the orders of the planner's master, such as replica moves, speed probes and IOPS limits, and answers with a report on this server's disks, links and volumes.
+ * The data planner's agent on each server. It carries out the orders of the planner's master, such
+ * as replica moves, speed probes and IOPS limits, and answers with a report on this server's disks,
+ * links and volumes.
  *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
@@ -149,7 +151,8 @@ public final class BalanceAgent implements SlowReplicas, AutoCloseable {
                             disk -> disk.setStanding(table.ofDisk(local.self, disk.number()))));
     table.onChange(follow);
     local.disks.onChange(follow);
-    new PeerRpc(calls).serve(PlannerOrders.TOPIC, (from, orders) -> thread.submit(() -> answer(orders)));
+    new PeerRpc(calls)
+        .serve(PlannerOrders.TOPIC, (from, orders) -> thread.submit(() -> answer(orders)));
   }
 
   @Override

@@ -1,19 +1,20 @@
 package io.sandrift.server.balance;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.balance.BalanceState.SlowPart;
-import io.sandrift.volume.balance.PlannerDecision;
 import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.NeighbourLimit;
-import io.sandrift.volume.balance.ServerReport.DiskLoad;
+import io.sandrift.volume.balance.PlannerDecision;
 import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Instant;
 import java.util.List;
 
 /**
- * The data planner's status as the admin API shows it: its mode, the disks, the slow disks and servers, the moves in progress, and its recent decisions.
+ * The data planner's status as the admin API shows it: its mode, the disks, the slow disks and
+ * servers, the moves in progress, and its recent decisions.
  *
  * @param obstacle why it does less than its mode allows; empty if nothing is in the way
  * @param decisions the newest first

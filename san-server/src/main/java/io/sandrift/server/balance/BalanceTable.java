@@ -10,9 +10,9 @@ import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.replication.disks.Locations;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
-import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.DiskOrServer;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.balance.Standings;
@@ -31,9 +31,11 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Stores the data planner's state in ZooKeeper, and derives from it whether each replica is on a slow disk or server. Thread-safe.
+ * Stores the data planner's state in ZooKeeper, and derives from it whether each replica is on a
+ * slow disk or server. Thread-safe.
  *
- * <p>Only a server knows which of its disks holds a replica. So while one of its disks is slow, the other servers watch that server's table of replica locations.
+ * <p>Only a server knows which of its disks holds a replica. So while one of its disks is slow, the
+ * other servers watch that server's table of replica locations.
  */
 public final class BalanceTable implements Standings, AutoCloseable {
 
@@ -67,7 +69,11 @@ public final class BalanceTable implements Standings, AutoCloseable {
                 CatalogException::ofTable));
   }
 
-  /** Encodes the state. Earlier versions would apply the standing "aside" to all replicas of a slow disk or server, so it is stored as "avoided", and only the list names the replicas that are set aside. */
+  /**
+   * Encodes the state. Earlier versions would apply the standing "aside" to all replicas of a slow
+   * disk or server, so it is stored as "avoided", and only the list names the replicas that are set
+   * aside.
+   */
   static byte[] stored(BalanceState state) {
     ObjectNode fields = Json.MAPPER.valueToTree(state);
     for (JsonNode slow : fields.path("slow")) {
@@ -137,7 +143,8 @@ public final class BalanceTable implements Standings, AutoCloseable {
   }
 
   /**
-   * Whether a replica is to be out of the in-sync set now. A replica that is needed again returns without the master's help.
+   * Whether a replica is to be out of the in-sync set now. A replica that is needed again returns
+   * without the master's help.
    *
    * @param others how many copies are in sync without it
    */

@@ -11,14 +11,14 @@ import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.repartition.PlannerMoves;
 import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.DataPlanner;
-import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.DiskOrServer;
-import io.sandrift.volume.balance.ServerReport;
-import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.PlannerInput;
+import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.text.Words;
@@ -44,7 +44,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link DataPlanner}, which moves replicas between disks and servers, while this server is the planner's master. The master is the server that has run longest. In each run it sends every server its orders, and plans from their answers. If two servers briefly both act as master, only one's change of the state succeeds.
+ * Runs the {@link DataPlanner}, which moves replicas between disks and servers, while this server
+ * is the planner's master. The master is the server that has run longest. In each run it sends
+ * every server its orders, and plans from their answers. If two servers briefly both act as master,
+ * only one's change of the state succeeds.
  *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
@@ -58,9 +61,7 @@ public final class DataBalancer implements AutoCloseable {
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
 
-  /**
-   * A server behind a slow link may miss a run, and its last report is used for this long.
-   */
+  /** A server behind a slow link may miss a run, and its last report is used for this long. */
   private static final long REPORT_VALID_NANOS = Duration.ofSeconds(12).toNanos();
 
   /**
@@ -89,7 +90,8 @@ public final class DataBalancer implements AutoCloseable {
   }
 
   /** The last run, for {@link #status}. */
-  private record LastRun(String obstacle, List<ServerReport.DiskLoad> disks, PlannerOrders orders) {}
+  private record LastRun(
+      String obstacle, List<ServerReport.DiskLoad> disks, PlannerOrders orders) {}
 
   private final ServerId self;
   private final Cluster cluster;
@@ -155,7 +157,8 @@ public final class DataBalancer implements AutoCloseable {
     ServerId master = master().orElse(self);
     BalanceStatus own =
         ownStatus(
-            master, new LastRun("its master " + master + " doesn't answer", List.of(), PlannerOrders.NONE));
+            master,
+            new LastRun("its master " + master + " doesn't answer", List.of(), PlannerOrders.NONE));
     BalanceStatus its =
         calls.ask(master, STATUS, true, RPC_TIMEOUT).exceptionally(failure -> own).join();
     // The master may not have heard yet of a mode that was just set here.
@@ -309,7 +312,9 @@ public final class DataBalancer implements AutoCloseable {
     }
     now.shifts.follow(answers);
     long nanos = System.nanoTime();
-    answers.forEach((server, answer) -> now.lastReports.put(server, new ReceivedReport(answer.report(), nanos)));
+    answers.forEach(
+        (server, answer) ->
+            now.lastReports.put(server, new ReceivedReport(answer.report(), nanos)));
     now.lastReports
         .values()
         .removeIf(
@@ -317,10 +322,12 @@ public final class DataBalancer implements AutoCloseable {
                 nanos - last.atNanos > REPORT_VALID_NANOS
                     || !sites.containsKey(last.report.server()));
     Set<ServerId> absent = new HashSet<>(cluster.holders.get());
-    // The copies of a removed server may be waiting for the free space that only the planner can make.
+    // The copies of a removed server may be waiting for the free space that only the planner can
+    // make.
     absent.removeIf(cluster.view::isRemoved);
     absent.addAll(sites.keySet());
-    absent.removeIf(server -> now.lastReports.containsKey(server) || MissingDisk.isPlaceholder(server));
+    absent.removeIf(
+        server -> now.lastReports.containsKey(server) || MissingDisk.isPlaceholder(server));
     absent.addAll(cluster.view.inMaintenance());
     return new PlannerInput(
         now.lastReports.values().stream().map(ReceivedReport::report).toList(),
@@ -332,7 +339,8 @@ public final class DataBalancer implements AutoCloseable {
 
   private Map<ServerId, PlannerOrders.Answer> ask(Set<ServerId> servers, PlannerOrders all) {
     Map<ServerId, Set<DiskOrServer>> tests =
-        all.tests().stream().collect(Collectors.groupingBy(DiskOrServer::server, Collectors.toSet()));
+        all.tests().stream()
+            .collect(Collectors.groupingBy(DiskOrServer::server, Collectors.toSet()));
     Map<ServerId, List<ReplicaMove>> shifts = new HashMap<>();
     for (ReplicaMove move : all.shifts()) {
       Stream.of(move.from().server(), move.to().server())

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A snapshot of one disk's I/O counters. The difference between two snapshots gives the disk's activity or speed. A write that has only reached the page cache says nothing about the disk's speed.
+ * A snapshot of one disk's I/O counters. The difference between two snapshots gives the disk's
+ * activity or speed. A write that has only reached the page cache says nothing about the disk's
+ * speed.
  *
  * @param store what hosts and copying have asked of it
  * @param probe what probes have asked of it
@@ -26,7 +28,10 @@ record DiskCounts(DiskMeter.Totals store, DiskMeter.Totals probe, List<Long> dev
   private static final int WRITES = 2;
   private static final int WRITTEN_DATA = 3;
 
-  /** The activity since an earlier snapshot. Its wait is that of the slowest kind of request that kept the disk mostly busy, or else that of all requests. */
+  /**
+   * The activity since an earlier snapshot. Its wait is that of the slowest kind of request that
+   * kept the disk mostly busy, or else that of all requests.
+   */
   Activity activitySince(DiskCounts before, double heat) {
     if (CalmReadings.ARE_ON) {
       return new Activity(0, 0, 0, heat);

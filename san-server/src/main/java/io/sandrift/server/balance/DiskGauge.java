@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Measures one open disk for the data planner: its activity, its speed when probed, and the heat (accesses per second) of each replica on it. Used by one thread. */
+/**
+ * Measures one open disk for the data planner: its activity, its speed when probed, and the heat
+ * (accesses per second) of each replica on it. Used by one thread.
+ */
 final class DiskGauge {
 
   /** A probe writes no more than this, to spare the disk. */
@@ -28,10 +31,16 @@ final class DiskGauge {
   /** A copy with fewer accesses a second is forgotten. */
   private static final double COLD = 0.02;
 
-  /** A replica is also forgotten if it gets no access in a window in which this many were expected, because a finished burst is no reason to move it. */
+  /**
+   * A replica is also forgotten if it gets no access in a window in which this many were expected,
+   * because a finished burst is no reason to move it.
+   */
   private static final double MISSED_ACCESSES = 8;
 
-  /** A replica's accesses and the time over which they were counted. Both decay exponentially, so the first rate is correct at once. */
+  /**
+   * A replica's accesses and the time over which they were counted. Both decay exponentially, so
+   * the first rate is correct at once.
+   */
   static final class Heat {
     private double reads;
     private double writes;

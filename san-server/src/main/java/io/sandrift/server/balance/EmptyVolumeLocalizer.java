@@ -12,8 +12,8 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.repartition.PlannerMoves;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.HomeServer;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.Plan;
@@ -31,7 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves an empty volume's partitions to this server as soon as a host on this machine logs in to it, which makes this server the volume's home server. The planner would wait, and take small steps, while the host fills the volume in the wrong places. The replicas move by an ordinary plan, so no write is at risk, and the planner finishes whatever is left. Runs on the thread {@code balance-home}.
+ * Moves an empty volume's partitions to this server as soon as a host on this machine logs in to
+ * it, which makes this server the volume's home server. The planner would wait, and take small
+ * steps, while the host fills the volume in the wrong places. The replicas move by an ordinary
+ * plan, so no write is at risk, and the planner finishes whatever is left. Runs on the thread
+ * {@code balance-home}.
  *
  * <p>See docs/decisions/0019-home-servers.md.
  */
@@ -46,7 +50,10 @@ public final class EmptyVolumeLocalizer implements AutoCloseable {
 
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
 
-  /** A volume counts as empty with up to this much data on each server, since its host is writing already. */
+  /**
+   * A volume counts as empty with up to this much data on each server, since its host is writing
+   * already.
+   */
   private static final long EMPTY_BYTES = 64L << 20;
 
   /** A volume that has just opened may lack its primaries, so they are asked for some seconds. */

@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the network for the data planner: finds the other servers that answer late, and probes the speed of this server's own link. Thread-safe. */
+/**
+ * Measures the network for the data planner: finds the other servers that answer late, and probes
+ * the speed of this server's own link. Thread-safe.
+ */
 public final class LinkGauge {
 
   private static final Topic<byte[], byte[]> ECHO = Topic.binary("balance.echo");
@@ -54,7 +57,8 @@ public final class LinkGauge {
   /**
    * @param traffic begins to count this server's traffic
    */
-  public LinkGauge(PeerCalls calls, Supplier<PeerTraffic> traffic, MeasurementInterference disturbances) {
+  public LinkGauge(
+      PeerCalls calls, Supplier<PeerTraffic> traffic, MeasurementInterference disturbances) {
     this.disturbances = disturbances;
     this.calls = new PeerRpc(calls);
     this.traffic = traffic;
@@ -85,7 +89,8 @@ public final class LinkGauge {
             peer ->
                 peer.millis()
                     > Math.max(
-                        LATE_MILLIS, LATE_FACTOR * latestFirst.get(latestFirst.size() / 2).millis()))
+                        LATE_MILLIS,
+                        LATE_FACTOR * latestFirst.get(latestFirst.size() / 2).millis()))
         .limit(MAX_LATE_PEERS)
         .toList();
   }

@@ -6,7 +6,11 @@ import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.net.peer.TimeoutStretch;
 import java.time.Duration;
 
-/** Tells when a latency or speed measurement is unreliable, because it would reflect a lack of processor time or a long process pause instead of a disk or a link. Short stalls don't count: no other rule deals with them, so the planner must avoid such a server. Thread-safe. */
+/**
+ * Tells when a latency or speed measurement is unreliable, because it would reflect a lack of
+ * processor time or a long process pause instead of a disk or a link. Short stalls don't count: no
+ * other rule deals with them, so the planner must avoid such a server. Thread-safe.
+ */
 public interface MeasurementInterference {
   /** The other servers' mean delays need about this long to forget a pause. */
   Duration AFTER_PAUSE = Duration.ofSeconds(15);
@@ -16,6 +20,7 @@ public interface MeasurementInterference {
 
   static MeasurementInterference ofThisProcess(TimeoutStretch stretch) {
     return server ->
-        StretchLevels.isLagging(stretch.of(server)) || RunningClock.SYSTEM.hasPausedWithin(AFTER_PAUSE);
+        StretchLevels.isLagging(stretch.of(server))
+            || RunningClock.SYSTEM.hasPausedWithin(AFTER_PAUSE);
   }
 }

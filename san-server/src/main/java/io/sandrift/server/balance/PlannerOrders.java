@@ -1,10 +1,10 @@
 package io.sandrift.server.balance;
 
 import io.sandrift.server.net.peer.Topic;
-import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.DiskOrServer;
-import io.sandrift.volume.balance.ServerReport;
+import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The orders that the data planner's master sends to one server in each run. The answer is the server's report. Orders expire unless they are repeated, so a master that dies leaves nothing behind.
+ * The orders that the data planner's master sends to one server in each run. The answer is the
+ * server's report. Orders expire unless they are repeated, so a master that dies leaves nothing
+ * behind.
  *
  * @param shifts the replica moves in progress that concern this server
  * @param evensSpace whether the planner moves data off filling disks; only servers of 0.3.0 read it
@@ -28,7 +30,8 @@ record PlannerOrders(
     @Nullable VolumeId wantedLineage,
     @Nullable List<VolumeId> followingLineages) {
 
-  static final PlannerOrders NONE = new PlannerOrders(Set.of(), List.of(), List.of(), false, false, null, null);
+  static final PlannerOrders NONE =
+      new PlannerOrders(Set.of(), List.of(), List.of(), false, false, null, null);
 
   PlannerOrders withoutTests() {
     return new PlannerOrders(

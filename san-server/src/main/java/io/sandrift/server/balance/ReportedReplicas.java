@@ -6,12 +6,12 @@ import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.protocol.PartitionId;
-import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.SpaceAdmission;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +28,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Chooses which replicas on each disk this server lists in its report to the data planner, since the report's size is bounded. An instance serves one report, on one thread. */
+/**
+ * Chooses which replicas on each disk this server lists in its report to the data planner, since
+ * the report's size is bounded. An instance serves one report, on one thread.
+ */
 final class ReportedReplicas {
 
   private static final int MAX_HOTTEST = 48;
@@ -80,7 +83,10 @@ final class ReportedReplicas {
             .orElse(false);
   }
 
-  /** Counts the space that these moves have left behind as free, so that the planner doesn't move more in their place. */
+  /**
+   * Counts the space that these moves have left behind as free, so that the planner doesn't move
+   * more in their place.
+   */
   void discount(Collection<ReplicaMove> moves) {
     orphans = List.copyOf(moves);
   }
@@ -97,7 +103,10 @@ final class ReportedReplicas {
         .sum();
   }
 
-  /** Lists a disk's replicas: first the hottest, then some that are on the wrong class of disk, some large ones, and random others. */
+  /**
+   * Lists a disk's replicas: first the hottest, then some that are on the wrong class of disk, some
+   * large ones, and random others.
+   */
   List<CopyLoad> of(Disk disk, String diskClass, Map<PartitionId, DiskGauge.Heat> heats) {
     Set<PartitionId> chosen = new LinkedHashSet<>();
     heats.entrySet().stream()
@@ -154,7 +163,8 @@ final class ReportedReplicas {
   private List<LineageSpec> byInterest(Disk disk, String diskClass) {
     Map<VolumeId, Long> bytes = new HashMap<>();
     disk.store().volumes().forEach(id -> bytes.put(id, disk.store().allocatedBytes(id)));
-    Predicate<LineageSpec> isMisplaced = spec -> !SpaceAdmission.isInClass(spec.diskClass(), diskClass);
+    Predicate<LineageSpec> isMisplaced =
+        spec -> !SpaceAdmission.isInClass(spec.diskClass(), diskClass);
     List<LineageSpec> specs =
         bytes.keySet().stream()
             .flatMap(id -> spec(id).stream())

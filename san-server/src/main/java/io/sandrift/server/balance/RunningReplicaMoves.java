@@ -15,7 +15,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Tracks the data planner's replica moves that are in progress. Moves between servers run as an ordinary repartition plan, which needs no master; the orders only add the disk that each replica goes to. Used by one thread. */
+/**
+ * Tracks the data planner's replica moves that are in progress. Moves between servers run as an
+ * ordinary repartition plan, which needs no master; the orders only add the disk that each replica
+ * goes to. Used by one thread.
+ */
 final class RunningReplicaMoves {
 
   /** Moves within servers are planned anew if no server has worked on one for this long. */
@@ -48,7 +52,10 @@ final class RunningReplicaMoves {
     return isPlanDue || (plan.isPresent() && !isPlanMoving) ? List.of() : shifts;
   }
 
-  /** The server that carries out a move: the source for a handover of the primary role, and otherwise the destination. */
+  /**
+   * The server that carries out a move: the source for a handover of the primary role, and
+   * otherwise the destination.
+   */
   static ServerId actor(ReplicaMove move) {
     return (move.goal() == ReplicaMove.Goal.LEAD ? move.from() : move.to()).server();
   }
@@ -68,7 +75,8 @@ final class RunningReplicaMoves {
 
   /** Primary roles may be handed over beside the moves that are in progress. */
   void begin(List<ReplicaMove> planned) {
-    if (planned.stream().allMatch(move -> move.goal() == ReplicaMove.Goal.LEAD) && isAnythingMoving()) {
+    if (planned.stream().allMatch(move -> move.goal() == ReplicaMove.Goal.LEAD)
+        && isAnythingMoving()) {
       shifts = Stream.concat(shifts.stream(), planned.stream()).toList();
     } else if (!planned.isEmpty()) {
       shifts = planned;

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures the speed of a disk or a network link, by keeping it busy for a moment and reading its counters before and after. Thread-safe.
+ * Measures the speed of a disk or a network link, by keeping it busy for a moment and reading its
+ * counters before and after. Thread-safe.
  *
  * @param <C> the counters
  */
@@ -55,7 +56,10 @@ final class SpeedProbe<C> {
   private final long lengthNanos;
   private final int mostSteps;
 
-  /** The running threads. A disk or link that hangs keeps the threads of one probe, and gets no more. */
+  /**
+   * The running threads. A disk or link that hangs keeps the threads of one probe, and gets no
+   * more.
+   */
   private final AtomicInteger threads = new AtomicInteger();
 
   private final AtomicInteger steps = new AtomicInteger();
@@ -73,7 +77,8 @@ final class SpeedProbe<C> {
   }
 
   /**
-   * Begins a probe, unless one is in progress or has run too recently. One thread at a time calls it.
+   * Begins a probe, unless one is in progress or has run too recently. One thread at a time calls
+   * it.
    *
    * @param isDisturbed is polled while the probe runs
    * @param then runs at its end, or at once if none begins

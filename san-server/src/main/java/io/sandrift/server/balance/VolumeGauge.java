@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Measures, for the data planner, the IOPS that this server's hosts get from each volume and how much they wait. Used by one thread. */
+/**
+ * Measures, for the data planner, the IOPS that this server's hosts get from each volume and how
+ * much they wait. Used by one thread.
+ */
 final class VolumeGauge {
 
   static final int MAX_VOLUMES = 64;
@@ -65,7 +68,9 @@ final class VolumeGauge {
         Math.max(0, waiting));
   }
 
-  /** A volume's priority in the report, lowest first. The planner considers an unlisted volume idle. */
+  /**
+   * A volume's priority in the report, lowest first. The planner considers an unlisted volume idle.
+   */
   private int rank(VolumeLoad volume) {
     if ((volume.iops() < volume.minIops() && volume.waiting() > 0.1)
         || isLimited.test(volume.name())) {

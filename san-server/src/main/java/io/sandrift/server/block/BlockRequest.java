@@ -10,8 +10,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One block I/O request, such as a read, a write or a flush, on a volume's stripe units. It passes from {@linkplain Stage stage} to stage and
- * from server to server, and returns with its result. One thread at a time owns it.
+ * One block I/O request, such as a read, a write or a flush, on a volume's stripe units. It passes
+ * from {@linkplain Stage stage} to stage and from server to server, and returns with its result.
+ * One thread at a time owns it.
  *
  * <p>Addresses are a stripe unit's index in the volume and an offset in bytes within that unit.
  * Bytes never written, or zeroed, read as zeros. Overlapping concurrent requests take effect in
@@ -356,7 +357,10 @@ public class BlockRequest {
     isReplicated = replicated;
   }
 
-  /** Whether a read of a block that is unverified since a power cut ends with MEDIUM_ERROR, so that the caller can try other replicas. Otherwise the store decides by itself. */
+  /**
+   * Whether a read of a block that is unverified since a power cut ends with MEDIUM_ERROR, so that
+   * the caller can try other replicas. Otherwise the store decides by itself.
+   */
   public final boolean reportsUnverified() {
     return reportsUnverified;
   }

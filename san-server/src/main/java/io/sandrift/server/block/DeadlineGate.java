@@ -11,7 +11,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Enforces the deadlines of writes, so that a delayed write can't land after its host has timed it out and has read or written the same blocks again. Once a write's deadline has passed, one of these holds:
+ * Enforces the deadlines of writes, so that a delayed write can't land after its host has timed it
+ * out and has read or written the same blocks again. Once a write's deadline has passed, one of
+ * these holds:
  *
  * <ul>
  *   <li>It hasn't come here yet, and is refused when it does.
@@ -28,7 +30,9 @@ public final class DeadlineGate implements Stage {
   /** Deadlines are rounded down to a multiple of this (0.27 s), so that writes share counters. */
   static final long STEP_NANOS = 1L << 28;
 
-  /** The maximum time for which a primary grants a read lease, including a margin for a slow clock. */
+  /**
+   * The maximum time for which a primary grants a read lease, including a margin for a slow clock.
+   */
   public static final long READ_LEASE_NANOS = Duration.ofMillis(1500).toNanos();
 
   private final StripeLayout layout;

@@ -1,6 +1,9 @@
 package io.sandrift.server.block;
 
-/** A callback for the completion of a {@link BlockRequest}; see {@link BlockRequest#onEnd}. Must not block. */
+/**
+ * A callback for the completion of a {@link BlockRequest}; see {@link BlockRequest#onEnd}. Must not
+ * block.
+ */
 @FunctionalInterface
 public interface EndListener {
 

@@ -1,6 +1,9 @@
 package io.sandrift.server.block;
 
-/** A handle for exclusive access to a partition's extents, usually held by the partition's replica. The partition's gate stays shut until the handle is released. Thread-safe. */
+/**
+ * A handle for exclusive access to a partition's extents, usually held by the partition's replica.
+ * The partition's gate stays shut until the handle is released. Thread-safe.
+ */
 public final class ExclusivePartitionAccess {
   private final PartitionGate gate;
   private final Runnable release;

@@ -3,7 +3,10 @@ package io.sandrift.server.block;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.stream.LongStream;
 
-/** Reports and frees the space that a store has allocated for a lineage (a volume with its snapshots and clones), over all layers. Thread-safe. */
+/**
+ * Reports and frees the space that a store has allocated for a lineage (a volume with its snapshots
+ * and clones), over all layers. Thread-safe.
+ */
 public interface ExtentUsage {
 
   /** Returns an upper bound: this stripe unit and all later ones are unallocated. */

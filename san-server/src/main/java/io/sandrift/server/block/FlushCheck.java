@@ -6,13 +6,17 @@ import io.sandrift.volume.stripe.StripeLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails a flush if a power cut may have lost the writes before it. Each command or job that writes and then flushes has its own instance of this stage. Thread-safe.
+ * Fails a flush if a power cut may have lost the writes before it. Each command or job that writes
+ * and then flushes has its own instance of this stage. Thread-safe.
  *
  * <pre>
  *   write, at epoch 7 ─▶ power cut ─▶ the copy returns, at epoch 108 ─▶ flush
  * </pre>
  *
- * <p>That flush succeeds at the store, which no longer has the write. But a store refuses flushes that were routed by a map from before its return, so the maps of the two requests show a gap in the partition's epochs. This flush and all later ones then end with UNAVAILABLE, and the caller must begin again.
+ * <p>That flush succeeds at the store, which no longer has the write. But a store refuses flushes
+ * that were routed by a map from before its return, so the maps of the two requests show a gap in
+ * the partition's epochs. This flush and all later ones then end with UNAVAILABLE, and the caller
+ * must begin again.
  */
 final class FlushCheck implements Stage, EndListener {
 

@@ -6,7 +6,10 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A lineage (a volume with its snapshots and clones) that is open on this server, whether or not any of its partitions are stored here. Thread-safe. */
+/**
+ * A lineage (a volume with its snapshots and clones) that is open on this server, whether or not
+ * any of its partitions are stored here. Thread-safe.
+ */
 public interface HostedLineage {
 
   /** The lineage's current name, size and number of replicas. */

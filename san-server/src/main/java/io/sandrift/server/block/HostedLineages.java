@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the lineages (volumes with their snapshots and clones) that are open on this server, and opens closed ones. Thread-safe; doesn't block. */
+/**
+ * Finds the lineages (volumes with their snapshots and clones) that are open on this server, and
+ * opens closed ones. Thread-safe; doesn't block.
+ */
 public interface HostedLineages {
 
   Optional<HostedLineage> hosted(VolumeId id);

@@ -8,7 +8,8 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.Optional;
 
 /**
- * What this server knows about a lineage (a volume with its snapshots and clones) without opening it.
+ * What this server knows about a lineage (a volume with its snapshots and clones) without opening
+ * it.
  *
  * @param extents empty if the store has nothing of the lineage
  */

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** This server's cached view of all lineages (volumes with their snapshots and clones), open or closed. It lags a little behind ZooKeeper. Thread-safe. */
+/**
+ * This server's cached view of all lineages (volumes with their snapshots and clones), open or
+ * closed. It lags a little behind ZooKeeper. Thread-safe.
+ */
 public interface KnownLineages {
 
   /** Returns a lineage; empty until its partitions are placed. */

@@ -2,8 +2,8 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,11 +15,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits or refuses the I/O to this server's partitions of one lineage (a volume with its snapshots and clones). Every request, from a local session or from another server, comes in through a {@link NexusGate}. Thread-safe.
+ * Admits or refuses the I/O to this server's partitions of one lineage (a volume with its snapshots
+ * and clones). Every request, from a local session or from another server, comes in through a
+ * {@link NexusGate}. Thread-safe.
  *
- * <p>A request passes two gates. The nexus gate is shut once the nexus logs in again at any server, so a delayed write of an earlier login can't overwrite data of the later one. The partition gate is open only while this server is the primary. For an unreplicated partition it always knows that, since the primary changes only by a move in which it takes part. So a server that has lost ZooKeeper continues to serve those partitions.
+ * <p>A request passes two gates. The nexus gate is shut once the nexus logs in again at any server,
+ * so a delayed write of an earlier login can't overwrite data of the later one. The partition gate
+ * is open only while this server is the primary. For an unreplicated partition it always knows
+ * that, since the primary changes only by a move in which it takes part. So a server that has lost
+ * ZooKeeper continues to serve those partitions.
  *
- * <p>A replica gets {@linkplain #acquireForReplica exclusive access} to its partition, and takes that partition's requests {@linkplain #interpose between the two gates}.
+ * <p>A replica gets {@linkplain #acquireForReplica exclusive access} to its partition, and takes
+ * that partition's requests {@linkplain #interpose between the two gates}.
  */
 public final class LineageGates {
 
@@ -55,7 +62,9 @@ public final class LineageGates {
     follow(map);
   }
 
-  /** Applies a newer map. A partition that is held exclusively follows the map once it is released. */
+  /**
+   * Applies a newer map. A partition that is held exclusively follows the map once it is released.
+   */
   public synchronized void follow(PartitionMap map) {
     if (map.version() >= newest.version()) {
       newest = map;
@@ -92,11 +101,16 @@ public final class LineageGates {
     return lineage;
   }
 
-  /** Gives a replica exclusive access to its partition; null while the partition's gate is open, or I/O is still in flight. */
+  /**
+   * Gives a replica exclusive access to its partition; null while the partition's gate is open, or
+   * I/O is still in flight.
+   */
   public synchronized @Nullable ExclusivePartitionAccess acquireForReplica(int partition) {
     follow(newest, partition);
     PartitionGate gate = partitions.get(partition);
-    return gate.tryAcquire() ? new ExclusivePartitionAccess(gate, () -> releaseFromReplica(partition)) : null;
+    return gate.tryAcquire()
+        ? new ExclusivePartitionAccess(gate, () -> releaseFromReplica(partition))
+        : null;
   }
 
   private synchronized void releaseFromReplica(int partition) {
@@ -119,7 +133,10 @@ public final class LineageGates {
     return newest.entry(partition).replicas().contains(self);
   }
 
-  /** Gives exclusive access to a partition so that its orphaned extents can be freed; null if the map places it here or it is still in use. */
+  /**
+   * Gives exclusive access to a partition so that its orphaned extents can be freed; null if the
+   * map places it here or it is still in use.
+   */
   public synchronized @Nullable ExclusivePartitionAccess acquireOrphaned(int partition) {
     PartitionGate gate = partitions.get(partition);
     if (isRetired || isPlacedHere(partition) || !gate.tryAcquire()) {

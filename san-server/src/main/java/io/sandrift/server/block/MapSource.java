@@ -17,6 +17,9 @@ public interface MapSource {
    */
   CompletableFuture<PartitionMap> refresh(PartitionMap known);
 
-  /** Signals that a request is waiting for a failover, so the next map should be fetched as soon as it exists. */
+  /**
+   * Signals that a request is waiting for a failover, so the next map should be fetched as soon as
+   * it exists.
+   */
   default void expectChange() {}
 }

@@ -3,7 +3,11 @@ package io.sandrift.server.block;
 import io.sandrift.volume.catalog.LineageSpec;
 import java.util.concurrent.CompletableFuture;
 
-/** Issues the epochs that order the logins of a nexus (an iSCSI session's identity) across all servers. Each login gets a higher epoch than all earlier ones, so that those can be fenced. Implemented on ZooKeeper; nothing here blocks. */
+/**
+ * Issues the epochs that order the logins of a nexus (an iSCSI session's identity) across all
+ * servers. Each login gets a higher epoch than all earlier ones, so that those can be fenced.
+ * Implemented on ZooKeeper; nothing here blocks.
+ */
 public interface NexusEpochs {
 
   /** Takes the next epoch: from now on this is the nexus's only valid login. */

@@ -4,9 +4,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fences the I/O of outdated logins. A gate admits the requests of one nexus (an iSCSI session's identity), at one epoch, to one server's partitions of a volume. It counts the requests in flight, and is shut when the nexus logs in again.
+ * Fences the I/O of outdated logins. A gate admits the requests of one nexus (an iSCSI session's
+ * identity), at one epoch, to one server's partitions of a volume. It counts the requests in
+ * flight, and is shut when the nexus logs in again.
  *
- * <p>Shutting completes only when no request is in flight, so no older request can follow once the newer epoch is admitted. Thread-safe.
+ * <p>Shutting completes only when no request is in flight, so no older request can follow once the
+ * newer epoch is admitted. Thread-safe.
  *
  * <p>See docs/decisions/0006-nexus-epochs-and-gates.md.
  */

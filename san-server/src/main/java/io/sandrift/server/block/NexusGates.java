@@ -15,7 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which logins may do I/O to a volume on this server, and fences older ones. It keeps the {@link NexusGate} of each open nexus (an iSCSI session's identity), and the highest epoch ever admitted for each. Safe for all threads.
+ * Decides which logins may do I/O to a volume on this server, and fences older ones. It keeps the
+ * {@link NexusGate} of each open nexus (an iSCSI session's identity), and the highest epoch ever
+ * admitted for each. Safe for all threads.
  *
  * <p>While a write from a shut gate is still in flight, all reads and writes are refused, and their
  * senders retry. The write's host may be back under another nexus, whose login waits for that write
@@ -25,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * refuse its older logins too. They are read whenever {@link #READ_AFTER} such epochs have
  * accumulated.
  *
- * <p>If they can't be read, only the last {@link #MAX_REMEMBERED_EPOCHS} epochs are kept, and a floor rises to
- * the highest forgotten one. A nexus below the floor may have been fenced, so it is refused until
- * the next read.
+ * <p>If they can't be read, only the last {@link #MAX_REMEMBERED_EPOCHS} epochs are kept, and a
+ * floor rises to the highest forgotten one. A nexus below the floor may have been fenced, so it is
+ * refused until the next read.
  */
 final class NexusGates {
 

@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Admits and counts the requests to one partition on one server.
  *
- * <p>The gate is open while this server has the only replica, and admits requests that carry the map entry's epoch. When it is shut and idle, exclusive access to the partition can be given to a replica, or to the code that frees orphaned extents. Thread-safe; admitting a request is one atomic addition.
+ * <p>The gate is open while this server has the only replica, and admits requests that carry the
+ * map entry's epoch. When it is shut and idle, exclusive access to the partition can be given to a
+ * replica, or to the code that frees orphaned extents. Thread-safe; admitting a request is one
+ * atomic addition.
  */
 final class PartitionGate {
 
@@ -95,12 +98,16 @@ final class PartitionGate {
     return (int) (state.get() & ~(NOT_OPEN | SUSPENDED));
   }
 
-  /** While it is suspended, the gate admits nothing and can't be acquired, whatever the map says. */
+  /**
+   * While it is suspended, the gate admits nothing and can't be acquired, whatever the map says.
+   */
   void setSuspended(boolean isSuspended) {
     state.getAndUpdate(value -> isSuspended ? value | SUSPENDED : value & ~SUSPENDED);
   }
 
-  /** Gives the caller exclusive access to the extents. Returns false while anything else uses them. */
+  /**
+   * Gives the caller exclusive access to the extents. Returns false while anything else uses them.
+   */
   synchronized boolean tryAcquire() {
     boolean isFree = !isHeldExclusively && state.get() == NOT_OPEN;
     isHeldExclusively |= isFree;

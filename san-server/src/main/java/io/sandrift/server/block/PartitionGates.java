@@ -2,7 +2,11 @@ package io.sandrift.server.block;
 
 import io.sandrift.volume.stripe.StripeLayout;
 
-/** The stage that passes each request through its partition's {@link PartitionGate}, or ends it with MOVED if the partition isn't served here. Every partition of a volume has a gate, wherever its primary is. Thread-safe. */
+/**
+ * The stage that passes each request through its partition's {@link PartitionGate}, or ends it with
+ * MOVED if the partition isn't served here. Every partition of a volume has a gate, wherever its
+ * primary is. Thread-safe.
+ */
 final class PartitionGates implements Stage, EndListener {
 
   private final StripeLayout layout;

@@ -4,7 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Records which nexuses (iSCSI session identities) of a volume must still be notified of lost writes. A host whose own server lost power returns with a new session, which learns of the loss here. Nothing here blocks. */
+/**
+ * Records which nexuses (iSCSI session identities) of a volume must still be notified of lost
+ * writes. A host whose own server lost power returns with a new session, which learns of the loss
+ * here. Nothing here blocks.
+ */
 public interface PendingLossNotices {
 
   /** Remembers nobody. */

@@ -2,7 +2,10 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
 
-/** Creates the links over which one nexus (an iSCSI session's identity) reaches a volume's primaries on other servers. */
+/**
+ * Creates the links over which one nexus (an iSCSI session's identity) reaches a volume's primaries
+ * on other servers.
+ */
 @FunctionalInterface
 public interface PrimaryLocator {
 

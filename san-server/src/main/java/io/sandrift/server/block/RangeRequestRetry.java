@@ -10,10 +10,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a FLUSH or an ALLOCATION request to all primaries of its range at once, retries it if necessary, and ends it when all have answered.
- * If one fails, the request fails. A FLUSH also asks the secondaries.
+ * Sends a FLUSH or an ALLOCATION request to all primaries of its range at once, retries it if
+ * necessary, and ends it when all have answered. If one fails, the request fails. A FLUSH also asks
+ * the secondaries.
  *
- * <p>Each server is told the version of the map that selected it. A server that has handed over a partition in a newer map answers MOVED. All are then asked again by that map, since the partition
+ * <p>Each server is told the version of the map that selected it. A server that has handed over a
+ * partition in a newer map answers MOVED. All are then asked again by that map, since the partition
  * may be at a server that was not asked. So if all answer OK, each partition of the range was, at
  * some moment after the request began, at the primary that was asked, and had not moved on:
  *
@@ -109,7 +111,10 @@ final class RangeRequestRetry extends RequestRetry {
       return known == null || mayBeTriedAgain(known.status, known.wasHere) ? another : known;
     }
 
-    /** Merges a primary's answer, and ignores its orphaned extents of partitions that have moved away. */
+    /**
+     * Merges a primary's answer, and ignores its orphaned extents of partitions that have moved
+     * away.
+     */
     private void collect(ServerId owner, BitSet its) {
       synchronized (found) {
         for (int i = its.nextSetBit(0); i >= 0; i = its.nextSetBit(i + 1)) {

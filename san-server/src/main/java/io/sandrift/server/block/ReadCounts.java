@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Counts how many of the reads of a lineage that began on this server were answered locally, and how many by other servers. Thread-safe. */
+/**
+ * Counts how many of the reads of a lineage that began on this server were answered locally, and
+ * how many by other servers. Thread-safe.
+ */
 public final class ReadCounts {
 
   private final LongAdder local = new LongAdder();

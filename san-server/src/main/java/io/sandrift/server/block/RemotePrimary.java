@@ -3,7 +3,8 @@ package io.sandrift.server.block;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The link over which one nexus (an iSCSI session's identity) sends requests to a volume's partitions on another server.
+ * The link over which one nexus (an iSCSI session's identity) sends requests to a volume's
+ * partitions on another server.
  *
  * <p>Called on the nexus's own thread. An attempt that could not reach the primary ends with
  * UNAVAILABLE if nothing was sent, and with CUT_OFF if the request may have arrived.

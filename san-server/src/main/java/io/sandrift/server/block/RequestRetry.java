@@ -5,8 +5,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.BlockRequest.Operation;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,8 +190,7 @@ class RequestRetry implements EndListener {
    * request in doubt never ends with it.
    */
   private void end(IoStatus status) {
-    if (mayStillLand(status)
-        && route.later(() -> end(status), MAX_PAUSE_WITH_REPLICAS_MILLIS)) {
+    if (mayStillLand(status) && route.later(() -> end(status), MAX_PAUSE_WITH_REPLICAS_MILLIS)) {
       return;
     }
     request.end(status == IoStatus.UNAVAILABLE && isInDoubt() ? IoStatus.IN_DOUBT : status);

@@ -4,8 +4,8 @@ import io.netty.util.concurrent.EventExecutor;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes the block requests of one nexus (an iSCSI session's identity) to the servers that hold the data. It sends a request to the primary of its partition (see {@link RequestRetry}), or to all primaries of its range (see {@link RangeRequestRetry}).
+ * Routes the block requests of one nexus (an iSCSI session's identity) to the servers that hold the
+ * data. It sends a request to the primary of its partition (see {@link RequestRetry}), or to all
+ * primaries of its range (see {@link RangeRequestRetry}).
  *
- * <p>Requests arrive on any thread, mostly on the nexus's own event loop. Remote primaries are called on that loop, and local partitions on the calling thread.
+ * <p>Requests arrive on any thread, mostly on the nexus's own event loop. Remote primaries are
+ * called on that loop, and local partitions on the calling thread.
  */
 public final class Route implements Stage, AutoCloseable {
 
@@ -211,7 +214,10 @@ public final class Route implements Stage, AutoCloseable {
     return lease;
   }
 
-  /** Records that a change was in flight when its connection to the primary was lost, and may land until this deadline. */
+  /**
+   * Records that a change was in flight when its connection to the primary was lost, and may land
+   * until this deadline.
+   */
   synchronized void cutOff(long deadlineNanos) {
     if (lastCutOffDeadline == BlockRequest.NO_DEADLINE || deadlineNanos - lastCutOffDeadline > 0) {
       lastCutOffDeadline = deadlineNanos;

@@ -3,7 +3,10 @@ package io.sandrift.server.block;
 import io.sandrift.load.membership.ServerId;
 import java.util.Collection;
 
-/** Frees disk space on request, for a write that has failed for lack of it. Thread-safe; doesn't block. */
+/**
+ * Frees disk space on request, for a write that has failed for lack of it. Thread-safe; doesn't
+ * block.
+ */
 @FunctionalInterface
 public interface SpaceReclaimer {
   /**

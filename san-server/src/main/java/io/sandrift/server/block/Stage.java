@@ -1,8 +1,8 @@
 package io.sandrift.server.block;
 
 /**
- * One step of the pipeline through which a volume's {@link BlockRequest}s pass on their way to the data. A stage knows only the next one, so
- * stages can be stacked in any sensible order:
+ * One step of the pipeline through which a volume's {@link BlockRequest}s pass on their way to the
+ * data. A stage knows only the next one, so stages can be stacked in any sensible order:
  *
  * <pre>
  *   Route ─┬─▶ NexusGate ─▶ PartitionGates ─▶ the store

@@ -2,7 +2,10 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.task.DeadlineClock;
 
-/** The time until which a host is known not to have timed out its writes. Each write carries that time as its deadline, which {@link DeadlineGate} enforces. Thread-safe. */
+/**
+ * The time until which a host is known not to have timed out its writes. Each write carries that
+ * time as its deadline, which {@link DeadlineGate} enforces. Thread-safe.
+ */
 public interface WriteLease {
 
   /** For requests that no host waits for. They have no deadline. */

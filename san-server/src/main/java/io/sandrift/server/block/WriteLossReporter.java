@@ -2,8 +2,8 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest.Operation;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Tells a host that unflushed writes of its volume were lost, by failing its session's next flush. This stage comes
- * before the session's {@link Route}. Safe for all threads.
+ * Tells a host that unflushed writes of its volume were lost, by failing its session's next flush.
+ * This stage comes before the session's {@link Route}. Safe for all threads.
  *
  * <p>The partition map {@linkplain PartitionMap#losses counts losses}, and primaries refuse a flush
  * whose map lacks one. So it is enough to compare counts after a flush.
@@ -22,9 +22,9 @@ import java.util.function.Supplier;
  * session starts counting only once all primaries have answered it. Until then only its own writes
  * count.
  *
- * <p>A host that reconnects, under any ISID, inherits the pending notice; see {@link PendingLossNotices}.
- * A host that has restarted logs in under the same name, but is recognised because it reads the
- * disk's size.
+ * <p>A host that reconnects, under any ISID, inherits the pending notice; see {@link
+ * PendingLossNotices}. A host that has restarted logs in under the same name, but is recognised
+ * because it reads the disk's size.
  */
 public final class WriteLossReporter implements Stage {
 
@@ -36,7 +36,10 @@ public final class WriteLossReporter implements Stage {
   private final PendingLossNotices pendingNotices;
   private final String nexus;
 
-  /** The number of losses that the session knows of. Written under this object's lock, like the fields below. */
+  /**
+   * The number of losses that the session knows of. Written under this object's lock, like the
+   * fields below.
+   */
   private volatile long known = UNKNOWN;
 
   private volatile boolean hasWritten;
@@ -178,7 +181,8 @@ public final class WriteLossReporter implements Stage {
     inheritedAfterFlush(isWhole)
         .whenComplete(
             (isInherited, failure) ->
-                flush.end(failure == null ? flushStatus(isWhole, noticesBefore) : IoStatus.UNAVAILABLE))
+                flush.end(
+                    failure == null ? flushStatus(isWhole, noticesBefore) : IoStatus.UNAVAILABLE))
         .exceptionally(FaultHandler::endOfChain);
   }
 
@@ -195,7 +199,8 @@ public final class WriteLossReporter implements Stage {
     PartitionMap map = maps.get();
     long losses = map.losses();
     boolean isInherited = !inherited.isCompletedExceptionally() && inherited.getNow(false);
-    boolean isNewLoss = isInherited || (known != UNKNOWN && losses > known) || hasLostEarlyWrite(map);
+    boolean isNewLoss =
+        isInherited || (known != UNKNOWN && losses > known) || hasLostEarlyWrite(map);
     if (isNewLoss || (isWhole && isPendingForFlush)) {
       notices++;
       isPendingForFlush = !isWhole;

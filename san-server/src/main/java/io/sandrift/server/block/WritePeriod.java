@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the writes in flight that a {@link SnapshotGate} has admitted since its views last changed, so that a snapshot can wait for them to end. Thread-safe. */
+/**
+ * Counts the writes in flight that a {@link SnapshotGate} has admitted since its views last
+ * changed, so that a snapshot can wait for them to end. Thread-safe.
+ */
 final class WritePeriod implements EndListener {
 
   private static final long ENDED = 1L << 62;

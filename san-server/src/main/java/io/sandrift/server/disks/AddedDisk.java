@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An open data disk that an administrator has added to the server, with its mount point and its health probe. The probe thread notices when the disk is unmounted or its file system shuts down, and refreshes its free space.
+ * An open data disk that an administrator has added to the server, with its mount point and its
+ * health probe. The probe thread notices when the disk is unmounted or its file system shuts down,
+ * and refreshes its free space.
  */
 final class AddedDisk {
 

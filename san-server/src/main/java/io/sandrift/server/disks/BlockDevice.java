@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Reads the I/O counters that Linux keeps for the block devices beneath a mounted file system. They help to tell a slow disk from a hung one, and show the I/O of all processes.
+ * Reads the I/O counters that Linux keeps for the block devices beneath a mounted file system. They
+ * help to tell a slow disk from a hung one, and show the I/O of all processes.
  *
  * @param statistics the devices' {@code stat} files in sysfs; empty if Linux shows none, as for ZFS
  */

@@ -13,7 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocking wrappers around a store's asynchronous reads, for moves between disks. Each waits for the result, unless the disk hangs.
+ * Blocking wrappers around a store's asynchronous reads, for moves between disks. Each waits for
+ * the result, unless the disk hangs.
  */
 final class BlockingReads {
   /** Long, since a drive takes seconds to fail the read of each bad sector. */

@@ -10,8 +10,8 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -24,7 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks an added disk before it is used: whether it was restored from a backup, has a damaged write log, or has lost unflushed writes. It records any such loss in the partition maps. It also marks the replicas of an abandoned disk as out of sync. Blocks.
+ * Checks an added disk before it is used: whether it was restored from a backup, has a damaged
+ * write log, or has lost unflushed writes. It records any such loss in the partition maps. It also
+ * marks the replicas of an abandoned disk as out of sync. Blocks.
  */
 public final class DiskAdmissionCheck {
   private static final Logger LOG = LoggerFactory.getLogger(DiskAdmissionCheck.class);
@@ -102,7 +104,10 @@ public final class DiskAdmissionCheck {
     }
   }
 
-  /** Messages about the disks that were found to be restored or to have a damaged write log since that time. */
+  /**
+   * Messages about the disks that were found to be restored or to have a damaged write log since
+   * that time.
+   */
   List<String> restoredSince(Instant time) {
     return restored.entrySet().stream()
         .filter(each -> each.getKey().isAfter(time))

@@ -2,9 +2,9 @@ package io.sandrift.server.disks;
 
 import io.sandrift.server.replication.disks.DiskChoice;
 import io.sandrift.volume.catalog.DiskClass;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Fullness.Level;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Chooses which partitions move off a filling or draining disk, and to which other disks of the same server. Pure.
+ * Chooses which partitions move off a filling or draining disk, and to which other disks of the
+ * same server. Pure.
  */
 final class DiskBalance {
   private static final double MIN_GAP = 0.04;
@@ -44,12 +45,14 @@ final class DiskBalance {
    * The transfers that would relieve a filling disk, the cheapest first. They stay within its class
    * and spare the trash, unless writes are about to be refused.
    */
-  static List<TransferOption> transferOptions(int from, Map<Integer, CandidateDisk> disks, boolean isUrgent) {
+  static List<TransferOption> transferOptions(
+      int from, Map<Integer, CandidateDisk> disks, boolean isUrgent) {
     CandidateDisk source = disks.get(from);
     if (source == null || !source.fullness.isAbove(Level.FILLING)) {
       return List.of();
     }
-    Function<TransferOption, String> classOf = its -> Objects.requireNonNull(disks.get(its.to)).diskClass;
+    Function<TransferOption, String> classOf =
+        its -> Objects.requireNonNull(disks.get(its.to)).diskClass;
     Predicate<TransferOption> leavesClass = its -> !classOf.apply(its).equals(source.diskClass);
     List<TransferOption> all = new ArrayList<>();
     disks.forEach(
@@ -71,14 +74,18 @@ final class DiskBalance {
   }
 
   /**
-   * The target stays emptier than the source was, so that nothing moves straight back. A move that changes the disk class or needs the trash's space takes only enough to bring the source below "nearly full".
+   * The target stays emptier than the source was, so that nothing moves straight back. A move that
+   * changes the disk class or needs the trash's space takes only enough to bring the source below
+   * "nearly full".
    */
-  private static TransferOption transferOption(CandidateDisk from, int to, CandidateDisk site, SpaceAdmission terms) {
+  private static TransferOption transferOption(
+      CandidateDisk from, int to, CandidateDisk site, SpaceAdmission terms) {
     Fullness source = from.fullness;
     Fullness target = site.fullness;
     double gap = source.share() - target.share();
     long most =
-        Math.min(terms.availableBytes(target), (long) ((gap - MIN_GAP / 2) * target.capacityBytes()));
+        Math.min(
+            terms.availableBytes(target), (long) ((gap - MIN_GAP / 2) * target.capacityBytes()));
     long even =
         Math.min(
             most, (long) (gap / (1.0 / source.capacityBytes() + 1.0 / target.capacityBytes())));
@@ -117,7 +124,10 @@ final class DiskBalance {
    * the space of the trash, and then leave the wanted class, only if nothing fits otherwise.
    */
   static Map<Integer, Integer> toDrain(
-      Map<Integer, Long> sizes, Map<Integer, CandidateDisk> disks, String wanted, RandomGenerator random) {
+      Map<Integer, Long> sizes,
+      Map<Integer, CandidateDisk> disks,
+      String wanted,
+      RandomGenerator random) {
     for (String diskClass : List.of(wanted, "")) {
       for (SpaceAdmission terms : List.of(SpaceAdmission.RELIEF, SpaceAdmission.NEED)) {
         Map<Integer, Long> freeSpace = new HashMap<>();

@@ -37,7 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a backup of the server's copy of the catalog on each added disk, in case all system disks are lost together with ZooKeeper. Such a spare may lag by seconds, so it counts as a restored backup. It omits the cluster's secret, since disks leave the machine. Safe for all threads.
+ * Keeps a backup of the server's copy of the catalog on each added disk, in case all system disks
+ * are lost together with ZooKeeper. Such a spare may lag by seconds, so it counts as a restored
+ * backup. It omits the cluster's secret, since disks leave the machine. Safe for all threads.
  */
 public final class DiskCatalogBackups implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCatalogBackups.class);
@@ -134,7 +136,8 @@ public final class DiskCatalogBackups implements AutoCloseable {
       catalogVersion = version;
       current.clear();
     }
-    pause = Duration.ofNanos(Math.max(PAUSE.toNanos(), PAUSE_FACTOR * (runtime.nanoTime() - began)));
+    pause =
+        Duration.ofNanos(Math.max(PAUSE.toNanos(), PAUSE_FACTOR * (runtime.nanoTime() - began)));
   }
 
   /**
@@ -166,8 +169,8 @@ public final class DiskCatalogBackups implements AutoCloseable {
   }
 
   /**
-   * The newest intact spare on the disks of the server that a data directory belongs to. A disk that
-   * was missing for long may name that server's former directory.
+   * The newest intact spare on the disks of the server that a data directory belongs to. A disk
+   * that was missing for long may name that server's former directory.
    */
   public static Optional<SavedCatalog> newest(Path root, UUID dataId) {
 

@@ -33,7 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects an added disk that was restored from a backup. Each disk has a counter, which is incremented on the disk first, and then in ZooKeeper and in the data directory. So a restored disk has a lower counter than they do. See {@link RestoreDetection#compareDisk}. Safe for all threads; blocks.
+ * Detects an added disk that was restored from a backup. Each disk has a counter, which is
+ * incremented on the disk first, and then in ZooKeeper and in the data directory. So a restored
+ * disk has a lower counter than they do. See {@link RestoreDetection#compareDisk}. Safe for all
+ * threads; blocks.
  */
 public final class DiskCounters implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCounters.class);
@@ -78,14 +81,17 @@ public final class DiskCounters implements AutoCloseable {
     Map<Integer, Long> known = inZooKeeper();
     Map<Integer, Long> unknown =
         registry.disks().stream()
-            .filter(disk -> disk != Disk.FIRST && RestoreDetection.RULES.distrusts(find(known, disk)))
+            .filter(
+                disk -> disk != Disk.FIRST && RestoreDetection.RULES.distrusts(find(known, disk)))
             .collect(Collectors.toMap(disk -> disk, disk -> RestoreDetection.UNREACHABLE));
     if (!unknown.isEmpty()) {
       publish(unknown);
     }
   }
 
-  /** Whether ZooKeeper has a counter for no disk of this server, as after a recovery of the catalog. */
+  /**
+   * Whether ZooKeeper has a counter for no disk of this server, as after a recovery of the catalog.
+   */
   public boolean areAllUnknown() {
     return inZooKeeper().isEmpty();
   }
@@ -100,7 +106,8 @@ public final class DiskCounters implements AutoCloseable {
   }
 
   boolean isOld(int disk, Path mount) throws IOException {
-    return compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == RestoreDetection.Age.OLD_DISK;
+    return compare(disk, read(mount), inZooKeeper(), inDataDirectory())
+        == RestoreDetection.Age.OLD_DISK;
   }
 
   private static RestoreDetection.Age compare(
@@ -122,7 +129,8 @@ public final class DiskCounters implements AutoCloseable {
    * of date: a partition that has moved since would read as zeros, and its data would be freed.
    */
   void requireCatalogIsCurrent(int disk, Path mount) throws IOException {
-    if (compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == RestoreDetection.Age.OLD_CATALOG) {
+    if (compare(disk, read(mount), inZooKeeper(), inDataDirectory())
+        == RestoreDetection.Age.OLD_CATALOG) {
       throw new IOException(
           "it is newer than the data directory and ZooKeeper, which were restored without it; bring"
               + " the newer data directory back, or see 'Restoring a data directory' in the manual's page on recovery");

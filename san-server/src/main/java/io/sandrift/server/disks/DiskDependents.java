@@ -25,7 +25,8 @@ public record DiskDependents(UUID id, String name, List<String> volumes, List<St
    *
    * @param cluster as in their labels
    */
-  public record OfServer(UUID cluster, boolean running, boolean removed, List<DiskDependents> disks) {}
+  public record OfServer(
+      UUID cluster, boolean running, boolean removed, List<DiskDependents> disks) {}
 
   static DiskDependents of(
       ServerId server,
@@ -48,6 +49,7 @@ public record DiskDependents(UUID id, String name, List<String> volumes, List<St
         }
       }
     }
-    return new DiskDependents(disk.id(), disk.name(), List.copyOf(volumes), List.copyOf(lastCopies));
+    return new DiskDependents(
+        disk.id(), disk.name(), List.copyOf(volumes), List.copyOf(lastCopies));
   }
 }

@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds the alert conditions of this server's disks, such as a missing, hung, full, worn or failing disk.
+ * Finds the alert conditions of this server's disks, such as a missing, hung, full, worn or failing
+ * disk.
  */
 public final class DiskFindings {
   private DiskFindings() {}

@@ -18,10 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The label file {@code sandrift/disk.json} of an added disk, which identifies the disk, its server and its cluster. The store and the replicas' metadata are in the same {@code sandrift} directory, so they can't be written to an empty mount point by mistake.
+ * The label file {@code sandrift/disk.json} of an added disk, which identifies the disk, its server
+ * and its cluster. The store and the replicas' metadata are in the same {@code sandrift} directory,
+ * so they can't be written to an empty mount point by mistake.
  *
  * @param dataId of the server's data directory, for the case that it is lost
- * @param dataMount the mount point that held the data directory, to tell a lost one from one that isn't mounted; null if unknown
+ * @param dataMount the mount point that held the data directory, to tell a lost one from one that
+ *     isn't mounted; null if unknown
  */
 public record DiskLabel(
     UUID id, UUID cluster, ServerId server, UUID dataId, @Nullable String dataMount) {

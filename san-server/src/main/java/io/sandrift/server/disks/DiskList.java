@@ -48,7 +48,8 @@ public record DiskList(List<Entry> disks, int nextNumber) {
    * @param path where it was added, or is being erased; it may be mounted elsewhere since
    * @param diskClass null unless an administrator has named it, or it is an NVMe disk
    * @param drives as last seen, so that a dead one can be named
-   * @param wasFailing whether it was drained for its health; that happens only once, so that an administrator's undrain isn't reverted
+   * @param wasFailing whether it was drained for its health; that happens only once, so that an
+   *     administrator's undrain isn't reverted
    * @param firstErrors the uncorrected errors of its drives when they were first seen, by serial
    *     number
    * @param firstReplaced their replaced sectors then

@@ -21,14 +21,16 @@ public record DiskLosses(
     ServerId self, CuratorFramework zookeeper, CatalogMirror mirror, Runnable refreshMaps) {
 
   /**
-   * Removes the replicas on a restored disk, or on one with a damaged write log, from their in-sync sets.
+   * Removes the replicas on a restored disk, or on one with a damaged write log, from their in-sync
+   * sets.
    *
    * @return what that means for the volumes, in words
    */
   public String withdrawCopies(Disk disk, BiPredicate<VolumeId, Integer> isOnIt)
       throws IOException {
     RestoredReplicas copies =
-        new RestoredReplicas(self, disk.ledger(), disk.store(), new PartitionMaps(zookeeper), mirror);
+        new RestoredReplicas(
+            self, disk.ledger(), disk.store(), new PartitionMaps(zookeeper), mirror);
     String effect = copies.withdraw(isOnIt);
     copies.forgetDeleted(zookeeper);
     refreshMaps.run();

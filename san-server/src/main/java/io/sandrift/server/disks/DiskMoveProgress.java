@@ -12,7 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of the moves off one disk, as the {@link DiskMover} tracks it. Changed on the mover's thread; all times are from the mover's clock.
+ * The progress of the moves off one disk, as the {@link DiskMover} tracks it. Changed on the
+ * mover's thread; all times are from the mover's clock.
  */
 final class DiskMoveProgress {
   private static final Duration BACKOFF = Duration.ofSeconds(10);

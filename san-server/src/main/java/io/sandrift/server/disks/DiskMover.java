@@ -3,8 +3,8 @@ package io.sandrift.server.disks;
 import static java.util.Objects.requireNonNull;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.server.disks.DiskBalance.TransferOption;
 import io.sandrift.server.disks.DiskBalance.CandidateDisk;
+import io.sandrift.server.disks.DiskBalance.TransferOption;
 import io.sandrift.server.disks.MovePolicy.Duty;
 import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
@@ -18,11 +18,11 @@ import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.redundancy.PartitionHealth;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness.Level;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,7 +47,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves replicas between the disks of this server, to drain a disk, to relieve a full one, or to follow the planner. It also releases the replicas of a dead disk, so that they are rebuilt. It visits the disks in rotation, and does what {@link MovePolicy} chooses for each. One move at a time, on one thread.
+ * Moves replicas between the disks of this server, to drain a disk, to relieve a full one, or to
+ * follow the planner. It also releases the replicas of a dead disk, so that they are rebuilt. It
+ * visits the disks in rotation, and does what {@link MovePolicy} chooses for each. One move at a
+ * time, on one thread.
  */
 final class DiskMover {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMover.class);
@@ -68,8 +71,8 @@ final class DiskMover {
   }
 
   /**
-   * Removes this server from the replica lists of some partitions, if they still have these entries.
-   * Blocks.
+   * Removes this server from the replica lists of some partitions, if they still have these
+   * entries. Blocks.
    */
   interface ReplicaRemoval {
     void resign(VolumeId lineage, Map<Integer, PartitionState> partitions);
@@ -151,7 +154,9 @@ final class DiskMover {
    * @param queryCopies asks the servers about the copies of a lineage
    */
   boolean runOnce(
-      Function<VolumeId, List<PartitionHealth>> queryCopies, boolean isInMaintenance, BalanceMode mode) {
+      Function<VolumeId, List<PartitionHealth>> queryCopies,
+      boolean isInMaintenance,
+      BalanceMode mode) {
     byDisk.keySet().retainAll(registry.disks());
     for (DiskList.Entry entry : registry.list().disks()) {
       DiskMoveProgress work = work(entry.number());
@@ -177,7 +182,8 @@ final class DiskMover {
       followPlan(work, disk);
     }
     Duty duty =
-        MovePolicy.duty(work.state, mode, work.isBackingOff(clock.getAsLong()), !work.pass.isEmpty());
+        MovePolicy.duty(
+            work.state, mode, work.isBackingOff(clock.getAsLong()), !work.pass.isEmpty());
     switch (duty) {
       case WAIT -> {}
       case PASS -> pass(work, disk, queryCopies);
@@ -232,7 +238,8 @@ final class DiskMover {
     }
   }
 
-  private void followPlan(DiskMoveProgress work, Disk disk, VolumeId id, Map<Integer, Integer> targets)
+  private void followPlan(
+      DiskMoveProgress work, Disk disk, VolumeId id, Map<Integer, Integer> targets)
       throws StoreException {
     // A copy that is about to arrive would go to the location that an earlier one has left.
     release(work, id);
@@ -246,7 +253,9 @@ final class DiskMover {
 
   /** Continues the pass over a disk's lineages for one time slice, or begins a new pass. */
   private void pass(
-      DiskMoveProgress work, @Nullable Disk disk, Function<VolumeId, List<PartitionHealth>> queryCopies) {
+      DiskMoveProgress work,
+      @Nullable Disk disk,
+      Function<VolumeId, List<PartitionHealth>> queryCopies) {
     if (work.pass.isEmpty()) {
       work.pass.addAll(copies.lineagesOn(work.number));
       work.hasPassFailed = false;
@@ -291,7 +300,8 @@ final class DiskMover {
   }
 
   /** Releases the replicas on a disk that doesn't work, as far as they can be rebuilt. */
-  private void releaseDeadCopies(DiskMoveProgress work, VolumeId id, Function<VolumeId, List<PartitionHealth>> queryCopies)
+  private void releaseDeadCopies(
+      DiskMoveProgress work, VolumeId id, Function<VolumeId, List<PartitionHealth>> queryCopies)
       throws StoreException {
     List<Integer> stale = copies.partitionsOn(work.number, id, takes(work, Step.RELEASE));
     if (stale.isEmpty() || disks.takingCopies().isEmpty()) {
@@ -388,13 +398,17 @@ final class DiskMover {
     Map<Integer, Integer> targets =
         DiskBalance.toDrain(sizes, sites, pin.isEmpty() ? disks.classOf(work.number) : pin, random);
     if (targets.isEmpty()) {
-      throw new StoreException("no other disk of this server has enough free space; add one, or free space");
+      throw new StoreException(
+          "no other disk of this server has enough free space; add one, or free space");
     }
     move(work, disk, id, targets, isWanted);
     return true;
   }
 
-  /** Moves partitions off the disks that have refused writes. Tells whether such a write may fit now. */
+  /**
+   * Moves partitions off the disks that have refused writes. Tells whether such a write may fit
+   * now.
+   */
   boolean freeUpSpace() {
     List<Disk> full =
         disks.working().stream()
@@ -424,7 +438,12 @@ final class DiskMover {
     Map<VolumeId, Map<Integer, Long>> known = new HashMap<>();
     for (TransferOption option : options) {
       if (shed(work, disk, option, known, sizes -> DiskBalance.toShed(sizes, option.bytes()))
-          || shed(work, disk, option, known, sizes -> DiskBalance.smallest(sizes, option.mostBytes()))) {
+          || shed(
+              work,
+              disk,
+              option,
+              known,
+              sizes -> DiskBalance.smallest(sizes, option.mostBytes()))) {
         return;
       }
     }

@@ -29,9 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes this server's disk list in ZooKeeper, and its locations: the disk on which each of its replicas is stored. Safe for all threads.
+ * Reads and writes this server's disk list in ZooKeeper, and its locations: the disk on which each
+ * of its replicas is stored. Safe for all threads.
  *
- * <p>Only this server writes these records, so it reads them once. It must not follow later changes: a ZooKeeper that was emptied would make every location look empty.
+ * <p>Only this server writes these records, so it reads them once. It must not follow later
+ * changes: a ZooKeeper that was emptied would make every location look empty.
  */
 public final class DiskRegistry implements LocationRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskRegistry.class);
@@ -128,7 +130,8 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
           && find(id).filter(known -> known.lastMove() >= its.lastMove()).isEmpty()
           && its.toList().stream()
               .allMatch(disk -> disk == Locations.NONE || disks().contains(disk))) {
-        // A partition without a location would never be marked as out of sync, and would read as zeros.
+        // A partition without a location would never be marked as out of sync, and would read as
+        // zeros.
         save(id, its.orElse(find(id).orElse(Locations.FIRST_DISK)));
       }
     }

@@ -12,8 +12,8 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -40,7 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entry point for commands and queries about this server's disks: add, drain, remove and status. A command is validated and recorded here. {@link DiskUpkeep} carries it out in the background, so it continues after a restart. Safe for all threads.
+ * The entry point for commands and queries about this server's disks: add, drain, remove and
+ * status. A command is validated and recorded here. {@link DiskUpkeep} carries it out in the
+ * background, so it continues after a restart. Safe for all threads.
  */
 public final class DiskService implements AutoCloseable {
 
@@ -76,7 +78,8 @@ public final class DiskService implements AutoCloseable {
   private volatile Supplier<BalanceMode> mode = () -> BalanceMode.FULL;
 
   /**
-   * @param beforeFirstDisk locks out the older versions that would treat the data directory as the only disk
+   * @param beforeFirstDisk locks out the older versions that would treat the data directory as the
+   *     only disk
    */
   public DiskService(
       DiskSetup setup,
@@ -177,7 +180,8 @@ public final class DiskService implements AutoCloseable {
     List<Path> wanted = new ArrayList<>();
     for (Path mount : mounts) {
       if (newDisks.check(mount, registry.list(), others, mayShare)) {
-        // A plain directory for a trial isn't refused for lack of encryption; it only raises the alert.
+        // A plain directory for a trial isn't refused for lack of encryption; it only raises the
+        // alert.
         if (!allowsPlain
             && !mayShare
             && setup.encrypts().getAsBoolean()
@@ -443,7 +447,10 @@ public final class DiskService implements AutoCloseable {
             .toList());
   }
 
-  /** Messages about the disks that were found to be restored or to have a damaged write log since that time. */
+  /**
+   * Messages about the disks that were found to be restored or to have a damaged write log since
+   * that time.
+   */
   public List<String> restoredSince(Instant time) {
     return arrivals.restoredSince(time);
   }

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the status of this server's disks for users, with advice on what to do. Safe for all threads; doesn't wait for added disks.
+ * Builds the status of this server's disks for users, with advice on what to do. Safe for all
+ * threads; doesn't wait for added disks.
  */
 final class DiskStatusReporter {
   private record Condition(State state, String advice) {}

@@ -35,7 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the background work of a server that has added disks: it drives the {@link DiskMover}, completes the removal of disks, and assigns new replicas to disks. Safe for all threads.
+ * Runs the background work of a server that has added disks: it drives the {@link DiskMover},
+ * completes the removal of disks, and assigns new replicas to disks. Safe for all threads.
  */
 final class DiskUpkeep {
   private static final Logger LOG = LoggerFactory.getLogger(DiskUpkeep.class);
@@ -112,7 +113,8 @@ final class DiskUpkeep {
       disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
       spares.start();
       moves
-          .whileNeeded(() -> pause, () -> runOnce(queryCopies, isInMaintenance.getAsBoolean(), mode.get()))
+          .whileNeeded(
+              () -> pause, () -> runOnce(queryCopies, isInMaintenance.getAsBoolean(), mode.get()))
           .wake();
     }
   }
@@ -144,7 +146,9 @@ final class DiskUpkeep {
   }
 
   private boolean runOnce(
-      Function<VolumeId, List<PartitionHealth>> queryCopies, boolean isInMaintenance, BalanceMode mode) {
+      Function<VolumeId, List<PartitionHealth>> queryCopies,
+      boolean isInMaintenance,
+      BalanceMode mode) {
     try {
       registry.settle();
       classifyNvmeDisks();

@@ -28,7 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds this server's added disks by their labels, wherever they are mounted, and opens them. It then monitors their health, reports it to {@link Disks}, and closes a disk that has vanished. Safe for all threads.
+ * Finds this server's added disks by their labels, wherever they are mounted, and opens them. It
+ * then monitors their health, reports it to {@link Disks}, and closes a disk that has vanished.
+ * Safe for all threads.
  */
 final class DiskWatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatcher.class);
@@ -68,7 +70,11 @@ final class DiskWatcher implements AutoCloseable {
   private boolean isClosed;
 
   DiskWatcher(
-      DiskSetup setup, Disks disks, DiskRegistry registry, DiskCounters counters, Preparation arrival) {
+      DiskSetup setup,
+      Disks disks,
+      DiskRegistry registry,
+      DiskCounters counters,
+      Preparation arrival) {
     this.runtime = setup.runtime();
     this.healthChecks = runtime.worker("disk-health");
     this.search = runtime.worker("disk-search");
@@ -234,7 +240,10 @@ final class DiskWatcher implements AutoCloseable {
     return false;
   }
 
-  /** Updates the label to name the current data directory. If the disk can't be written, the health check notices that later. */
+  /**
+   * Updates the label to name the current data directory. If the disk can't be written, the health
+   * check notices that later.
+   */
   private void updateLabel(DiskList.Entry entry, Path mount) {
     try {
       DiskLabel current = DiskLabel.of(entry.id(), setup);

@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the SMART reports of the physical drives beneath this server's disks, and drains a disk whose drive is failing. One thread calls {@link #poll}; any thread may call the other methods.
+ * Monitors the SMART reports of the physical drives beneath this server's disks, and drains a disk
+ * whose drive is failing. One thread calls {@link #poll}; any thread may call the other methods.
  */
 final class DriveWatcher {
   private static final Logger LOG = LoggerFactory.getLogger(DriveWatcher.class);
@@ -90,7 +91,10 @@ final class DriveWatcher {
         .or(() -> recovery(disk));
   }
 
-  /** The warning for a disk whose drive no longer reports its failure. Without it, the disk would stay drained with no explanation. */
+  /**
+   * The warning for a disk whose drive no longer reports its failure. Without it, the disk would
+   * stay drained with no explanation.
+   */
   private Optional<SmartWarning> recovery(int disk) {
     return registry
         .list()
@@ -226,7 +230,10 @@ final class DriveWatcher {
     return Drive.areOne(drives.getOrDefault(disk, List.of()));
   }
 
-  /** Drains all failing disks together or none, so that one doesn't receive another's replicas. A RAID is skipped, since it repairs itself. */
+  /**
+   * Drains all failing disks together or none, so that one doesn't receive another's replicas. A
+   * RAID is skipped, since it repairs itself.
+   */
   private void drainFailing() {
     Set<Integer> failing =
         disks.takingCopies().stream()

@@ -12,7 +12,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Reserves space on this server's other disks for rebuilding the replicas of a dead disk, and admits only those that fit. The primaries rebuild the rest on other servers. Safe for all threads.
+ * Reserves space on this server's other disks for rebuilding the replicas of a dead disk, and
+ * admits only those that fit. The primaries rebuild the rest on other servers. Safe for all
+ * threads.
  */
 final class LocalRebuilds {
   private final ServerId self;

@@ -11,8 +11,8 @@ import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Lists the replicas that are stored on each disk of this server, and opens their lineages for a move. Safe for all threads.
+ * Lists the replicas that are stored on each disk of this server, and opens their lineages for a
+ * move. Safe for all threads.
  */
 record MovableCopies(
     ServerId self,

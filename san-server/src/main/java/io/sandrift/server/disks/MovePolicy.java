@@ -42,7 +42,10 @@ public final class MovePolicy {
     SHED_IF_FULL
   }
 
-  /** What becomes of a copy. A released one loses its location, and its data are orphaned from then on. */
+  /**
+   * What becomes of a copy. A released one loses its location, and its data are orphaned from then
+   * on.
+   */
   public enum Step {
     KEEP,
     MOVE,
@@ -65,7 +68,8 @@ public final class MovePolicy {
   }
 
   /**
-   * @param mode in {@code full} the planner evens the disks out, and the mover relieves only full ones
+   * @param mode in {@code full} the planner evens the disks out, and the mover relieves only full
+   *     ones
    * @param isBackingOff whether the work for this disk has lately failed, or found nothing to do
    */
   public static Duty duty(State state, BalanceMode mode, boolean isBackingOff, boolean isInPass) {

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks whether a path may become a disk of this server, and initializes it with a label and an empty store. It also erases a removed disk. Blocks on that disk.
+ * Checks whether a path may become a disk of this server, and initializes it with a label and an
+ * empty store. It also erases a removed disk. Blocks on that disk.
  */
 final class NewDisks {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");

@@ -19,7 +19,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies a moved partition on its new disk before the orphaned copy on the old disk is erased. It repairs damaged blocks from the orphaned copy, if that provably has the same version of them. Used by one thread; blocks.
+ * Verifies a moved partition on its new disk before the orphaned copy on the old disk is erased. It
+ * repairs damaged blocks from the orphaned copy, if that provably has the same version of them.
+ * Used by one thread; blocks.
  */
 final class OrphanedCopyRepair {
   private static final int GRAIN_BYTES = PartitionMetadata.GRAIN_BYTES;
@@ -82,8 +84,7 @@ final class OrphanedCopyRepair {
       return;
     }
     ReadableSectors old =
-        BlockingReads.await(
-            oldDisk, then -> orphan.salvage(view, unit, offset, GRAIN_BYTES, then));
+        BlockingReads.await(oldDisk, then -> orphan.salvage(view, unit, offset, GRAIN_BYTES, then));
     ReadableSectors both = here.withOutdated(old, at -> known.get(at / BlockMasks.BYTES));
     // An unverified block stays as it is: hosts may be writing a part of it.
     ReadableSectors good = new ReadableSectors(both.bytes(), both.lost(), here.doubted());

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases the orphaned copies that moves have left on a disk, once {@code LocationChoice} finds that this is safe. Used by the mover's thread; blocks.
+ * Erases the orphaned copies that moves have left on a disk, once {@code LocationChoice} finds that
+ * this is safe. Used by the mover's thread; blocks.
  */
 record OrphanedCopySweeper(
     MovableCopies copies,
@@ -36,7 +37,8 @@ record OrphanedCopySweeper(
     boolean isDone = true;
     for (VolumeId id : disk.store().volumes()) {
       isDone &=
-          !copies.isStopping().getAsBoolean() && sweep(work, disk, id, new Relocation.TargetWrites());
+          !copies.isStopping().getAsBoolean()
+              && sweep(work, disk, id, new Relocation.TargetWrites());
     }
     work.swept = isDone ? disk : null;
   }
@@ -67,7 +69,8 @@ record OrphanedCopySweeper(
     return found.isEmpty();
   }
 
-  private boolean judge(DiskMoveProgress work, Disk disk, LineageSpec spec, Relocation.TargetWrites arrival)
+  private boolean judge(
+      DiskMoveProgress work, Disk disk, LineageSpec spec, Relocation.TargetWrites arrival)
       throws StoreException {
     Locations locations = registry.find(spec.id()).orElse(null);
     if (locations == null || locations.uses(Locations.UNKNOWN)) {

@@ -24,7 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies some partitions of a lineage, with their snapshots, from one disk of this server to others. It tracks the grains that hosts write meanwhile, so that they can be copied again. Used by one thread; blocks.
+ * Copies some partitions of a lineage, with their snapshots, from one disk of this server to
+ * others. It tracks the grains that hosts write meanwhile, so that they can be copied again. Used
+ * by one thread; blocks.
  */
 final class PartitionCopier implements AutoCloseable {
   private static final int GRAIN_BYTES = PartitionMetadata.GRAIN_BYTES;
@@ -206,7 +208,8 @@ final class PartitionCopier implements AutoCloseable {
     }
   }
 
-  private static IoStatus copyLedger(PartitionMetadata from, PartitionMetadata to) throws Exception {
+  private static IoStatus copyLedger(PartitionMetadata from, PartitionMetadata to)
+      throws Exception {
     GrainSet marks = from.marks();
     if (!marks.isEmpty()) {
       marks.forEachRun((first, end) -> to.mark(first, end - first));

@@ -6,10 +6,10 @@ import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.disks.Locations;
-import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.server.replication.protocol.ChangedBlocks;
 import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.Range;
@@ -19,8 +19,8 @@ import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -38,13 +38,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves some partitions of one open lineage to other disks of the same server, while hosts keep using them. Used by one thread; blocks.
+ * Moves some partitions of one open lineage to other disks of the same server, while hosts keep
+ * using them. Used by one thread; blocks.
  *
  * <pre>
  * copy all ─▶ compare ─▶ copy what was written ─▶ suspend ─▶ copy the rest ─▶ flush ─▶ ledgers ─▶ record ─▶ resume
  * </pre>
  *
- * <p>To a replica, the suspension looks like a restart of its server: it returns with the same data, resync marks and replica record, and catches up. Requests for a partition with a single copy wait. Until the new locations are recorded, the targets hold only orphaned data, so an interrupted move starts over. After that, the targets get their move numbers, and only then requests.
+ * <p>To a replica, the suspension looks like a restart of its server: it returns with the same
+ * data, resync marks and replica record, and catches up. Requests for a partition with a single
+ * copy wait. Until the new locations are recorded, the targets hold only orphaned data, so an
+ * interrupted move starts over. After that, the targets get their move numbers, and only then
+ * requests.
  */
 final class Relocation {
   private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
@@ -159,11 +164,15 @@ final class Relocation {
     for (long unit : source.disk().call(() -> damage.unverifiedUnits(id))) {
       source
           .disk()
-          .call(() -> damage.unverifiedRanges(id, unit, volume.gates().snapshotGate().lineage().views()));
+          .call(
+              () ->
+                  damage.unverifiedRanges(
+                      id, unit, volume.gates().snapshotGate().lineage().views()));
     }
   }
 
-  private void catchUp(PartitionCopier copier, PartitionCopier.Step checkStop) throws StoreException {
+  private void catchUp(PartitionCopier copier, PartitionCopier.Step checkStop)
+      throws StoreException {
     copier.flush();
     for (int pass = 0; pass < MAX_PASSES && copier.backlog() > SMALL_BACKLOG; pass++) {
       checkStop.run();
@@ -218,7 +227,10 @@ final class Relocation {
       throws StoreException {
     try {
       suspend(partitions);
-      volume.refreshBeforeFreeing().orTimeout(QUIET_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+      volume
+          .refreshBeforeFreeing()
+          .orTimeout(QUIET_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
       PartitionMap map = volume.map();
       Map<Integer, Integer> locations =
           partitions.stream()
@@ -240,7 +252,10 @@ final class Relocation {
     try {
       suspend(partitions);
       awaitQuiet(partitions);
-      volume.refreshBeforeFreeing().orTimeout(QUIET_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+      volume
+          .refreshBeforeFreeing()
+          .orTimeout(QUIET_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
       Map<Integer, Integer> locations = disks.foundElsewhere(extents.spec(), volume.map());
       locations.keySet().retainAll(partitions);
       if (!locations.isEmpty()) {

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Enforces the rule for unencrypted disks: in a cluster that encrypts, a disk without dm-crypt gets replicas only with an administrator's consent. It builds the refusal and the alert.
+ * Enforces the rule for unencrypted disks: in a cluster that encrypts, a disk without dm-crypt gets
+ * replicas only with an administrator's consent. It builds the refusal and the alert.
  */
 public final class UnencryptedDisks {
   private UnencryptedDisks() {}

@@ -6,7 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry in the log of distribution decisions: which server was chosen for a session, or as intake or master, and why.
+ * An entry in the log of distribution decisions: which server was chosen for a session, or as
+ * intake or master, and why.
  *
  * @param atMillis the time, in milliseconds since 1970, by the clock of {@code by}
  * @param kind the kind of decision

@@ -6,7 +6,10 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 
-/** A bounded in-memory log of the latest {@link Assignment}s that this server decided or carried out. The oldest are dropped first. Thread-safe. */
+/**
+ * A bounded in-memory log of the latest {@link Assignment}s that this server decided or carried
+ * out. The oldest are dropped first. Thread-safe.
+ */
 final class AssignmentLog {
 
   private final int limit;

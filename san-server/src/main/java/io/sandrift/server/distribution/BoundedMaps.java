@@ -3,7 +3,10 @@ package io.sandrift.server.distribution;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Creates maps that drop their oldest entry when full, so that remote requests can't exhaust this server's memory. */
+/**
+ * Creates maps that drop their oldest entry when full, so that remote requests can't exhaust this
+ * server's memory.
+ */
 public final class BoundedMaps {
 
   static final int MAX_ENTRIES = 20_000;

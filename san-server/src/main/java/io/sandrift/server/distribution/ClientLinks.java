@@ -12,7 +12,11 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends a client to the server that was selected for it, either by an iSCSI redirect or by relaying its connection through this server. It tracks the relayed connections, and remembers the clients that did not follow a redirect. Confined to the {@code distribution} thread. */
+/**
+ * Sends a client to the server that was selected for it, either by an iSCSI redirect or by relaying
+ * its connection through this server. It tracks the relayed connections, and remembers the clients
+ * that did not follow a redirect. Confined to the {@code distribution} thread.
+ */
 final class ClientLinks {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientLinks.class);
@@ -99,7 +103,8 @@ final class ClientLinks {
     return new LoginRoute.Relay(address, () -> {}, who.tracing());
   }
 
-  private LoginRoute relay(DistributionMessages.SessionRef who, ServerId to, TargetAddress address) {
+  private LoginRoute relay(
+      DistributionMessages.SessionRef who, ServerId to, TargetAddress address) {
     Relayed relay = new Relayed(who.initiator(), to);
     relayed.put(who.session(), relay);
     return new LoginRoute.Relay(

@@ -36,9 +36,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Balances client load across the cluster: selects the server for each iSCSI login, moves established sessions, and drains servers. Each server has one instance, which wires the classes of this package together and is their facade.
+ * Balances client load across the cluster: selects the server for each iSCSI login, moves
+ * established sessions, and drains servers. Each server has one instance, which wires the classes
+ * of this package together and is their facade.
  *
- * <p>All state except the cached ZooKeeper tables is confined to the {@code distribution} thread; the public methods are thread-safe.
+ * <p>All state except the cached ZooKeeper tables is confined to the {@code distribution} thread;
+ * the public methods are thread-safe.
  */
 public final class Distribution
     implements ClientDistribution, ServerAvailability, ClientTransfer, AutoCloseable {
@@ -98,10 +101,12 @@ public final class Distribution
     this.policies = new PolicyTable(zookeeper, this::policyChanged);
     this.drains = new DrainFlags(zookeeper);
     this.maintenance = new Maintenance(drains, clock);
-    this.election = new MasterElection(zookeeper, environment.self(), zookeeperWorker, this::elected);
+    this.election =
+        new MasterElection(zookeeper, environment.self(), zookeeperWorker, this::elected);
     SessionAllocator allocator = new SessionAllocator(environment, policies::of, clock);
     this.intakes =
-        new IntakeCoordinator(environment, allocator, zookeeper, rpc, thread, zookeeperWorker, designations, clock);
+        new IntakeCoordinator(
+            environment, allocator, zookeeper, rpc, thread, zookeeperWorker, designations, clock);
     this.served = new ServedSessions(environment.self(), targets);
     SessionLocator locator = new SessionLocator(rpc, thread, clock);
     this.links = new ClientLinks(environment, thread, limits, clock);
@@ -113,14 +118,16 @@ public final class Distribution
     MasterRole master = new MasterRole(environment, election, allocator, selection, thread, clock);
     this.handover = new SessionHandover(environment, rpc, thread, limits, log, clock);
     this.lists = new SessionLists(environment::members, rpc);
-    MultipathDrain multipaths = new MultipathDrain(environment, lists, this::takesNoSessions, clock);
+    MultipathDrain multipaths =
+        new MultipathDrain(environment, lists, this::takesNoSessions, clock);
     this.moves = new SessionMover(environment, served, allocator, handover, rpc);
     this.balancer = new SessionBalancer(allocator, election, environment, thread, moves::order);
     this.draining =
         new SessionDrainer(
             drains,
             served,
-            new SessionDrainer.DrainDependencies(environment.self(), allocator, handover, moves, paths, multipaths),
+            new SessionDrainer.DrainDependencies(
+                environment.self(), allocator, handover, moves, paths, multipaths),
             links,
             rpc,
             thread,
@@ -137,14 +144,19 @@ public final class Distribution
             limits,
             clock);
     this.arrivals =
-        new SessionArrivals(environment, targets, served, lists, locator, allocator, rpc, this::arrived);
+        new SessionArrivals(
+            environment, targets, served, lists, locator, allocator, rpc, this::arrived);
     this.reservations =
         new LoginReservations(environment, targets, election, drains, locator, paths, clock);
     rpc.serve(
         DistributionMessages.RESERVE,
         (from, asked) -> now(() -> reservations.reserve(asked, phase)));
-    rpc.serve(DistributionMessages.MOVING, (from, notification) -> now(() -> arrivals.moving(notification)));
-    rpc.serve(DistributionMessages.ARRIVED, (from, notification) -> now(() -> arrivals.arrived(notification)));
+    rpc.serve(
+        DistributionMessages.MOVING,
+        (from, notification) -> now(() -> arrivals.moving(notification)));
+    rpc.serve(
+        DistributionMessages.ARRIVED,
+        (from, notification) -> now(() -> arrivals.arrived(notification)));
     rpc.serve(DistributionMessages.LEFT, (from, which) -> moves.left(which.session()));
     rpc.serve(
         DistributionMessages.CLAIM,
@@ -168,10 +180,12 @@ public final class Distribution
   /** Starts distribution on this server. ZooKeeper need not be reachable yet. */
   public void start() throws Exception {
     policies.start();
-    drains.onChange(zookeeperWorker.whileNeeded(Duration.ofSeconds(1), maintenance::endOverdue)::wake);
+    drains.onChange(
+        zookeeperWorker.whileNeeded(Duration.ofSeconds(1), maintenance::endOverdue)::wake);
     wakeDrainer =
         thread.whileNeeded(
-                Duration.ofSeconds(1), () -> draining.drainStep(slowServers.contains(environment.self())))
+                Duration.ofSeconds(1),
+                () -> draining.drainStep(slowServers.contains(environment.self())))
             ::wake;
     drains.start(wakeDrainer);
     wakeDrainer.run();
@@ -206,7 +220,9 @@ public final class Distribution
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.info("Could not hand over this server's intake roles; the other servers will take them over: {}", e);
+      LOG.info(
+          "Could not hand over this server's intake roles; the other servers will take them over: {}",
+          e);
     }
   }
 
@@ -298,7 +314,10 @@ public final class Distribution
     thread.execute(() -> arrivals.began(session, onLocalHost));
   }
 
-  /** Sets a listener that is called with the target's name whenever a host on this machine begins a session with this server. It must not block. */
+  /**
+   * Sets a listener that is called with the target's name whenever a host on this machine begins a
+   * session with this server. It must not block.
+   */
   public void onLocalHost(Consumer<String> listener) {
     onLocalHost = listener;
   }
@@ -331,10 +350,12 @@ public final class Distribution
   }
 
   /**
-   * Ends sessions, wherever they are served; their initiators may log in again if they still have access.
+   * Ends sessions, wherever they are served; their initiators may log in again if they still have
+   * access.
    *
    * @param reason for the servers' logs
-   * @return the sessions that have ended; a session is left out if its server doesn't answer, or is too old to end sessions on request
+   * @return the sessions that have ended; a session is left out if its server doesn't answer, or is
+   *     too old to end sessions on request
    */
   public CompletableFuture<List<SessionInfo>> end(List<SessionInfo> sessions, String reason) {
     return directory.end(sessions, reason);
@@ -352,7 +373,8 @@ public final class Distribution
    */
   public CompletableFuture<List<Assignment>> assignments(String session, int maxEntries) {
     List<Assignment> ofServers = session.isEmpty() ? designations(maxEntries) : List.of();
-    return directory.assignments(new DistributionMessages.SessionSelector(session, maxEntries), ofServers);
+    return directory.assignments(
+        new DistributionMessages.SessionSelector(session, maxEntries), ofServers);
   }
 
   /** The recent elections of intakes and masters, the newest first. */
@@ -388,12 +410,18 @@ public final class Distribution
             thread);
   }
 
-  /** Starts to move away the sessions that are affected by this server's faulty network paths. May be called on any thread. */
+  /**
+   * Starts to move away the sessions that are affected by this server's faulty network paths. May
+   * be called on any thread.
+   */
   public void pathsAreFaulty() {
     wakeDrainer.run();
   }
 
-  /** Sets the servers that the planner has found slow. They hand over their sessions and take no new ones. May be called on any thread. */
+  /**
+   * Sets the servers that the planner has found slow. They hand over their sessions and take no new
+   * ones. May be called on any thread.
+   */
   public void setSlowServers(Set<ServerId> servers) {
     slowServers = servers;
     wakeDrainer.run();
@@ -423,7 +451,8 @@ public final class Distribution
   }
 
   /**
-   * Drains a server: moves its sessions away, and stops it from taking new ones. Waits for ZooKeeper.
+   * Drains a server: moves its sessions away, and stops it from taking new ones. Waits for
+   * ZooKeeper.
    *
    * @param by who asks for it
    */
@@ -431,7 +460,9 @@ public final class Distribution
     drains.set(server, by);
   }
 
-  /** Drains a server permanently. Once it has stopped, the cluster doesn't wait for its replicas. */
+  /**
+   * Drains a server permanently. Once it has stopped, the cluster doesn't wait for its replicas.
+   */
   public void remove(ServerId server, String by) {
     drains.setRemoval(server, by);
   }
@@ -477,7 +508,9 @@ public final class Distribution
     return policies.notes(service);
   }
 
-  /** The intakes that were announced to this server. May be called on any thread, and doesn't block. */
+  /**
+   * The intakes that were announced to this server. May be called on any thread, and doesn't block.
+   */
   public List<NodeIntake> announcedIntakes() {
     return intakes.announced();
   }

@@ -5,8 +5,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
-import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.Liveness;
+import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.distribution.policy.NodeTopology;
@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What client distribution needs to know from the rest of the server: the cluster's members, their load, portals, zones and network faults. Implementations are thread-safe and never block. */
+/**
+ * What client distribution needs to know from the rest of the server: the cluster's members, their
+ * load, portals, zones and network faults. Implementations are thread-safe and never block.
+ */
 public interface DistributionEnvironment extends NodeTopology {
 
   ServerId self();
@@ -29,7 +32,9 @@ public interface DistributionEnvironment extends NodeTopology {
     return servers.stream().filter(server -> !server.equals(self())).toList();
   }
 
-  /** Whether a host that connected through the given portal can't reach any portal of the server. */
+  /**
+   * Whether a host that connected through the given portal can't reach any portal of the server.
+   */
   default boolean isOutOfReach(ServerId server, TargetAddress reached) {
     return false;
   }
@@ -63,7 +68,8 @@ public interface DistributionEnvironment extends NodeTopology {
   default void onNewMember(Runnable listener) {}
 
   /**
-   * Records an intake in the list that this machine's control process keeps, before the intake is announced.
+   * Records an intake in the list that this machine's control process keeps, before the intake is
+   * announced.
    *
    * @return the list's resulting entry; empty if no control process keeps a list. Completes within
    *     a few seconds, on any thread, and never fails

@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The RPC topics and JSON records that servers exchange to place and move sessions. Fields that a newer version added are ignored; fields that an older version lacks are null or 0. */
+/**
+ * The RPC topics and JSON records that servers exchange to place and move sessions. Fields that a
+ * newer version added are ignored; fields that an older version lacks are null or 0.
+ */
 final class DistributionMessages {
 
   /** Asks a server to expect a client (a {@link Reservation}); answered with {@link Done}. */
@@ -26,14 +29,19 @@ final class DistributionMessages {
   static final Topic<Arrived, Done> ARRIVED =
       Topic.json("distribution.arrived", Arrived.class, Done.class);
 
-  /** Asks whether a session has left its server, or does so now ({@link SessionSelector}; {@link Done}). */
-  static final Topic<SessionSelector, Done> LEFT = Topic.json("distribution.left", SessionSelector.class, Done.class);
+  /**
+   * Asks whether a session has left its server, or does so now ({@link SessionSelector}; {@link
+   * Done}).
+   */
+  static final Topic<SessionSelector, Done> LEFT =
+      Topic.json("distribution.left", SessionSelector.class, Done.class);
 
   /**
-   * Asks a move's destination to give the session's id to one login ({@link SessionRef}, with that id and
-   * the login's ISID); {@link Done} says whether it has.
+   * Asks a move's destination to give the session's id to one login ({@link SessionRef}, with that
+   * id and the login's ISID); {@link Done} says whether it has.
    */
-  static final Topic<SessionRef, Done> CLAIM = Topic.json("distribution.claim", SessionRef.class, Done.class);
+  static final Topic<SessionRef, Done> CLAIM =
+      Topic.json("distribution.claim", SessionRef.class, Done.class);
 
   /** Asks the server that serves a session to move it ({@link Order}); {@link Moved} at the end. */
   static final Topic<Order, Moved> MOVE = Topic.json("distribution.move", Order.class, Moved.class);
@@ -61,11 +69,16 @@ final class DistributionMessages {
   static final Topic<Select, Selected> SELECT =
       Topic.json("distribution.select", Select.class, Selected.class);
 
-  /** Announces an intake ({@link IntakeAnnouncement}). {@link Done} says whether the receiver is that intake and has confirmed its role. */
+  /**
+   * Announces an intake ({@link IntakeAnnouncement}). {@link Done} says whether the receiver is
+   * that intake and has confirmed its role.
+   */
   static final Topic<IntakeAnnouncement, Done> INTAKE =
       Topic.json("distribution.intake", IntakeAnnouncement.class, Done.class);
 
-  /** The new intake's confirmation of its role, sent to all servers ({@link IntakeAnnouncement}). */
+  /**
+   * The new intake's confirmation of its role, sent to all servers ({@link IntakeAnnouncement}).
+   */
   static final Topic<IntakeAnnouncement, Done> INTAKE_CONFIRMED =
       Topic.json("distribution.intake-confirmed", IntakeAnnouncement.class, Done.class);
 
@@ -79,7 +92,8 @@ final class DistributionMessages {
    * The outcome of a session move.
    *
    * @param detail why the session isn't where it should be, for people; empty if it is
-   * @param reason the same as a code; null on success, or if a server of another version sent no code that this version knows
+   * @param reason the same as a code; null on success, or if a server of another version sent no
+   *     code that this version knows
    */
   record Moved(
       boolean ok,
@@ -122,7 +136,8 @@ final class DistributionMessages {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String address,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String loopback) {
 
-    SessionRef(String session, String initiator, String isid, String target, @Nullable String trace) {
+    SessionRef(
+        String session, String initiator, String isid, String target, @Nullable String trace) {
       this(session, initiator, isid, target, trace, null, null);
     }
 
@@ -177,7 +192,12 @@ final class DistributionMessages {
    * @param sample the asking server's own load, as the gossip has it; empty when there is none yet
    */
   record Select(
-      SessionRef who, String volume, String service, String reached, Set<String> refused, String sample) {}
+      SessionRef who,
+      String volume,
+      String service,
+      String reached,
+      Set<String> refused,
+      String sample) {}
 
   /**
    * @param server empty when none may take the client

@@ -4,7 +4,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a server's drain: its sessions are being moved away, or it is empty and takes no new ones.
+ * The state of a server's drain: its sessions are being moved away, or it is empty and takes no new
+ * ones.
  *
  * @param by the requester; empty if unknown
  * @param emptied when the server was seen to have no sessions; null while it has some, or hasn't

@@ -14,7 +14,11 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
-/** Records which servers are draining, in one znode each, so that a drain survives the server's restarts. Reads never block. Changes wait for ZooKeeper, and throw {@link DistributionException} if they fail. */
+/**
+ * Records which servers are draining, in one znode each, so that a drain survives the server's
+ * restarts. Reads never block. Changes wait for ZooKeeper, and throw {@link DistributionException}
+ * if they fail.
+ */
 final class DrainFlags implements AutoCloseable {
 
   static final String DRAINING = ZnodeTree.DRAINING.path();
@@ -88,7 +92,10 @@ final class DrainFlags implements AutoCloseable {
         });
   }
 
-  /** Sets the time at which a drain ends, and begins the drain if there is none. Returns false, and changes nothing, if the server is being removed. */
+  /**
+   * Sets the time at which a drain ends, and begins the drain if there is none. Returns false, and
+   * changes nothing, if the server is being removed.
+   */
   boolean setMaintenance(ServerId server, Instant until, String by) {
     return table
         .update(

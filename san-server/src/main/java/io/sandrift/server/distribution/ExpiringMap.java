@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A bounded map whose entries expire, and can be looked up by key or by group. The cost of a call doesn't grow with the number of entries. When the map is full, the oldest entry is dropped. Not thread-safe. */
+/**
+ * A bounded map whose entries expire, and can be looked up by key or by group. The cost of a call
+ * doesn't grow with the number of entries. When the map is full, the oldest entry is dropped. Not
+ * thread-safe.
+ */
 final class ExpiringMap<V> {
 
   private record Entry<V>(String key, String group, V value, Instant expires) {}

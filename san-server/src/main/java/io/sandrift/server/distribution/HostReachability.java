@@ -11,12 +11,19 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks the servers to which a host should not be sent: those to which its network path is faulty, and those at which it did not arrive after a group portal redirected it. Confined to the {@code distribution} thread. */
+/**
+ * Tracks the servers to which a host should not be sent: those to which its network path is faulty,
+ * and those at which it did not arrive after a group portal redirected it. Confined to the {@code
+ * distribution} thread.
+ */
 final class HostReachability {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostReachability.class);
 
-  /** A host that returns to the group portal sooner may only have looked up its redirect, without trying to connect. */
+  /**
+   * A host that returns to the group portal sooner may only have looked up its redirect, without
+   * trying to connect.
+   */
   static final Duration MIN_CONNECT_ATTEMPT = Duration.ofSeconds(2);
 
   /** Longer than initiators try to connect. */
@@ -65,7 +72,10 @@ final class HostReachability {
     }
   }
 
-  /** The servers that a host should avoid. These are never all servers that take sessions, and never include the server on the host's own machine. */
+  /**
+   * The servers that a host should avoid. These are never all servers that take sessions, and never
+   * include the server on the host's own machine.
+   */
   Set<ServerId> avoidedBy(DistributionMessages.SessionRef who, String service) {
     String address = who.address();
     if (address == null) {

@@ -30,7 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the protocol by which servers agree on each service's intake, the one server that takes all new clients under the {@code intake} policy. It keeps this server's list of intakes, makes the changes that the rules propose, and exchanges the intake messages. Confined to the {@code distribution} thread, except for blocking ZooKeeper requests.
+ * Runs the protocol by which servers agree on each service's intake, the one server that takes all
+ * new clients under the {@code intake} policy. It keeps this server's list of intakes, makes the
+ * changes that the rules propose, and exchanges the intake messages. Confined to the {@code
+ * distribution} thread, except for blocking ZooKeeper requests.
  *
  * <pre>
  *   rules: change ──▶ silent intake? asked for a sign of life ──▶ answers: it stays
@@ -41,7 +44,10 @@ import org.slf4j.LoggerFactory;
  *   list unconfirmed ──▶ asks the intake, which may have confirmed while this server was down
  * </pre>
  *
- * <p>The servers' load samples serve as status messages, with identity and load. They travel through ZooKeeper and may be late although the intake is healthy. So an intake that answers a probe is never replaced. An intake that doesn't answer, but is registered and running, may only be busy: it gets a second silence period.
+ * <p>The servers' load samples serve as status messages, with identity and load. They travel
+ * through ZooKeeper and may be late although the intake is healthy. So an intake that answers a
+ * probe is never replaced. An intake that doesn't answer, but is registered and running, may only
+ * be busy: it gets a second silence period.
  */
 final class IntakeCoordinator implements AutoCloseable {
 
@@ -106,7 +112,8 @@ final class IntakeCoordinator implements AutoCloseable {
     this.clock = clock;
     this.listeningClock = new ListeningClock(zookeeper, clock);
     this.checks = thread.whileNeeded(CHECK_INTERVAL, this::checkIntakes);
-    this.table = new IntakeTable(zookeeper, state -> this.thread.execute(() -> onAnnouncement(state)));
+    this.table =
+        new IntakeTable(zookeeper, state -> this.thread.execute(() -> onAnnouncement(state)));
     rpc.serve(
         DistributionMessages.INTAKE,
         (from, announcement) -> {
@@ -221,7 +228,11 @@ final class IntakeCoordinator implements AutoCloseable {
     if (intake == null || !asking.add(state.service())) {
       return;
     }
-    rpc.ask(intake, DistributionMessages.INTAKE, IntakeTable.announcement(state), NOTIFICATION_TIMEOUT)
+    rpc.ask(
+            intake,
+            DistributionMessages.INTAKE,
+            IntakeTable.announcement(state),
+            NOTIFICATION_TIMEOUT)
         .whenComplete(
             (answer, failure) ->
                 thread.execute(
@@ -399,7 +410,10 @@ final class IntakeCoordinator implements AutoCloseable {
             ""));
     onAnnouncement(after);
     return rpc.askAll(
-            environment.members(), DistributionMessages.INTAKE, IntakeTable.announcement(after), NOTIFICATION_TIMEOUT)
+            environment.members(),
+            DistributionMessages.INTAKE,
+            IntakeTable.announcement(after),
+            NOTIFICATION_TIMEOUT)
         .thenAccept(answers -> LOG.debug("{} servers know of {}", answers.size(), after));
   }
 

@@ -12,7 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 
-/** Stores in ZooKeeper which server is the intake of each type of service, that is, the server that takes its new clients. Changes use compare-and-set, so if two servers try to succeed the same intake, only one wins. */
+/**
+ * Stores in ZooKeeper which server is the intake of each type of service, that is, the server that
+ * takes its new clients. Changes use compare-and-set, so if two servers try to succeed the same
+ * intake, only one wins.
+ */
 final class IntakeTable implements AutoCloseable {
 
   static final String INTAKES = ZnodeTree.INTAKES.path();
@@ -29,7 +33,9 @@ final class IntakeTable implements AutoCloseable {
             INTAKES,
             new ZnodeTable.Format<>(
                 state -> Json.bytes(announcement(state)),
-                znode -> state(Json.read(znode.getData(), DistributionMessages.IntakeAnnouncement.class)),
+                znode ->
+                    state(
+                        Json.read(znode.getData(), DistributionMessages.IntakeAnnouncement.class)),
                 DistributionException::new));
     table.onChange(service -> table.cached(service).ifPresent(onChange));
   }

@@ -2,7 +2,10 @@ package io.sandrift.server.distribution;
 
 import java.util.Optional;
 
-/** Tells which server is the elected master of client distribution, and whether a master's decision is still valid. Thread-safe. */
+/**
+ * Tells which server is the elected master of client distribution, and whether a master's decision
+ * is still valid. Thread-safe.
+ */
 interface KnownMaster {
 
   /** The latest master that is known; it may be dead. */

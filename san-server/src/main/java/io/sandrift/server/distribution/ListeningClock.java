@@ -7,7 +7,12 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
 
-/** Tracks since when this server has been able to receive the other servers' status messages without a break. The time resets after a ZooKeeper reconnect or a pause of this process, because messages may have been missed, and another server's silence then proves nothing. Confined to the {@code distribution} thread, except for the connection state. */
+/**
+ * Tracks since when this server has been able to receive the other servers' status messages without
+ * a break. The time resets after a ZooKeeper reconnect or a pause of this process, because messages
+ * may have been missed, and another server's silence then proves nothing. Confined to the {@code
+ * distribution} thread, except for the connection state.
+ */
 final class ListeningClock implements AutoCloseable {
 
   /** A longer gap between two checks means a process pause or a clock change. */

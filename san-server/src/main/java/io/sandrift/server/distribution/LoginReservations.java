@@ -8,7 +8,11 @@ import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts or refuses other servers' requests to send an iSCSI session to this server. An accepted session gets a reservation, so that its login is served here and its load is counted in advance. These are not SCSI reservations. Confined to the {@code distribution} thread. */
+/**
+ * Accepts or refuses other servers' requests to send an iSCSI session to this server. An accepted
+ * session gets a reservation, so that its login is served here and its load is counted in advance.
+ * These are not SCSI reservations. Confined to the {@code distribution} thread.
+ */
 final class LoginReservations {
 
   private static final Logger LOG = LoggerFactory.getLogger(LoginReservations.class);

@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which server serves each iSCSI login, and whether the client is redirected or relayed there.
+ * Decides which server serves each iSCSI login, and whether the client is redirected or relayed
+ * there.
  *
  * <pre>
  *   login ──▶ expected here (reserved)? ──▶ here
@@ -38,7 +39,9 @@ import org.slf4j.LoggerFactory;
  *                        └──────────────────────────────┘ at most twice, then here
  * </pre>
  *
- * <p>A login that another server has sent here finds its reservation and is served, so no client is forwarded twice. The methods of {@link ClientDistribution} may be called on any thread; the rest is confined to the {@code distribution} thread.
+ * <p>A login that another server has sent here finds its reservation and is served, so no client is
+ * forwarded twice. The methods of {@link ClientDistribution} may be called on any thread; the rest
+ * is confined to the {@code distribution} thread.
  */
 final class LoginRouter {
 
@@ -191,7 +194,8 @@ final class LoginRouter {
       paths.onGroupPortalLogin(who);
     }
     ServerId to = locator.isExpected(id) ? self : locator.destination(id);
-    // A host that connects to this server's own portal can reach it, even if its path was thought faulty.
+    // A host that connects to this server's own portal can reach it, even if its path was thought
+    // faulty.
     if (!reached.isGroup() && self.equals(to)) {
       if (!takesNoSessions.test(self)) {
         // A login that waits for its volume is retried repeatedly, and must keep its reservation.
@@ -249,7 +253,10 @@ final class LoginRouter {
             thread);
   }
 
-  /** Whether a server answers a request. A move's destination may have failed since, and still count as alive. */
+  /**
+   * Whether a server answers a request. A move's destination may have failed since, and still count
+   * as alive.
+   */
   private CompletableFuture<Boolean> answers(ServerId server, String session) {
     return rpc.ask(
             server,
@@ -327,7 +334,11 @@ final class LoginRouter {
   }
 
   private Assignment assignment(
-      DistributionMessages.SessionRef who, Target target, ServerId to, String policy, String reason) {
+      DistributionMessages.SessionRef who,
+      Target target,
+      ServerId to,
+      String policy,
+      String reason) {
     return new Assignment(
         clock.millis(),
         Assignment.Kind.ALLOCATION,

@@ -13,9 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins, lists and ends the maintenance of servers. A maintenance is a drain with an end time, during which the other servers wait for the server's replicas instead of rebuilding them.
+ * Begins, lists and ends the maintenance of servers. A maintenance is a drain with an end time,
+ * during which the other servers wait for the server's replicas instead of rebuilding them.
  *
- * <p>Thread-safe. Reads never block. Changes wait for ZooKeeper, and throw {@link DistributionException} if they fail.
+ * <p>Thread-safe. Reads never block. Changes wait for ZooKeeper, and throw {@link
+ * DistributionException} if they fail.
  */
 public final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
@@ -67,7 +69,10 @@ public final class Maintenance {
     flags.clearMaintenance(server, Instant.MAX);
   }
 
-  /** Ends the maintenances whose time is over. Every server does this. Returns whether any maintenance is left. */
+  /**
+   * Ends the maintenances whose time is over. Every server does this. Returns whether any
+   * maintenance is left.
+   */
   boolean endOverdue() {
     boolean isAnyLeft = false;
     for (Map.Entry<ServerId, Drain> drain : flags.all().entrySet()) {

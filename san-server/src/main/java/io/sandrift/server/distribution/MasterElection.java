@@ -22,14 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects the master of client distribution: the server that balances sessions and, under some policies, selects the server for every login.
+ * Elects the master of client distribution: the server that balances sessions and, under some
+ * policies, selects the server for every login.
  *
  * <pre>
  *   latch won ──▶ writes its id into /sandrift/master; the znode's new version is its epoch
  *             ──▶ master of that epoch, until the latch is lost or a higher epoch is seen
  * </pre>
  *
- * <p>Leadership is only a hint: a paused server may still assume it for a while. So each decision carries the epoch, and the receiver compares it with the highest one seen. Thread-safe.
+ * <p>Leadership is only a hint: a paused server may still assume it for a while. So each decision
+ * carries the epoch, and the receiver compares it with the highest one seen. Thread-safe.
  */
 final class MasterElection implements KnownMaster, AutoCloseable {
 

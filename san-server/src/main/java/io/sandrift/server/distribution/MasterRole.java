@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The master's side of choosing a server for a login. On another server's request it selects a server, makes a reservation there, and then replies. Confined to the {@code distribution} thread. */
+/**
+ * The master's side of choosing a server for a login. On another server's request it selects a
+ * server, makes a reservation there, and then replies. Confined to the {@code distribution} thread.
+ */
 final class MasterRole {
 
   private static final Logger LOG = LoggerFactory.getLogger(MasterRole.class);

@@ -12,7 +12,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Matches a login with an unknown ISID to the moving session that it continues, because some initiators choose a new ISID at each login. It asks the source server of each candidate whether the session has left. It then claims those that have, one at a time, until a destination agrees. Confined to the {@code distribution} thread. */
+/**
+ * Matches a login with an unknown ISID to the moving session that it continues, because some
+ * initiators choose a new ISID at each login. It asks the source server of each candidate whether
+ * the session has left. It then claims those that have, one at a time, until a destination agrees.
+ * Confined to the {@code distribution} thread.
+ */
 final class MoveClaim {
 
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(1);

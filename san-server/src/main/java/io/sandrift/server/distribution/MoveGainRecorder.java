@@ -8,7 +8,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Measures the throughput and latency of each session after it was moved away from this server, and adds the result to the move's entry in the {@link AssignmentLog}. It does so whoever requested the move. Confined to the {@code distribution} thread. */
+/**
+ * Measures the throughput and latency of each session after it was moved away from this server, and
+ * adds the result to the move's entry in the {@link AssignmentLog}. It does so whoever requested
+ * the move. Confined to the {@code distribution} thread.
+ */
 final class MoveGainRecorder {
 
   private static final Duration WINDOW = Duration.ofSeconds(1);
@@ -18,7 +22,8 @@ final class MoveGainRecorder {
   private final Worker thread;
   private final Clock clock;
 
-  MoveGainRecorder(DistributionEnvironment environment, AssignmentLog log, Worker thread, Clock clock) {
+  MoveGainRecorder(
+      DistributionEnvironment environment, AssignmentLog log, Worker thread, Clock clock) {
     this.environment = environment;
     this.log = log;
     this.thread = thread;

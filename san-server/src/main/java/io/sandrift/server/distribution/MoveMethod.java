@@ -4,7 +4,10 @@ import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.util.List;
 import java.util.Set;
 
-/** How a server makes an initiator log in again in order to move its session. Each type of initiator gets the method that it tolerates and reconnects from fastest. */
+/**
+ * How a server makes an initiator log in again in order to move its session. Each type of initiator
+ * gets the method that it tolerates and reconnects from fastest.
+ */
 enum MoveMethod {
 
   /**

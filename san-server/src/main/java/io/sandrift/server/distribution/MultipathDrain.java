@@ -10,7 +10,12 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Decides which sessions to multipath volumes a server may close while it takes no sessions, as during a drain. Each server is a target port of its own, and a host's persistent reservation key is registered at one port only (SPC-4 5.13.7). So a path is closed instead of moved, unless it is its host's last path and has no registration. Confined to the {@code distribution} thread. */
+/**
+ * Decides which sessions to multipath volumes a server may close while it takes no sessions, as
+ * during a drain. Each server is a target port of its own, and a host's persistent reservation key
+ * is registered at one port only (SPC-4 5.13.7). So a path is closed instead of moved, unless it is
+ * its host's last path and has no registration. Confined to the {@code distribution} thread.
+ */
 final class MultipathDrain {
 
   /** The policy name in the assignment of a login at this server's own portal. */

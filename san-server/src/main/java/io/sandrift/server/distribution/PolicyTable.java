@@ -16,7 +16,11 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores the distribution policy of each type of service in a znode. All servers watch these znodes, so a policy can be switched at run time. Any thread may read; {@link #set} waits for ZooKeeper. */
+/**
+ * Stores the distribution policy of each type of service in a znode. All servers watch these
+ * znodes, so a policy can be switched at run time. Any thread may read; {@link #set} waits for
+ * ZooKeeper.
+ */
 final class PolicyTable implements AutoCloseable {
 
   static final String POLICIES = ZnodeTree.POLICIES.path();

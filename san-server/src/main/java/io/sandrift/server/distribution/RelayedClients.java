@@ -47,7 +47,8 @@ final class RelayedClients {
   }
 
   /** As {@link io.sandrift.server.iscsi.ClientDistribution#announceRelay}. */
-  CompletableFuture<Void> announce(TargetAddress to, InetSocketAddress connection, InetAddress client) {
+  CompletableFuture<Void> announce(
+      TargetAddress to, InetSocketAddress connection, InetAddress client) {
     Optional<ServerId> destination =
         environment.members().stream()
             .filter(server -> environment.portals(server).contains(to))
@@ -77,8 +78,10 @@ final class RelayedClients {
 
   private DistributionMessages.Done remember(DistributionMessages.RelayedConnection announcement) {
     try {
-      InetSocketAddress connection = new InetSocketAddress(numeric(announcement.host()), announcement.port());
-      Client client = new Client(numeric(announcement.client()), clock.instant().plus(ANNOUNCEMENT_LIFETIME));
+      InetSocketAddress connection =
+          new InetSocketAddress(numeric(announcement.host()), announcement.port());
+      Client client =
+          new Client(numeric(announcement.client()), clock.instant().plus(ANNOUNCEMENT_LIFETIME));
       synchronized (clients) {
         clients.put(connection, client);
       }

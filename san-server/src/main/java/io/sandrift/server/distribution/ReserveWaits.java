@@ -4,7 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** Limits how long a drain waits for hosts to release a SCSI RESERVE. That reservation ends with its session, so a host that is moved after the timeout gets a unit attention. Confined to the {@code distribution} thread. */
+/**
+ * Limits how long a drain waits for hosts to release a SCSI RESERVE. That reservation ends with its
+ * session, so a host that is moved after the timeout gets a unit attention. Confined to the {@code
+ * distribution} thread.
+ */
 final class ReserveWaits {
 
   /** VMFS reserves for milliseconds, but some hosts keep a reservation for good. */

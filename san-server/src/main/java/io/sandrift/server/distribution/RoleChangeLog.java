@@ -12,7 +12,12 @@ import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster's history of which servers became intake (the server that takes a service's new clients) or master. One znode holds the last {@link #MAX_ENTRIES} entries and is changed by compare-and-set, so the history outlives the servers in it. Thread-safe; only the given executor waits for ZooKeeper. */
+/**
+ * The cluster's history of which servers became intake (the server that takes a service's new
+ * clients) or master. One znode holds the last {@link #MAX_ENTRIES} entries and is changed by
+ * compare-and-set, so the history outlives the servers in it. Thread-safe; only the given executor
+ * waits for ZooKeeper.
+ */
 final class RoleChangeLog implements AutoCloseable {
 
   /** Keeps the znode far below its size limit. */

@@ -13,7 +13,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The table of the iSCSI sessions that this server serves. Confined to the {@code distribution} thread. */
+/**
+ * The table of the iSCSI sessions that this server serves. Confined to the {@code distribution}
+ * thread.
+ */
 final class ServedSessions {
 
   /**

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Selects the server for a login by this server's own policy objects, and asks the selected server for a reservation. Confined to the {@code distribution} thread. */
+/**
+ * Selects the server for a login by this server's own policy objects, and asks the selected server
+ * for a reservation. Confined to the {@code distribution} thread.
+ */
 final class ServerSelector {
 
   /**

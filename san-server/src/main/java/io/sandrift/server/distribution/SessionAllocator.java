@@ -23,7 +23,11 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the distribution policies on this server: selects a server for a login, and proposes session moves. It keeps one policy object for each type of service, and replaces it when an administrator changes that service's policy. Confined to the {@code distribution} thread. */
+/**
+ * Applies the distribution policies on this server: selects a server for a login, and proposes
+ * session moves. It keeps one policy object for each type of service, and replaces it when an
+ * administrator changes that service's policy. Confined to the {@code distribution} thread.
+ */
 final class SessionAllocator {
 
   private final DistributionEnvironment environment;

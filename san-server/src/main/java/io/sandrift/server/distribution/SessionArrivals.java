@@ -19,7 +19,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Records the start and end of each iSCSI session on this server, and notifies the servers that are waiting for the session to arrive. Confined to the {@code distribution} thread. */
+/**
+ * Records the start and end of each iSCSI session on this server, and notifies the servers that are
+ * waiting for the session to arrive. Confined to the {@code distribution} thread.
+ */
 final class SessionArrivals {
 
   private static final Duration NOTIFICATION_TIMEOUT = Duration.ofSeconds(1);
@@ -104,7 +107,10 @@ final class SessionArrivals {
     return DistributionMessages.Done.OK;
   }
 
-  /** Reports a finished move to this server's policy. If this server becomes the master, it must also leave the session in place, whoever requested the move. */
+  /**
+   * Reports a finished move to this server's policy. If this server becomes the master, it must
+   * also leave the session in place, whoever requested the move.
+   */
   private void recordMove(DistributionMessages.Moving move, ServerId arrivedAt) {
     Target target = targets.find(move.who().target());
     ServerId from = new ServerId(move.from());
@@ -116,7 +122,10 @@ final class SessionArrivals {
     }
   }
 
-  /** Whether the session belongs to a host on this server's machine. Sandrift's own client doesn't count: it only fills or reads a volume, for hosts that may be anywhere. */
+  /**
+   * Whether the session belongs to a host on this server's machine. Sandrift's own client doesn't
+   * count: it only fills or reads a volume, for hosts that may be anywhere.
+   */
   private boolean isOwnHost(Session session, Target target) {
     DistributionMessages.SessionRef who = SessionHandover.sessionRef(session, Trace.NONE);
     return Optional.ofNullable(who.address())
@@ -128,7 +137,8 @@ final class SessionArrivals {
   }
 
   /**
-   * The other servers that wait to be notified of a session's start. A move was announced to all servers; any other login is known only to the server that the client contacted.
+   * The other servers that wait to be notified of a session's start. A move was announced to all
+   * servers; any other login is known only to the server that the client contacted.
    *
    * @param why null if the reservation has expired, so that this server is unknown
    */

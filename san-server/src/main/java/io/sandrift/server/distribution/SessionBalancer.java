@@ -17,7 +17,11 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Balances iSCSI sessions across the servers while this server is the elected master. Once a second it asks the balancing policies for session moves, orders them, and reports the results back to the policies. Confined to the {@code distribution} thread. */
+/**
+ * Balances iSCSI sessions across the servers while this server is the elected master. Once a second
+ * it asks the balancing policies for session moves, orders them, and reports the results back to
+ * the policies. Confined to the {@code distribution} thread.
+ */
 final class SessionBalancer {
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionBalancer.class);

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Sends requests about sessions to the cluster's servers: finds a session, collects the logged decisions, ends sessions, and checks whether a session belongs to another CHAP user. Thread-safe. */
+/**
+ * Sends requests about sessions to the cluster's servers: finds a session, collects the logged
+ * decisions, ends sessions, and checks whether a session belongs to another CHAP user. Thread-safe.
+ */
 final class SessionDirectory {
 
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
@@ -106,7 +109,8 @@ final class SessionDirectory {
 
   private CompletableFuture<Boolean> isAnotherUsersAt(
       List<ServerId> servers, SessionIdentity identity) {
-    DistributionMessages.SessionSelector which = new DistributionMessages.SessionSelector(identity.id(), 1);
+    DistributionMessages.SessionSelector which =
+        new DistributionMessages.SessionSelector(identity.id(), 1);
     return rpc.askAll(servers, DistributionMessages.SESSIONS, which, LOGIN_RPC_TIMEOUT)
         .thenApply(
             answers -> {

@@ -14,7 +14,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves sessions off this server. It moves all of them while the server is drained or set aside as slow, and otherwise those of hosts to which its network path is faulty. Sessions are moved a few at a time, and relayed clients are redirected to their servers. Confined to the {@code distribution} thread. */
+/**
+ * Moves sessions off this server. It moves all of them while the server is drained or set aside as
+ * slow, and otherwise those of hosts to which its network path is faulty. Sessions are moved a few
+ * at a time, and relayed clients are redirected to their servers. Confined to the {@code
+ * distribution} thread.
+ */
 final class SessionDrainer {
 
   /** The policy name of drain moves in the assignment log. */
@@ -145,10 +150,14 @@ final class SessionDrainer {
         .exceptionally(FaultHandler::endOfChain);
   }
 
-  /** Whether this server's path to the host is faulty, and the host has sent something recently. A silent host can't be asked to move. */
+  /**
+   * Whether this server's path to the host is faulty, and the host has sent something recently. A
+   * silent host can't be asked to move.
+   */
   private boolean hasFaultyPath(ServedSessions.Served each) {
     return each.session().silence().compareTo(MAX_HOST_SILENCE) < 0
-        && paths.isBadHere(SessionHandover.sessionRef(each.session(), Trace.NONE), each.target().service());
+        && paths.isBadHere(
+            SessionHandover.sessionRef(each.session(), Trace.NONE), each.target().service());
   }
 
   private void recordWhetherEmpty(Drain drain) {

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Moves an iSCSI session from this server to another one, by making its initiator log in again. Confined to the {@code distribution} thread.
+ * Moves an iSCSI session from this server to another one, by making its initiator log in again.
+ * Confined to the {@code distribution} thread.
  *
  * <pre>
  *   MARKED ──▶ reserve at the destination ──▶ tell all servers ──▶ ask for a logout (event 1)
@@ -33,7 +34,8 @@ import org.slf4j.spi.LoggingEventBuilder;
  *                                                                     └── arrived: done
  * </pre>
  *
- * <p>The session is served until its logout arrives. The client then logs in at its usual portal. All servers know of the move, so any server that the client reaches sends it to the destination.
+ * <p>The session is served until its logout arrives. The client then logs in at its usual portal.
+ * All servers know of the move, so any server that the client reaches sends it to the destination.
  */
 final class SessionHandover {
 
@@ -42,7 +44,10 @@ final class SessionHandover {
   /** The maximum number of concurrent moves from this server. */
   private static final int MAX_MOVES = 16;
 
-  /** A move waits this many times as long for its reservation as a login does. No client waits for it, because the session is served meanwhile. */
+  /**
+   * A move waits this many times as long for its reservation as a login does. No client waits for
+   * it, because the session is served meanwhile.
+   */
   private static final int RESERVE_TIMEOUT_FACTOR = 4;
 
   private static final Duration NOTIFICATION_TIMEOUT = Duration.ofSeconds(3);
@@ -177,7 +182,8 @@ final class SessionHandover {
             environment.self().value(),
             move.to().value(),
             valid);
-    rpc.askAll(environment.members(), DistributionMessages.MOVING, notification, NOTIFICATION_TIMEOUT)
+    rpc.askAll(
+            environment.members(), DistributionMessages.MOVING, notification, NOTIFICATION_TIMEOUT)
         .thenRunAsync(() -> askForLogout(move), thread)
         .exceptionally(FaultHandler::endOfChain);
   }

@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists, searches and counts the sessions of all servers. Each server filters and sorts its own sessions, and sends no more than the requested page can need. Thread-safe. */
+/**
+ * Lists, searches and counts the sessions of all servers. Each server filters and sorts its own
+ * sessions, and sends no more than the requested page can need. Thread-safe.
+ */
 public final class SessionLists {
   /** The maximum number of sessions in one response; a call carries up to 4 MiB. */
   static final int MAX_SESSIONS_PER_RESPONSE = 2000;
@@ -133,13 +136,18 @@ public final class SessionLists {
 
   /** A number that changes when a session begins or ends anywhere. No session is listed for it. */
   public CompletableFuture<Long> stamp() {
-    return rpc.askAll(members.get(), STAMP, new DistributionMessages.SessionSelector(NO_SESSION, 0), STAMP_TIMEOUT)
+    return rpc.askAll(
+            members.get(),
+            STAMP,
+            new DistributionMessages.SessionSelector(NO_SESSION, 0),
+            STAMP_TIMEOUT)
         .thenApply(answers -> answers.values().stream().mapToLong(PageResponse::changes).sum());
   }
 
   private CompletableFuture<PageResponse> fetch(
       ServerId server, SessionQuery query, String after, int most) {
-    PageRequest request = new PageRequest("", Math.min(most, MAX_SESSIONS_PER_RESPONSE), query, after);
+    PageRequest request =
+        new PageRequest("", Math.min(most, MAX_SESSIONS_PER_RESPONSE), query, after);
     return rpc.ask(server, PAGE, request, RPC_TIMEOUT)
         .thenCompose(
             first -> {

@@ -13,9 +13,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks where sessions are, which are expected on this server, and which are being moved, as far as this server knows. Confined to the {@code distribution} thread.
+ * Tracks where sessions are, which are expected on this server, and which are being moved, as far
+ * as this server knows. Confined to the {@code distribution} thread.
  *
- * <p>It also gives each login its session's id, which is a hash of the login's names and ISID. But some initiators choose a new ISID at each login, and a session must keep its id when it moves. So the destination of a move hands the id to exactly one login.
+ * <p>It also gives each login its session's id, which is a hash of the login's names and ISID. But
+ * some initiators choose a new ISID at each login, and a session must keep its id when it moves. So
+ * the destination of a move hands the id to exactly one login.
  */
 final class SessionLocator {
 
@@ -24,7 +27,8 @@ final class SessionLocator {
    *
    * @param isUnclaimed whether it is for a moving session that hasn't logged in again yet
    */
-  private record HeldReservation(DistributionMessages.Reservation reservation, boolean isUnclaimed) {
+  private record HeldReservation(
+      DistributionMessages.Reservation reservation, boolean isUnclaimed) {
 
     DistributionMessages.SessionRef who() {
       return reservation.who();
@@ -171,7 +175,8 @@ final class SessionLocator {
    * The same login with the id of its session, which no login with another ISID gets. A login with
    * an unknown ISID continues a session that has just left its server on request, if there is one.
    */
-  CompletableFuture<DistributionMessages.SessionRef> recognise(DistributionMessages.SessionRef who) {
+  CompletableFuture<DistributionMessages.SessionRef> recognise(
+      DistributionMessages.SessionRef who) {
     if (who.isid().equals(isidOf(who.session()))) {
       claim(who);
       return CompletableFuture.completedFuture(who);
@@ -205,7 +210,10 @@ final class SessionLocator {
     return location == null ? null : location.isid();
   }
 
-  /** Finds a free id. A login's own id is in use if another login of the same initiator and target took it over during a move. */
+  /**
+   * Finds a free id. A login's own id is in use if another login of the same initiator and target
+   * took it over during a move.
+   */
   private String unusedId(DistributionMessages.SessionRef who) {
     String id = who.session();
     for (String isid = isidOf(id); isid != null && !isid.equals(who.isid()); isid = isidOf(id)) {
@@ -219,7 +227,8 @@ final class SessionLocator {
     return who.initiator() + " " + who.target();
   }
 
-  static DistributionMessages.SessionRef renamed(DistributionMessages.SessionRef who, String session) {
+  static DistributionMessages.SessionRef renamed(
+      DistributionMessages.SessionRef who, String session) {
     return new DistributionMessages.SessionRef(
         session,
         who.initiator(),

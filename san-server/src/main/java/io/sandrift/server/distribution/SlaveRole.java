@@ -16,7 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Selects a server for each login that reaches this server, and makes a reservation there. If the service's policy leaves the choice to the master, it asks the master, and includes this server's load in the request.
+ * Selects a server for each login that reaches this server, and makes a reservation there. If the
+ * service's policy leaves the choice to the master, it asks the master, and includes this server's
+ * load in the request.
  *
  * <pre>
  *   select ──▶ reserve there ──▶ decided

@@ -1,5 +1,6 @@
 /**
- * Client distribution: selects the server for each client at its login, and moves established sessions between servers.
+ * Client distribution: selects the server for each client at its login, and moves established
+ * sessions between servers.
  *
  * <pre>
  *   target ──login──▶ LoginRouter ───▶ SessionLocator: is the session expected here, or elsewhere?
@@ -12,9 +13,13 @@
  *   Balancer, Drainer or a user ──▶ SessionMover ──▶ Handover
  * </pre>
  *
- * <p>Two roles recur here. The <em>master</em> is the elected server that balances sessions and, under some policies, selects the server for every login. An <em>intake</em> is the server that takes all new clients of a type of service under the {@code intake} policy.
+ * <p>Two roles recur here. The <em>master</em> is the elected server that balances sessions and,
+ * under some policies, selects the server for every login. An <em>intake</em> is the server that
+ * takes all new clients of a type of service under the {@code intake} policy.
  *
- * <p>{@code Distribution} is the facade. The node creates, starts and closes it. The iSCSI target calls it on its event loops, and the admin API on its own threads. All decisions are made on one thread, {@code distribution}; blocking ZooKeeper requests run on another thread.
+ * <p>{@code Distribution} is the facade. The node creates, starts and closes it. The iSCSI target
+ * calls it on its event loops, and the admin API on its own threads. All decisions are made on one
+ * thread, {@code distribution}; blocking ZooKeeper requests run on another thread.
  */
 @NullMarked
 package io.sandrift.server.distribution;

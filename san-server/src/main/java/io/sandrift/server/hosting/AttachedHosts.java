@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Asks all servers which hosts have sessions to a volume, and how long each host has been silent. Blocks; safe for all threads.
+ * Asks all servers which hosts have sessions to a volume, and how long each host has been silent.
+ * Blocks; safe for all threads.
  */
 public final class AttachedHosts {
 
@@ -56,7 +57,8 @@ public final class AttachedHosts {
 
   public Survey poll(VolumeId volume) {
     Set<ServerId> asked = servers.get();
-    Map<ServerId, Answer> answers = peers.askAll(asked, HEARD, new Question(volume), ANSWER_TIMEOUT).join();
+    Map<ServerId, Answer> answers =
+        peers.askAll(asked, HEARD, new Question(volume), ANSWER_TIMEOUT).join();
     return new Survey(
         answers.values().stream().flatMap(answer -> answer.contacts().stream()).toList(),
         asked.stream().filter(server -> !answers.containsKey(server)).sorted().toList());

@@ -32,9 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the volume catalog and the lineages in ZooKeeper, and applies each change at this server: it presents new volumes to hosts, updates changed ones, and removes deleted ones. Changes are applied one at a time on the thread {@code volumes}.
+ * Watches the volume catalog and the lineages in ZooKeeper, and applies each change at this server:
+ * it presents new volumes to hosts, updates changed ones, and removes deleted ones. Changes are
+ * applied one at a time on the thread {@code volumes}.
  *
- * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or notification: {@link #reconcile} periodically compares this server with the catalog, and applies missed changes.
+ * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or
+ * notification: {@link #reconcile} periodically compares this server with the catalog, and applies
+ * missed changes.
  */
 final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoCloseable {
 
@@ -140,7 +144,8 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   }
 
   /**
-   * Updates the lineage's snapshot gate at once, and again on the thread, which may be opening the lineage from an older state.
+   * Updates the lineage's snapshot gate at once, and again on the thread, which may be opening the
+   * lineage from an older state.
    */
   private void lineageChanged(Lineage lineage) {
     tellGate(lineage);
@@ -260,7 +265,10 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
     }
   }
 
-  /** Returns the keys for which this server and the catalog have different volumes, or only one of them has a volume. */
+  /**
+   * Returns the keys for which this server and the catalog have different volumes, or only one of
+   * them has a volume.
+   */
   private Set<VolumeName> compare() {
     Map<VolumeName, VolumeId> here = new HashMap<>();
     online.all().forEach(volume -> here.put(volume.key(), volume.id()));
@@ -352,7 +360,8 @@ final class CatalogFollower implements VolumeListener, OpeningQueue.Owner, AutoC
   }
 
   /**
-   * Withdraws a volume whose key or target name now belongs to another volume, before the catalog's notification arrives.
+   * Withdraws a volume whose key or target name now belongs to another volume, before the catalog's
+   * notification arrives.
    */
   private void withdrawConflicting(Volume other) {
     current(other)

@@ -14,8 +14,8 @@ import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background job that copies snapshots' data into independent clones. It runs on the first server of the cluster, and gives each clone a few seconds in rotation. Progress is kept in each clone's record, so another server can continue where a dead one stopped. Runs on the thread {@code copies}, which sleeps while there is nothing to copy.
+ * The background job that copies snapshots' data into independent clones. It runs on the first
+ * server of the cluster, and gives each clone a few seconds in rotation. Progress is kept in each
+ * clone's record, so another server can continue where a dead one stopped. Runs on the thread
+ * {@code copies}, which sleeps while there is nothing to copy.
  */
 public final class CloneCopier implements VolumeListener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(CloneCopier.class);
@@ -166,7 +169,10 @@ public final class CloneCopier implements VolumeListener, AutoCloseable {
     }
   }
 
-  /** Deletes the helper snapshot at once, so that whoever waits for the clone doesn't find its helper snapshot. */
+  /**
+   * Deletes the helper snapshot at once, so that whoever waits for the clone doesn't find its
+   * helper snapshot.
+   */
   private void sweepSource(PendingCopy copy) {
     for (Volume volume : mirror.volumesOf(copy.lineage())) {
       snapshots.holds().sweep(volume, point -> point.number() == copy.point());

@@ -30,9 +30,14 @@ import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * One run of a few seconds that copies data from a snapshot into an independent clone, and saves how far it got. Used once; blocks.
+ * One run of a few seconds that copies data from a snapshot into an independent clone, and saves
+ * how far it got. Used once; blocks.
  *
- * <p>A server that hangs and then resumes must never write into a clone that another server has completed. So an attempt first saves its number in the clone's record, then logs in under the nexus name that all attempts share, and writes only if the record still has its number. The attempt that completes the clone therefore has the newest login among the writers, and has fenced the others.
+ * <p>A server that hangs and then resumes must never write into a clone that another server has
+ * completed. So an attempt first saves its number in the clone's record, then logs in under the
+ * nexus name that all attempts share, and writes only if the record still has its number. The
+ * attempt that completes the clone therefore has the newest login among the writers, and has fenced
+ * the others.
  */
 final class CloneCopyAttempt {
   private static final String NEXUS = "independent-clone";
@@ -152,7 +157,8 @@ final class CloneCopyAttempt {
   }
 
   /**
-   * Runs one I/O request and waits for it. It needs no timeout: the route completes every request, and the buffer is in use until then.
+   * Runs one I/O request and waits for it. It needs no timeout: the route completes every request,
+   * and the buffer is in use until then.
    */
   private void perform(String verb, Consumer<IoCompletion> request) {
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();

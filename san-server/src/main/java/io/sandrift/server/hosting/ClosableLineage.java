@@ -4,7 +4,8 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.replication.LineageReplicas;
 
 /**
- * An open lineage (a volume with its snapshots and clones), as seen by the code that closes idle volumes. Thread-safe.
+ * An open lineage (a volume with its snapshots and clones), as seen by the code that closes idle
+ * volumes. Thread-safe.
  */
 public interface ClosableLineage extends HostedLineage {
 

@@ -15,9 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards an iSCSI TARGET COLD RESET to the other servers, so that it ends the target's sessions everywhere. The target is one iSCSI node, whichever portal a session came through (RFC 7143 clause 11.5.1).
+ * Forwards an iSCSI TARGET COLD RESET to the other servers, so that it ends the target's sessions
+ * everywhere. The target is one iSCSI node, whichever portal a session came through (RFC 7143
+ * clause 11.5.1).
  *
- * <p>A server that can't be reached keeps its sessions. Their tasks have already ended with the reset of the logical unit, which all servers agree on. Safe for all threads.
+ * <p>A server that can't be reached keeps its sessions. Their tasks have already ended with the
+ * reset of the logical unit, which all servers agree on. Safe for all threads.
  */
 public final class ColdResets {
 

@@ -13,7 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees this server's stored data of a lineage once all of the lineage's volumes are deleted. It requires the catalog's explicit deletion mark, since a catalog that merely lacks a volume may be the wrong catalog. Runs on {@link CatalogFollower}'s thread.
+ * Frees this server's stored data of a lineage once all of the lineage's volumes are deleted. It
+ * requires the catalog's explicit deletion mark, since a catalog that merely lacks a volume may be
+ * the wrong catalog. Runs on {@link CatalogFollower}'s thread.
  */
 final class DeletedVolumes {
 

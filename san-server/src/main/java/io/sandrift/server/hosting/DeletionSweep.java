@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically frees this server's data of deleted volumes, and confirms that in ZooKeeper. The first server of the cluster also removes the deletion marks (tombstones) that no server needs any more. Runs on its own thread, {@code deletions}.
+ * Periodically frees this server's data of deleted volumes, and confirms that in ZooKeeper. The
+ * first server of the cluster also removes the deletion marks (tombstones) that no server needs any
+ * more. Runs on its own thread, {@code deletions}.
  */
 public final class DeletionSweep implements AutoCloseable {
 

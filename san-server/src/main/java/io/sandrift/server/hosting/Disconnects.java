@@ -34,7 +34,9 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Disconnects and fences hosts' sessions on an administrator's request, such as a detach or a change of an access list. It reports success only when none of the sessions' writes can reach a disk any more. Blocks; safe for all threads.
+ * Disconnects and fences hosts' sessions on an administrator's request, such as a detach or a
+ * change of an access list. It reports success only when none of the sessions' writes can reach a
+ * disk any more. Blocks; safe for all threads.
  */
 public final class Disconnects {
 
@@ -88,7 +90,8 @@ public final class Disconnects {
   }
 
   /**
-   * Starts answering the requests that other servers send for {@link #syncAccessLists} and {@link #fence}.
+   * Starts answering the requests that other servers send for {@link #syncAccessLists} and {@link
+   * #fence}.
    *
    * @param waiting an executor whose tasks may block
    */
@@ -126,7 +129,8 @@ public final class Disconnects {
   /**
    * Ends one session.
    *
-   * @param close makes the session's server close the connection; run even if ZooKeeper doesn't answer
+   * @param close makes the session's server close the connection; run even if ZooKeeper doesn't
+   *     answer
    * @return the servers at which one of its writes may still land
    * @throws CatalogException if ZooKeeper doesn't answer
    */
@@ -138,11 +142,14 @@ public final class Disconnects {
     } finally {
       close.run();
     }
-    return disks.isEmpty() ? new TreeSet<>() : revocations.fenceAtPrimaries(disks.get(0).volume().lineage());
+    return disks.isEmpty()
+        ? new TreeSet<>()
+        : revocations.fenceAtPrimaries(disks.get(0).volume().lineage());
   }
 
   /**
-   * Ends the sessions that a volume's access list denies. The logins at unresponsive servers can't be attributed to hosts, so they are all revoked too; allowed hosts log in again.
+   * Ends the sessions that a volume's access list denies. The logins at unresponsive servers can't
+   * be attributed to hosts, so they are all revoked too; allowed hosts log in again.
    *
    * @param silent the servers that haven't listed their sessions
    * @see #end(Session, Runnable)
@@ -214,7 +221,10 @@ public final class Disconnects {
     return silent;
   }
 
-  /** Revokes the sessions' logins. Call this before closing their connections: afterwards, the recorded login may be a newer one. */
+  /**
+   * Revokes the sessions' logins. Call this before closing their connections: afterwards, the
+   * recorded login may be a newer one.
+   */
   private void revoke(List<LunSpec> disks, List<Session> sessions) {
     for (LunSpec disk : disks) {
       List<String> nexuses =

@@ -15,14 +15,19 @@ import io.sandrift.server.scsi.task.NexusListener;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A host that sends EXTENDED COPY commands which refer to other volumes. Checks the host's access to those volumes, and logs in to a destination on its behalf. Safe for all threads.
+ * A host that sends EXTENDED COPY commands which refer to other volumes. Checks the host's access
+ * to those volumes, and logs in to a destination on its behalf. Safe for all threads.
  *
  * @param mayWrite false if the host's session is read-only
  * @param session the host's login to the volume that receives the commands
  * @param loop the session's event loop
  */
 record ExtendedCopyHost(
-    Host host, boolean mayWrite, ExtendedCopyLogins.Login session, EventLoop loop, ExtendedCopyLogins copies) {
+    Host host,
+    boolean mayWrite,
+    ExtendedCopyLogins.Login session,
+    EventLoop loop,
+    ExtendedCopyLogins copies) {
 
   boolean mayUse(LunSpec disk) {
     return host.rights().test(disk.targetName());

@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Serves the catalog's volumes at this server: presents them to hosts, opens them on demand, closes them, and keeps up with changes to the catalog. This is the entry point of its package. Safe for all threads.
+ * Serves the catalog's volumes at this server: presents them to hosts, opens them on demand, closes
+ * them, and keeps up with changes to the catalog. This is the entry point of its package. Safe for
+ * all threads.
  */
 public final class Hosting implements ServedVolumes, AutoCloseable {
 
@@ -33,8 +35,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(12);
 
   /**
-   * After this time, another server that has asked for a volume is told that the opening is still queued. A primary that has just opened
-   * the volume waits for 3 s.
+   * After this time, another server that has asked for a volume is told that the opening is still
+   * queued. A primary that has just opened the volume waits for 3 s.
    */
   private static final Duration PEER_WAIT = Duration.ofSeconds(2);
 
@@ -81,7 +83,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     this.lifecycle =
         new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
-        new CatalogFollower(catalog, mirror, lifecycle, lineages, online, deleted, reconcileInterval);
+        new CatalogFollower(
+            catalog, mirror, lifecycle, lineages, online, deleted, reconcileInterval);
     ServerRuntime runtime = online.runtime();
     this.openings =
         new OpeningQueue<>(
@@ -171,7 +174,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   /**
-   * Fences a volume's revoked logins, if its lineage is open. A lineage that is opened later reads the valid logins itself.
+   * Fences a volume's revoked logins, if its lineage is open. A lineage that is opened later reads
+   * the valid logins itself.
    */
   public CompletableFuture<Void> fenceRevoked(VolumeId volume, LostLogins lost) {
     VolumeId id = online.find(volume).map(disk -> disk.volume().lineage()).orElse(volume);

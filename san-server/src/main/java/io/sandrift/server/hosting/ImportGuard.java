@@ -15,7 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses logins to a volume whose import is incomplete, except those of the importing command and of administrators' copy commands. The volume's published snapshots stay accessible. It wraps another guard, and never admits an initiator that the other refuses.
+ * Refuses logins to a volume whose import is incomplete, except those of the importing command and
+ * of administrators' copy commands. The volume's published snapshots stay accessible. It wraps
+ * another guard, and never admits an initiator that the other refuses.
  */
 public final class ImportGuard implements TargetGuard {
 

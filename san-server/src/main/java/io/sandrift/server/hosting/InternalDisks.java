@@ -1,9 +1,9 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
-import io.sandrift.server.block.WriteLossReporter;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.block.WriteLossReporter;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens volumes and snapshots as block devices for the server's own jobs, such as backups, without an iSCSI target. Safe for all threads.
+ * Opens volumes and snapshots as block devices for the server's own jobs, such as backups, without
+ * an iSCSI target. Safe for all threads.
  */
 public final class InternalDisks {
 
@@ -64,7 +65,8 @@ public final class InternalDisks {
           new StripedDevice(layout, snapshot.sizeBytes(), way.route()).readOnly(), way.release());
     }
     WriteLossReporter notice =
-        new WriteLossReporter(way.route(), layout, lineage::map, lineage.replicas().notices(), nexus);
+        new WriteLossReporter(
+            way.route(), layout, lineage::map, lineage.replicas().notices(), nexus);
     notice.start();
     return new Disk(
         new StripedDevice(layout, volume.sizeBytes(), notice).checkingFlushes(), way.release());

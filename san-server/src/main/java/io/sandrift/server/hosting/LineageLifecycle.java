@@ -21,9 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and closes lineages (a volume with its snapshots and clones) at this server, and frees a lineage's data when its last volume is deleted.
+ * Opens and closes lineages (a volume with its snapshots and clones) at this server, and frees a
+ * lineage's data when its last volume is deleted.
  *
- * <p>Runs on {@link CatalogFollower}'s thread; blocks on ZooKeeper. While that thread waits for an {@link OpeningQueue}'s batch, {@link #wake} runs in parallel for different lineages.
+ * <p>Runs on {@link CatalogFollower}'s thread; blocks on ZooKeeper. While that thread waits for an
+ * {@link OpeningQueue}'s batch, {@link #wake} runs in parallel for different lineages.
  */
 final class LineageLifecycle {
 
@@ -99,7 +101,10 @@ final class LineageLifecycle {
     return ids;
   }
 
-  /** Registers a volume, makes sure that its partitions are placed, and returns its lineage's branches and snapshot points. */
+  /**
+   * Registers a volume, makes sure that its partitions are placed, and returns its lineage's
+   * branches and snapshot points.
+   */
   Lineage enter(Volume volume) throws StoreException {
     register(volume);
     VolumeId id = volume.lineage();
@@ -199,13 +204,19 @@ final class LineageLifecycle {
     }
   }
 
-  /** Whether the whole lineage is deleted. A lineage with clones has a znode, which is deleted with its last volume. */
+  /**
+   * Whether the whole lineage is deleted. A lineage with clones has a znode, which is deleted with
+   * its last volume.
+   */
   private boolean isFullyDeleted(Volume last) {
     try {
       return catalog.isDeleted(last.lineage())
           || opener.lineages().read(last.lineage()).version() < 0;
     } catch (CatalogException e) {
-      log.debug("The cleanup after deleted volume '{}' is retried later: {}", last.name(), e.getMessage());
+      log.debug(
+          "The cleanup after deleted volume '{}' is retried later: {}",
+          last.name(),
+          e.getMessage());
       return false;
     }
   }

@@ -6,15 +6,16 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies what one iSCSI target presents as its SCSI disk: a volume, or one of the volume's snapshots.
+ * Identifies what one iSCSI target presents as its SCSI disk: a volume, or one of the volume's
+ * snapshots.
  *
  * @param snapshot null for the volume itself
  */

@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Looks up lineages, open or closed, in this server's cached copy of the catalog and in its stores. It has no state of its own.
+ * Looks up lineages, open or closed, in this server's cached copy of the catalog and in its stores.
+ * It has no state of its own.
  */
 record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLineages {
 

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's registry of its open lineages, and of all volumes and snapshots that initiators can log in to, open or not. Changed by {@link CatalogFollower}, and queried on any thread.
+ * This server's registry of its open lineages, and of all volumes and snapshots that initiators can
+ * log in to, open or not. Changed by {@link CatalogFollower}, and queried on any thread.
  */
 public final class OnlineVolumes implements HostedLineages {
 
@@ -233,7 +234,10 @@ public final class OnlineVolumes implements HostedLineages {
     return unopened.contains(lineage);
   }
 
-  /** Records whether this server has the replicas that a closed lineage's partition map expects here. */
+  /**
+   * Records whether this server has the replicas that a closed lineage's partition map expects
+   * here.
+   */
   public synchronized void setUsable(VolumeId lineage, boolean isUsable) {
     if (isUsable) {
       unusable.remove(lineage);
@@ -299,7 +303,9 @@ public final class OnlineVolumes implements HostedLineages {
     return await(() -> find(name).isPresent() == isPublished, timeout);
   }
 
-  /** Waits until this version of the volume, or a newer one, is online; returns false on timeout. */
+  /**
+   * Waits until this version of the volume, or a newer one, is online; returns false on timeout.
+   */
   boolean awaitOnline(Volume volume, Duration timeout) {
     return await(
         () -> {

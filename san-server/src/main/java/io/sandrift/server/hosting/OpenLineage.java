@@ -39,7 +39,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The runtime state of a lineage (a volume with its snapshots and clones) that is open on this server: its local replicas, its partition map, and for each login a route to all of its partitions. Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any thread.
+ * The runtime state of a lineage (a volume with its snapshots and clones) that is open on this
+ * server: its local replicas, its partition map, and for each login a route to all of its
+ * partitions. Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any
+ * thread.
  */
 final class OpenLineage implements ClosableLineage, AutoCloseable {
 
@@ -55,7 +58,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
    * @param settled completes after the release, when none of its writes can reach a primary any
    *     more
    */
-  record LoginPath(Route route, NexusLogin login, Runnable release, CompletableFuture<Void> settled) {
+  record LoginPath(
+      Route route, NexusLogin login, Runnable release, CompletableFuture<Void> settled) {
 
     long viewNumber() {
       return login.viewNumber();
@@ -143,7 +147,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   /**
    * Waits for an answer from ZooKeeper.
    *
-   * @throws CatalogException if the request fails or times out */
+   * @throws CatalogException if the request fails or times out
+   */
   <T> T await(CompletableFuture<T> answer) {
     try {
       return answer.get(ZOOKEEPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

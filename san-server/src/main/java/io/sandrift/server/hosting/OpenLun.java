@@ -2,11 +2,11 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.task.ServerRuntime;
-import io.sandrift.server.block.WriteLossReporter;
-import io.sandrift.server.block.Route;
 import io.sandrift.server.block.NoSpaceRetry;
+import io.sandrift.server.block.Route;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.block.WriteLossReporter;
 import io.sandrift.server.hosting.ServedVolumes.Requests;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
@@ -21,7 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A volume or a published snapshot that is open for I/O at this server, together with its logins. Each login keeps the view (branch or snapshot) that it began with, so a rollback ends the login. Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any thread.
+ * A volume or a published snapshot that is open for I/O at this server, together with its logins.
+ * Each login keeps the view (branch or snapshot) that it began with, so a rollback ends the login.
+ * Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any thread.
  */
 final class OpenLun implements AutoCloseable {
 
@@ -52,7 +54,8 @@ final class OpenLun implements AutoCloseable {
   private long ownOperations;
   private boolean isRetired;
 
-  private OpenLun(OpenLineage lineage, PublishedLun online, OpenLineage.LoginPath own, EventLoop loop) {
+  private OpenLun(
+      OpenLineage lineage, PublishedLun online, OpenLineage.LoginPath own, EventLoop loop) {
     this.runtime = lineage.runtime();
     this.usedAtNanos = runtime.nanoTime();
     LunSpec disk = online.disk();
@@ -121,7 +124,10 @@ final class OpenLun implements AutoCloseable {
     usedAtNanos = runtime.nanoTime();
   }
 
-  /** If the disk has been idle for the given time, makes every later {@link #use} fail, and returns true. */
+  /**
+   * If the disk has been idle for the given time, makes every later {@link #use} fail, and returns
+   * true.
+   */
   synchronized boolean retireIfUnusedFor(Duration time) {
     Route route = own.route();
     long operations = route.localOperations() + remoteOperations(route);

@@ -22,11 +22,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Queues the requests of logins and of other servers to open closed volumes, and runs them in parallel batches. Safe for all threads.
+ * Queues the requests of logins and of other servers to open closed volumes, and runs them in
+ * parallel batches. Safe for all threads.
  *
- * <p>Opening a volume mostly waits for ZooKeeper, so several lineages are opened in parallel. {@link CatalogFollower}'s thread waits for each batch, so no change of the catalog overlaps an opening.
+ * <p>Opening a volume mostly waits for ZooKeeper, so several lineages are opened in parallel.
+ * {@link CatalogFollower}'s thread waits for each batch, so no change of the catalog overlaps an
+ * opening.
  *
- * <p>Other servers' requests go first, since those servers would otherwise time out and drop this server's replicas from the in-sync sets. A login to a closed lineage causes such requests, so a batch has only a few such logins.
+ * <p>Other servers' requests go first, since those servers would otherwise time out and drop this
+ * server's replicas from the in-sync sets. A login to a closed lineage causes such requests, so a
+ * batch has only a few such logins.
  *
  * <p>See docs/decisions/0023-overload-slows-down.md.
  *
@@ -40,7 +45,9 @@ final class OpeningQueue<T> implements AutoCloseable {
   static final int MAX_LOGINS = 4;
 
   /**
-   * On an overloaded server, the maximum number of lineages that logins have opened and whose replicas are still starting. If all started at once, each would take so long that its members timed out.
+   * On an overloaded server, the maximum number of lineages that logins have opened and whose
+   * replicas are still starting. If all started at once, each would take so long that its members
+   * timed out.
    */
   static final int MAX_STARTING = 16;
 
@@ -201,8 +208,8 @@ final class OpeningQueue<T> implements AutoCloseable {
   }
 
   /**
-   * At most one opening for each lineage. Other servers' requests never fill the last slot of a batch, so
-   * that logins advance.
+   * At most one opening for each lineage. Other servers' requests never fill the last slot of a
+   * batch, so that logins advance.
    */
   private List<Opening<T>> takeBatch() {
     int logins =

@@ -9,13 +9,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The small record that this server keeps for each volume or published snapshot that initiators can log in to, whether it is open or not. It refers to the {@link OpenLun}, if there is one, and remembers recent rollbacks. Changed on {@link CatalogFollower}'s thread; queried on any thread.
+ * The small record that this server keeps for each volume or published snapshot that initiators can
+ * log in to, whether it is open or not. It refers to the {@link OpenLun}, if there is one, and
+ * remembers recent rollbacks. Changed on {@link CatalogFollower}'s thread; queried on any thread.
  */
 final class PublishedLun {
 
   /**
-   * How long after a rollback new logins get a unit attention for it. Sessions that the rollback ended may return at any
-   * server, some under another ISID, so they can't be distinguished from new ones.
+   * How long after a rollback new logins get a unit attention for it. Sessions that the rollback
+   * ended may return at any server, some under another ISID, so they can't be distinguished from
+   * new ones.
    */
   private static final Duration ROLLBACK_NOTICE_TIME = Duration.ofMinutes(10);
 

@@ -7,7 +7,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Reports the status of volumes and snapshots at this server (whether they are online, their sessions and their space), and waits for changes of that status. Safe to call from any thread.
+ * Reports the status of volumes and snapshots at this server (whether they are online, their
+ * sessions and their space), and waits for changes of that status. Safe to call from any thread.
  */
 public interface ServedVolumes {
 
@@ -56,7 +57,8 @@ public interface ServedVolumes {
   /**
    * @param online whether initiators can mount it here
    * @param urls where, one {@code iscsi://host:port/target/0} for each portal; empty unless online
-   * @param allocatedBytes the space that the extents of its whole lineage take here; reported for a lineage's id even after its first volume is deleted
+   * @param allocatedBytes the space that the extents of its whole lineage take here; reported for a
+   *     lineage's id even after its first volume is deleted
    * @param sessions the normal sessions that are logged in to it here
    * @param requests of those sessions
    */

@@ -4,7 +4,8 @@ import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.iscsi.session.HostLease;
 
 /**
- * Adapts an iSCSI session's {@link HostLease} to the {@link WriteLease} that the data path uses for write deadlines.
+ * Adapts an iSCSI session's {@link HostLease} to the {@link WriteLease} that the data path uses for
+ * write deadlines.
  */
 record SessionLease(HostLease lease) implements WriteLease {
 

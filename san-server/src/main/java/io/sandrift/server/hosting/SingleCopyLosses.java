@@ -10,9 +10,9 @@ import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in the partition maps that this server may have lost writes to unreplicated partitions, for example in a power cut. Hosts then get an error at their next flush. A replicated partition records its loss itself, when a replica that may have lost writes becomes primary.
+ * Records in the partition maps that this server may have lost writes to unreplicated partitions,
+ * for example in a power cut. Hosts then get an error at their next flush. A replicated partition
+ * records its loss itself, when a replica that may have lost writes becomes primary.
  */
 public final class SingleCopyLosses {
 

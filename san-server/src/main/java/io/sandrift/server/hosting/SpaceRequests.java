@@ -18,7 +18,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Asks a partition's servers to free space when a write has found a disk full. Only the server itself knows which of its disks is full, and whether it can purge trash there or move partitions away. Safe for all threads; doesn't block.
+ * Asks a partition's servers to free space when a write has found a disk full. Only the server
+ * itself knows which of its disks is full, and whether it can purge trash there or move partitions
+ * away. Safe for all threads; doesn't block.
  */
 public final class SpaceRequests implements SpaceReclaimer {
   private record Question() {}
@@ -55,7 +57,8 @@ public final class SpaceRequests implements SpaceReclaimer {
   /**
    * Starts answering other servers' requests for space.
    *
-   * @param reclaimers each starts freeing space without blocking, and tells whether waiting may help
+   * @param reclaimers each starts freeing space without blocking, and tells whether waiting may
+   *     help
    */
   public static void serve(PeerRpc peers, List<Supplier<CompletableFuture<Boolean>>> reclaimers) {
     peers.serve(
@@ -70,7 +73,10 @@ public final class SpaceRequests implements SpaceReclaimer {
                 .thenApply(Answer::new));
   }
 
-  /** A write waits until each server has declined a request that was sent after the write was refused. */
+  /**
+   * A write waits until each server has declined a request that was sent after the write was
+   * refused.
+   */
   @Override
   public boolean askFor(Collection<ServerId> servers, long sinceNanos) {
     List<ServerId> undecided =

@@ -10,7 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Looks up in ZooKeeper a target or an attachment that an initiator asks for and this server doesn't know yet. It may have been created through another server a moment ago. Safe for all threads; nothing here blocks.
+ * Looks up in ZooKeeper a target or an attachment that an initiator asks for and this server
+ * doesn't know yet. It may have been created through another server a moment ago. Safe for all
+ * threads; nothing here blocks.
  */
 public final class TargetSearch {
 

@@ -13,7 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from a volume's access list which initiators may log in to its targets, and how they must authenticate.
+ * Decides from a volume's access list which initiators may log in to its targets, and how they must
+ * authenticate.
  */
 public final class VolumeGuard implements TargetGuard {
 

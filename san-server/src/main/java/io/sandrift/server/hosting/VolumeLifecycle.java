@@ -22,9 +22,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Applies a volume's state changes at this server: it brings the volume online, opens and closes it, grows or renames it while in use, publishes its snapshots, follows rollbacks, and removes it when it is deleted.
+ * Applies a volume's state changes at this server: it brings the volume online, opens and closes
+ * it, grows or renames it while in use, publishes its snapshots, follows rollbacks, and removes it
+ * when it is deleted.
  *
- * <p>A volume in the trash stays among the online ones, so that its data are kept and repaired, but it has no target. Runs on {@link CatalogFollower}'s thread.
+ * <p>A volume in the trash stays among the online ones, so that its data are kept and repaired, but
+ * it has no target. Runs on {@link CatalogFollower}'s thread.
  */
 final class VolumeLifecycle {
 
@@ -91,8 +94,8 @@ final class VolumeLifecycle {
   }
 
   /**
-   * A volume that waits for other servers is presented without being opened. Its hosts are then told to try
-   * again; after "target not found" they would stop retrying.
+   * A volume that waits for other servers is presented without being opened. Its hosts are then
+   * told to try again; after "target not found" they would stop retrying.
    */
   private Lineage enter(Volume volume) throws StoreException {
     try {
@@ -245,7 +248,8 @@ final class VolumeLifecycle {
           .join();
     } catch (CompletionException e) {
       // Primaries refuse any later I/O.
-      log.warn("I/O of '{}' is still in flight, although its target was removed", disk.disk().name());
+      log.warn(
+          "I/O of '{}' is still in flight, although its target was removed", disk.disk().name());
     }
     close(disk);
   }

@@ -10,8 +10,8 @@ import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.server.replication.Replication;
-import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.DiskRouter;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.DiskHangDetector;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -38,9 +38,12 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.utils.ZKPaths;
 
 /**
- * Builds the runtime objects of a lineage when it is opened at this server (stores, gates, replicas and a watch on its partition map), and tears them down when it is closed. It also opens the lineage's volumes and snapshots for I/O.
+ * Builds the runtime objects of a lineage when it is opened at this server (stores, gates, replicas
+ * and a watch on its partition map), and tears them down when it is closed. It also opens the
+ * lineage's volumes and snapshots for I/O.
  *
- * <p>Runs on {@link CatalogFollower}'s thread. Different lineages may be opened in parallel; see {@link OpeningQueue}.
+ * <p>Runs on {@link CatalogFollower}'s thread. Different lineages may be opened in parallel; see
+ * {@link OpeningQueue}.
  */
 public final class VolumeOpener {
 

@@ -4,9 +4,9 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.RestoreChecks;
 import io.sandrift.volume.catalog.LineageSpec;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementCandidates;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +18,9 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Chooses the servers for a new volume's partitions, and writes its first partition map. It also reassigns blank (never opened) partitions whose servers are down. Safe for all threads; blocks on ZooKeeper and on other servers.
+ * Chooses the servers for a new volume's partitions, and writes its first partition map. It also
+ * reassigns blank (never opened) partitions whose servers are down. Safe for all threads; blocks on
+ * ZooKeeper and on other servers.
  */
 public final class VolumePlacer {
 

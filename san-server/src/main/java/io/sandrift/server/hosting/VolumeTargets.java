@@ -60,7 +60,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Presents volumes and published snapshots as iSCSI targets: one target for each, whose LUN 0 is a SCSI disk. It connects each login to its volume's data path, after fencing the host's earlier logins.
+ * Presents volumes and published snapshots as iSCSI targets: one target for each, whose LUN 0 is a
+ * SCSI disk. It connects each login to its volume's data path, after fencing the host's earlier
+ * logins.
  */
 public final class VolumeTargets implements LunPresenter {
 
@@ -71,7 +73,8 @@ public final class VolumeTargets implements LunPresenter {
   private static final int MAX_WAITING_STEPS = 65_536;
 
   /**
-   * How long the first logins to a volume wait for its shared SCSI state, such as reservations. Commands get BUSY until that state is known.
+   * How long the first logins to a volume wait for its shared SCSI state, such as reservations.
+   * Commands get BUSY until that state is known.
    */
   static final Duration LUN_STATE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -142,7 +145,8 @@ public final class VolumeTargets implements LunPresenter {
   }
 
   /**
-   * Creates the thread pool that runs the steps of long commands. Shut it down after the target server, or steps would be dropped silently.
+   * Creates the thread pool that runs the steps of long commands. Shut it down after the target
+   * server, or steps would be dropped silently.
    */
   public static ExecutorService longWork() {
     ThreadPoolExecutor threads = Daemons.pool("scsi-work", WORK_THREADS, MAX_WAITING_STEPS);
@@ -304,7 +308,8 @@ public final class VolumeTargets implements LunPresenter {
   }
 
   /**
-   * @param wasLost whether the nexus's last login was lost with its server, and with it the unit attentions that were pending there
+   * @param wasLost whether the nexus's last login was lost with its server, and with it the unit
+   *     attentions that were pending there
    */
   private static Set<AdditionalSense> attentions(OpenLun disk, boolean wasLost) {
     Set<AdditionalSense> attentions = EnumSet.noneOf(AdditionalSense.class);
@@ -318,7 +323,8 @@ public final class VolumeTargets implements LunPresenter {
   }
 
   /**
-   * Waits for the fence and the opening, which run in parallel since both may wait for the same unresponsive server. Releases the nexus if the fence fails.
+   * Waits for the fence and the opening, which run in parallel since both may wait for the same
+   * unresponsive server. Releases the nexus if the fence fails.
    */
   private static CompletableFuture<OpenLun.NexusDevice> afterBoth(
       CompletableFuture<Void> fenced,
@@ -427,7 +433,10 @@ public final class VolumeTargets implements LunPresenter {
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
 
-  /** Whether a nexus that is logged in here has a persistent reservation key that is registered for this target port only. */
+  /**
+   * Whether a nexus that is logged in here has a persistent reservation key that is registered for
+   * this target port only.
+   */
   public boolean isRegistered(String target, NexusId nexus) {
     return online(target)
         .flatMap(lun -> unit(lun.disk()))

@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Limits the number of connections or sessions, in total and for each client IP address, so that no single address can take all slots. Thread-safe.
+ * Limits the number of connections or sessions, in total and for each client IP address, so that no
+ * single address can take all slots. Thread-safe.
  *
- * <p>An address may hold seven times the number of slots that would remain free: seven eighths of all slots if it is alone, and fewer with each other heavy user. This leaves slots for new clients.
+ * <p>An address may hold seven times the number of slots that would remain free: seven eighths of
+ * all slots if it is alone, and fewer with each other heavy user. This leaves slots for new
+ * clients.
  */
 final class AddressQuota {
 

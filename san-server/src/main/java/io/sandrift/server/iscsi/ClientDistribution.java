@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The interface through which the iSCSI target asks which server should serve a login, and reports when sessions begin and end. Called on event loops: must not block.
+ * The interface through which the iSCSI target asks which server should serve a login, and reports
+ * when sessions begin and end. Called on event loops: must not block.
  */
 public interface ClientDistribution {
 

@@ -47,7 +47,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The Netty handler of one iSCSI connection. It runs the login, creates the session, and then passes the received PDUs to that session. Confined to the connection's event loop.
+ * The Netty handler of one iSCSI connection. It runs the login, creates the session, and then
+ * passes the received PDUs to that session. Confined to the connection's event loop.
  *
  * <pre>
  *   DECISION ◀──first request── LOGIN ──last request──▶ ADMISSION ──earlier ended, nexus opened──▶ FULL_FEATURE
@@ -265,7 +266,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     request.release();
     phase = Phase.LOGIN;
     if (lookup instanceof TargetLookup.Relayed relayed) {
-      // This server has already sent responses, so the login can't be relayed from its start. Redirect it instead.
+      // This server has already sent responses, so the login can't be relayed from its start.
+      // Redirect it instead.
       take(ctx, login.decided(new TargetLookup.Moved(relayed.address(), false)));
     } else if (lookup != null) {
       take(ctx, login.decided(lookup));
@@ -308,7 +310,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Assigns the new session its TSIH, after any session that it reinstates has ended, with all its I/O.
+   * Assigns the new session its TSIH, after any session that it reinstates has ended, with all its
+   * I/O.
    */
   private void admit(ChannelHandlerContext ctx, LoginStep.Completed completed) {
     if (phase != Phase.ADMISSION) {
@@ -578,7 +581,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     ConnectionSlots.Slot among =
         server
             .discoveries()
-            .enter(environment.client(), () -> discovery.drop("its slot is needed for a newer discovery session"));
+            .enter(
+                environment.client(),
+                () -> discovery.drop("its slot is needed for a newer discovery session"));
     if (among == null) {
       discovery.drop("there are too many discovery sessions");
       return;
@@ -650,7 +655,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Releases the connection's slot among unfinished logins, when the login has ended or the connection is closed. */
+  /**
+   * Releases the connection's slot among unfinished logins, when the login has ended or the
+   * connection is closed.
+   */
   void leaveLogin() {
     if (loginTimer != null) {
       loginTimer.cancel(false);

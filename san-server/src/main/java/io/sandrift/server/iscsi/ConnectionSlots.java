@@ -13,9 +13,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of short-lived connections (unfinished logins, or discovery sessions), and evicts idle ones to admit new ones. Safe for all threads.
+ * Limits the number of short-lived connections (unfinished logins, or discovery sessions), and
+ * evicts idle ones to admit new ones. Safe for all threads.
  *
- * <p>When all slots are taken, a new connection evicts an old one: of the address with the most slots, the connection that has been idle longest. A connection that waits for this server's response is never evicted.
+ * <p>When all slots are taken, a new connection evicts an old one: of the address with the most
+ * slots, the connection that has been idle longest. A connection that waits for this server's
+ * response is never evicted.
  */
 final class ConnectionSlots {
 

@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Lets a {@link HostLease} ping a session's host and check the state of its TCP connection. Confined to the connection's event loop.
+ * Lets a {@link HostLease} ping a session's host and check the state of its TCP connection.
+ * Confined to the connection's event loop.
  */
 record HostConnection(Channel channel, Supplier<Session> session) implements HostLease.Connection {
 

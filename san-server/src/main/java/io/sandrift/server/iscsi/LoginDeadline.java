@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * On an overloaded server, stops waiting for a login's volume shortly before the login would time out. The initiator can then be redirected to the same portal, which makes it retry at once, whereas some initiators never retry after a timeout.
+ * On an overloaded server, stops waiting for a login's volume shortly before the login would time
+ * out. The initiator can then be redirected to the same portal, which makes it retry at once,
+ * whereas some initiators never retry after a timeout.
  */
 final class LoginDeadline {
 

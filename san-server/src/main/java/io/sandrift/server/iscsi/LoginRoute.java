@@ -4,7 +4,8 @@ import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.server.net.Trace;
 
 /**
- * The decision on where a login is served: at this server, at another server by a redirect or a relay, or nowhere for now. Its trace id is for the log.
+ * The decision on where a login is served: at this server, at another server by a redirect or a
+ * relay, or nowhere for now. Its trace id is for the log.
  */
 public sealed interface LoginRoute {
 

@@ -3,7 +3,9 @@ package io.sandrift.server.iscsi;
 import java.time.Duration;
 
 /**
- * An adaptive limit on the number of logins that a server processes concurrently. Like TCP's congestion window, it grows while logins finish quickly and shrinks while they are slow, so that many servers share one ZooKeeper without overloading it. Does no I/O; for one thread at a time.
+ * An adaptive limit on the number of logins that a server processes concurrently. Like TCP's
+ * congestion window, it grows while logins finish quickly and shrinks while they are slow, so that
+ * many servers share one ZooKeeper without overloading it. Does no I/O; for one thread at a time.
  */
 public final class LoginWindow {
   static final int MIN_SIZE = 32;

@@ -7,7 +7,8 @@ import io.sandrift.server.scsi.task.NexusId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Connects a new login to its target's volume, after fencing the earlier logins of the same I_T nexus. The {@code hosting} package implements it.
+ * Connects a new login to its target's volume, after fencing the earlier logins of the same I_T
+ * nexus. The {@code hosting} package implements it.
  */
 @FunctionalInterface
 public interface NexusOpener {
@@ -17,7 +18,8 @@ public interface NexusOpener {
    *
    * @param loop the connection's event loop, from which all of the nexus's I/O comes
    * @param trace for the log lines of the fencing servers
-   * @param onFenced called once, on any thread, when the same nexus has logged in again elsewhere, or its volume was rolled back or deleted
+   * @param onFenced called once, on any thread, when the same nexus has logged in again elsewhere,
+   *     or its volume was rolled back or deleted
    * @return completes on any thread; fails with the reason if the nexus can't be opened now
    */
   CompletableFuture<OpenedNexus> open(

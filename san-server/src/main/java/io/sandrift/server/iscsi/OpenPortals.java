@@ -13,7 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the portals on which this server listens, and works out which addresses to advertise to an initiator for them. Safe for all threads.
+ * Tracks the portals on which this server listens, and works out which addresses to advertise to an
+ * initiator for them. Safe for all threads.
  */
 final class OpenPortals {
 

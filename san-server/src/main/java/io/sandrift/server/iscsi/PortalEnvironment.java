@@ -19,7 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the target for one connection's login, checks the initiator's access, and asks client distribution which server should serve it. Every presented target is offered through every portal. Confined to the connection's event loop.
+ * Looks up the target for one connection's login, checks the initiator's access, and asks client
+ * distribution which server should serve it. Every presented target is offered through every
+ * portal. Confined to the connection's event loop.
  */
 final class PortalEnvironment implements LoginEnvironment {
 
@@ -91,7 +93,8 @@ final class PortalEnvironment implements LoginEnvironment {
   }
 
   /**
-   * Whether the cached state is enough to decide. A server whose cache is stale may lack a new target or a new attachment, and initiators take both refusals as final.
+   * Whether the cached state is enough to decide. A server whose cache is stale may lack a new
+   * target or a new attachment, and initiators take both refusals as final.
    */
   private boolean isSure(LoginQuery query, String name) {
     Target target = directory.find(name);
@@ -134,7 +137,8 @@ final class PortalEnvironment implements LoginEnvironment {
                 isGroupPortal
                     ? distribution.redirect(query, target, reached, host)
                     : distribution.route(query, target, reached, host));
-    // Also when the decision is there at once: a connection can be relayed only while its login waits for a decision.
+    // Also when the decision is there at once: a connection can be relayed only while its login
+    // waits for a decision.
     return new TargetLookup.Undecided(decision.thenApply(route -> answer(route, query, target)));
   }
 
@@ -143,7 +147,9 @@ final class PortalEnvironment implements LoginEnvironment {
     return sessionId;
   }
 
-  /** Where the client is: at the other end of the connection, unless another server relays it here. */
+  /**
+   * Where the client is: at the other end of the connection, unless another server relays it here.
+   */
   InetAddress client() {
     if (client == null) {
       // Not before the first request: only by then it is known.

@@ -2,9 +2,7 @@ package io.sandrift.server.iscsi;
 
 import java.net.InetAddress;
 
-/**
- * A callback for refused logins. Called on their event loops; must not block.
- */
+/** A callback for refused logins. Called on their event loops; must not block. */
 @FunctionalInterface
 public interface RefusalListener {
   /**

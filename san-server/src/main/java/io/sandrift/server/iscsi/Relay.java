@@ -23,9 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proxies one direction of an initiator's connection that this server relays to another server. Both directions share one event loop. Each reads only while the other channel is writable, so a relay buffers little more than the water marks of two channels.
+ * Proxies one direction of an initiator's connection that this server relays to another server.
+ * Both directions share one event loop. Each reads only while the other channel is writable, so a
+ * relay buffers little more than the water marks of two channels.
  *
- * <p>Where the system can {@linkplain Splice splice}, the read buffer is small. If a read fills it, the kernel moves the rest. So small requests cost nothing extra, and large data aren't copied.
+ * <p>Where the system can {@linkplain Splice splice}, the read buffer is small. If a read fills it,
+ * the kernel moves the rest. So small requests cost nothing extra, and large data aren't copied.
  *
  * <p>See docs/decisions/0008-relays-splice.md.
  */
@@ -109,7 +112,8 @@ final class Relay extends ChannelInboundHandlerAdapter {
     if (!client.isActive() || !destination.isActive()) {
       received.release();
       destination.close();
-      begun.completeExceptionally(new IOException("the client or the other server has closed the connection"));
+      begun.completeExceptionally(
+          new IOException("the client or the other server has closed the connection"));
       return;
     }
     destination.writeAndFlush(received, destination.voidPromise());

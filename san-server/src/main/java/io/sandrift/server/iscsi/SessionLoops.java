@@ -21,7 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The event loop group for hosts' connections, with a check for blocked loops. A loop does cached I/O itself, so a hung data directory can block it, and it then can't even close its connections. This class lets another thread close them, and keeps new connections off the loop until it runs again. Safe for all threads.
+ * The event loop group for hosts' connections, with a check for blocked loops. A loop does cached
+ * I/O itself, so a hung data directory can block it, and it then can't even close its connections.
+ * This class lets another thread close them, and keeps new connections off the loop until it runs
+ * again. Safe for all threads.
  *
  * <p>See docs/decisions/0002-io-on-the-event-loop.md.
  */

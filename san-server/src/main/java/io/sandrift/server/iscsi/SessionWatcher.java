@@ -3,7 +3,8 @@ package io.sandrift.server.iscsi;
 import io.sandrift.server.iscsi.session.Session;
 
 /**
- * A callback for the start and the end of normal (not discovery) sessions. Called on their event loops; must not block.
+ * A callback for the start and the end of normal (not discovery) sessions. Called on their event
+ * loops; must not block.
  */
 public interface SessionWatcher {
 

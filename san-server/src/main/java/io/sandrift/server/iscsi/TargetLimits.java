@@ -42,7 +42,10 @@ public record TargetLimits(
     requirePositive("time for discovery", discoveryTime);
   }
 
-  /** Lowers the connection limit to fit the process's limit of open files, leaving a quarter of the files for other uses. */
+  /**
+   * Lowers the connection limit to fit the process's limit of open files, leaving a quarter of the
+   * files for other uses.
+   */
   public TargetLimits withinOpenFiles(long files) {
     int most = (int) Math.min(connections, Math.max(1, files / 4 * 3));
     return new TargetLimits(

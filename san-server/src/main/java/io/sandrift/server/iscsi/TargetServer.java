@@ -51,7 +51,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's iSCSI front end. It listens on the portals, accepts connections within the configured limits, and owns all sessions and their event loops. Its methods are safe for all threads.
+ * This server's iSCSI front end. It listens on the portals, accepts connections within the
+ * configured limits, and owns all sessions and their event loops. Its methods are safe for all
+ * threads.
  */
 public final class TargetServer implements AutoCloseable {
 
@@ -164,7 +166,8 @@ public final class TargetServer implements AutoCloseable {
   /**
    * Begins to listen.
    *
-   * @param advertised the advertised address, if initiators connect through port forwarding or a load balancer; null if they connect directly
+   * @param advertised the advertised address, if initiators connect through port forwarding or a
+   *     load balancer; null if they connect directly
    * @return the address that it listens on, with the port that the system chose if {@code address}
    *     has port 0
    * @throws IOException when it can't, with a message that says why and what to do
@@ -402,7 +405,9 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /**
-   * The targets that the initiator may see, each listed at the portal that it has connected to, since that one is known to be reachable. Multipath targets are listed at all portals that it may reach.
+   * The targets that the initiator may see, each listed at the portal that it has connected to,
+   * since that one is known to be reachable. Multipath targets are listed at all portals that it
+   * may reach.
    */
   private List<TargetDirectory.Entry> listing(
       Channel channel, InetAddress from, IscsiName initiator) {

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * <p>A connection may hold as much as is still free, see {@link DataShare}. So one greedy
  * connection gets half of the budget, two get a third each, and some always stays free.
  *
- * <p>Data that are read and sent within one iteration of an event loop aren't counted. The limit leaves
- * part of Java's direct memory for such data, for receive buffers and for the pools.
+ * <p>Data that are read and sent within one iteration of an event loop aren't counted. The limit
+ * leaves part of Java's direct memory for such data, for receive buffers and for the pools.
  */
 public final class DataInFlight {
 

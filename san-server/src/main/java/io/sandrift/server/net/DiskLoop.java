@@ -25,9 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Netty event loop that makes blocking disk calls on its own thread, and replaces that thread if a call hangs. A hand-off to another thread costs more than a cached read or write, so it is made only after a call has failed to return.
+ * A Netty event loop that makes blocking disk calls on its own thread, and replaces that thread if
+ * a call hangs. A hand-off to another thread costs more than a cached read or write, so it is made
+ * only after a call has failed to return.
  *
- * <p>A <em>driver</em> thread runs the loop. It makes the {@link LoopDiskCalls} between two iterations, when no handler is on its stack. Netty's own thread is only a watchdog: if two of its checks find the same call, it starts a new driver. When the disk answers, the old driver posts the call's result to the loop, and exits.
+ * <p>A <em>driver</em> thread runs the loop. It makes the {@link LoopDiskCalls} between two
+ * iterations, when no handler is on its stack. Netty's own thread is only a watchdog: if two of its
+ * checks find the same call, it starts a new driver. When the disk answers, the old driver posts
+ * the call's result to the loop, and exits.
  *
  * <pre>
  *   driver 1   sockets, tasks, call, call ........................... posts "ended"
@@ -67,7 +72,10 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     }
   }
 
-  /** The call in progress. Whether the driver or the watcher clears it decides which thread continues to run the loop. */
+  /**
+   * The call in progress. Whether the driver or the watcher clears it decides which thread
+   * continues to run the loop.
+   */
   private final AtomicReference<@Nullable Call> running = new AtomicReference<>();
 
   private volatile @Nullable Thread watcher;

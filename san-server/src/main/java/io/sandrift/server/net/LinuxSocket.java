@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A Linux datagram or raw socket of a kind that Java doesn't support, such as netlink, packet or ICMP, accessed through JNA. Used by one thread.
+ * A Linux datagram or raw socket of a kind that Java doesn't support, such as netlink, packet or
+ * ICMP, accessed through JNA. Used by one thread.
  */
 public final class LinuxSocket implements AutoCloseable {
 

@@ -11,7 +11,8 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 
 /**
- * An eventfd that is registered with an event loop, so that signalling it runs a task there. It is closed with the loop. It is edge-triggered, so nobody needs to read it.
+ * An eventfd that is registered with an event loop, so that signalling it runs a task there. It is
+ * closed with the loop. It is edge-triggered, so nobody needs to read it.
  */
 final class LoopSignal implements EpollIoHandle {
   private final FileDescriptor event = Native.newEventFd();

@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits a TCP connection's segment size to what every network carries. ZooKeeper's votes and the calls between servers use this, so that the cluster can still agree on what to do when a switch drops jumbo frames. The limit holds for both directions. Linux only; thread-safe.
+ * Limits a TCP connection's segment size to what every network carries. ZooKeeper's votes and the
+ * calls between servers use this, so that the cluster can still agree on what to do when a switch
+ * drops jumbo frames. The limit holds for both directions. Linux only; thread-safe.
  */
 public final class SmallFrames {
 

@@ -1,7 +1,8 @@
 package io.sandrift.server.net;
 
 /**
- * Signals that a volume isn't open yet, because it is queued behind others that are being opened. Nothing has failed.
+ * Signals that a volume isn't open yet, because it is queued behind others that are being opened.
+ * Nothing has failed.
  */
 public final class StillQueuedException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -9,8 +9,8 @@ import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
 import io.sandrift.server.admin.cluster.DemoResource;
 import io.sandrift.server.admin.cluster.DisksResource;
-import io.sandrift.server.admin.cluster.EnsembleResource;
 import io.sandrift.server.admin.cluster.DownServers;
+import io.sandrift.server.admin.cluster.EnsembleResource;
 import io.sandrift.server.admin.cluster.OperationsResource;
 import io.sandrift.server.admin.cluster.RepartitionResource;
 import io.sandrift.server.admin.cluster.ServerRemoval;
@@ -45,10 +45,10 @@ import io.sandrift.server.admin.sessions.PoliciesResource;
 import io.sandrift.server.admin.sessions.SessionTerminator;
 import io.sandrift.server.admin.sessions.SessionZones;
 import io.sandrift.server.admin.sessions.SessionsResource;
-import io.sandrift.server.admin.snapshots.TargetSessions;
 import io.sandrift.server.admin.snapshots.SchedulesResource;
 import io.sandrift.server.admin.snapshots.SnapshotSizes;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
+import io.sandrift.server.admin.snapshots.TargetSessions;
 import io.sandrift.server.admin.volumes.AccessResource;
 import io.sandrift.server.admin.volumes.AttachmentsResource;
 import io.sandrift.server.admin.volumes.Clones;
@@ -68,8 +68,8 @@ import io.sandrift.server.admin.volumes.TrashResource;
 import io.sandrift.server.admin.volumes.VolumeCreation;
 import io.sandrift.server.admin.volumes.VolumeDefaultsResource;
 import io.sandrift.server.admin.volumes.VolumeDeletions;
-import io.sandrift.server.admin.volumes.VolumeMapResource;
 import io.sandrift.server.admin.volumes.VolumeDiskQuery;
+import io.sandrift.server.admin.volumes.VolumeMapResource;
 import io.sandrift.server.admin.volumes.VolumeStatusResource;
 import io.sandrift.server.admin.volumes.VolumeTrafficQuery;
 import io.sandrift.server.admin.volumes.VolumeViews;
@@ -108,7 +108,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Creates all the REST resources of the admin API from the server's components, with one method for each group of routes.
+ * Creates all the REST resources of the admin API from the server's components, with one method for
+ * each group of routes.
  */
 final class AdminResources {
 
@@ -366,7 +367,8 @@ final class AdminResources {
     Qos qos = volumes.access().qos();
     ClusterProfiler watches =
         parts.add(
-            new ClusterProfiler(new WatchedNode(storage, cluster, volumes), cluster.peers().calls()));
+            new ClusterProfiler(
+                new WatchedNode(storage, cluster, volumes), cluster.peers().calls()));
     watches.start();
     return List.of(
         new LimitsResource(catalog, qos.classes(), use, link),
@@ -430,9 +432,14 @@ final class AdminResources {
     Qos qos = volumes.access().qos();
     return List.of(
         new AuditResource(jobs.audit(), status, peerRequests, history.alerts()::goneSince),
-        new TrendsResource(history.trends(), storage.self(), history::serversByUptime, peerRequests, clock),
+        new TrendsResource(
+            history.trends(), storage.self(), history::serversByUptime, peerRequests, clock),
         new CapacityResource(
-            history.capacity(), history.disks(), history.writable(), history::serversByUptime, peerRequests),
+            history.capacity(),
+            history.disks(),
+            history.writable(),
+            history::serversByUptime,
+            peerRequests),
         new LossResource(
             repartitioner::clusterFacts,
             reconciler::servers,

@@ -25,7 +25,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the admin API's HTTP server from the settings: its address, TLS, authentication and audit log. Refuses settings that would expose the API to other machines by accident.
+ * Builds the admin API's HTTP server from the settings: its address, TLS, authentication and audit
+ * log. Refuses settings that would expose the API to other machines by accident.
  */
 final class AdminSetup {
 
@@ -35,7 +36,8 @@ final class AdminSetup {
    * Where the admin API is to listen.
    *
    * @throws SetupException if there is no such host, or if other machines could reach the API and
-   *     the settings don't allow it, or tokens would cross the network unencrypted without {@code admin.insecure}
+   *     the settings don't allow it, or tokens would cross the network unencrypted without {@code
+   *     admin.insecure}
    */
   static InetSocketAddress address(NodeSettings settings) throws SetupException {
     HostPort address = settings.get(ServerSettings.ADMIN_ADDRESS);

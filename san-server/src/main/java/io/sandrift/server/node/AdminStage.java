@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last stage of startup: opens the admin API's port. Until this server has registered as a cluster member, the API reports
- * that it is starting.
+ * The last stage of startup: opens the admin API's port. Until this server has registered as a
+ * cluster member, the API reports that it is starting.
  *
  * @param address the listening address, with the actual port
  * @param groupTls the TLS context for a shared admin address; null for plain HTTP

@@ -24,7 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically runs a server's health checks and publishes the resulting alerts, on the thread {@code history}. One server also reports the cluster-wide alerts and the changes of membership. A run in which nothing has changed sends nothing.
+ * Periodically runs a server's health checks and publishes the resulting alerts, on the thread
+ * {@code history}. One server also reports the cluster-wide alerts and the changes of membership. A
+ * run in which nothing has changed sends nothing.
  */
 final class AlertReporter implements Membership.Listener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AlertReporter.class);

@@ -6,8 +6,8 @@ import io.sandrift.server.distribution.DistributionLimits;
 import io.sandrift.server.hosting.isolation.IsolationWatch;
 import io.sandrift.server.hosting.isolation.PeerProbes;
 import io.sandrift.server.node.setup.SetupException;
-import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.reconcile.FreeSpace;
+import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -17,7 +17,8 @@ import java.time.Clock;
 import java.util.Set;
 
 /**
- * The fourth stage of server startup: creates the components for replica placement, repartitioning and client distribution. They begin to act once this server has registered as a cluster member.
+ * The fourth stage of server startup: creates the components for replica placement, repartitioning
+ * and client distribution. They begin to act once this server has registered as a cluster member.
  */
 record BalancingStage(
     Repartitioner repartitioner,

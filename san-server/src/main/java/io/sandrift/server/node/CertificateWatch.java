@@ -24,7 +24,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Monitors the expiry of this server's TLS certificates, whoever issued them, for a metric and an alert. Safe for all threads.
+ * Monitors the expiry of this server's TLS certificates, whoever issued them, for a metric and an
+ * alert. Safe for all threads.
  */
 final class CertificateWatch {
 
@@ -125,7 +126,8 @@ final class CertificateWatch {
     files.forEach(
         (link, file) -> {
           try {
-            certificates.put(link, PemFiles.firstToExpire(PemFiles.chain(CertificateAuthorities.read(file))));
+            certificates.put(
+                link, PemFiles.firstToExpire(PemFiles.chain(CertificateAuthorities.read(file))));
           } catch (IOException e) {
             // The certificate that was read last stays in use, unless it was taken back.
             if (link.equals(DASHBOARD)) {

@@ -7,7 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stack of the components that startup has opened, which closes them in reverse order. A failure to close one is logged, and doesn't keep the others open.
+ * A stack of the components that startup has opened, which closes them in reverse order. A failure
+ * to close one is logged, and doesn't keep the others open.
  */
 final class CloseableStack implements AutoCloseable {
 

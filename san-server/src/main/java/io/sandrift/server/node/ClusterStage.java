@@ -20,7 +20,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 
 /**
- * The second stage of server startup: sets up cluster membership, the connections to the other servers, and the synchronisation of SCSI logical unit state, such as reservations. The iSCSI target server is created here, because peer connections share its threads, but it doesn't listen yet.
+ * The second stage of server startup: sets up cluster membership, the connections to the other
+ * servers, and the synchronisation of SCSI logical unit state, such as reservations. The iSCSI
+ * target server is created here, because peer connections share its threads, but it doesn't listen
+ * yet.
  *
  * @param longWork runs long SCSI commands; see {@link VolumeTargets#longWork}
  */
@@ -71,7 +74,8 @@ record ClusterStage(
                 storage.zookeeper(),
                 settings.get(ServerSettings.PEER_PINGS),
                 storage.runtime()));
-    // A local host that connects to a group portal held here has the portal's address as its source.
+    // A local host that connects to a group portal held here has the portal's address as its
+    // source.
     Zones zones =
         parts.add(
             new Zones(
@@ -85,7 +89,8 @@ record ClusterStage(
   }
 
   /**
-   * Returns the server that runs on the same machine as a session's host. Empty for a loopback address, since all servers may be on that machine.
+   * Returns the server that runs on the same machine as a session's host. Empty for a loopback
+   * address, since all servers may be on that machine.
    */
   Optional<ServerId> colocatedServer(Session session) {
     InetAddress host = session.clientAddress();
@@ -117,7 +122,10 @@ record ClusterStage(
         });
   }
 
-  /** Starts synchronising logical unit state with the other servers. This server must be a member already. */
+  /**
+   * Starts synchronising logical unit state with the other servers. This server must be a member
+   * already.
+   */
   void startLunStateSync(VolumeStage volumes, CloseableStack parts) {
     onMembersChanged(units::membersChanged);
     parts

@@ -4,7 +4,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The files through which the {@code sandrift demo} process and its servers exchange the demo's state. A system property names their directory; it is not set for a server of a real cluster.
+ * The files through which the {@code sandrift demo} process and its servers exchange the demo's
+ * state. A system property names their directory; it is not set for a server of a real cluster.
  */
 public record DemoFiles(Path directory) {
 

@@ -38,7 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A storage server's periodic maintenance of the ZooKeeper ensemble that Sandrift manages, on the thread {@code machine}. It moves the server's session back to the local ZooKeeper member after an outage, takes the machines of removed servers out of the roster, and reports problems for alerts. With any other ZooKeeper, it checks only the server's certificates and whether a restart is needed.
+ * A storage server's periodic maintenance of the ZooKeeper ensemble that Sandrift manages, on the
+ * thread {@code machine}. It moves the server's session back to the local ZooKeeper member after an
+ * outage, takes the machines of removed servers out of the roster, and reports problems for alerts.
+ * With any other ZooKeeper, it checks only the server's certificates and whether a restart is
+ * needed.
  */
 final class EnsembleMaintenance implements AutoCloseable {
 

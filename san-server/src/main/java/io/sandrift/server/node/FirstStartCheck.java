@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.net.ServerSocket;
 
 /**
- * Checks that a new server can bind its addresses and read its key files, before it first writes to its data directory. An empty directory may be the mount point of a missing disk, so a refused start must leave it empty.
+ * Checks that a new server can bind its addresses and read its key files, before it first writes to
+ * its data directory. An empty directory may be the mount point of a missing disk, so a refused
+ * start must leave it empty.
  */
 final class FirstStartCheck {
   private FirstStartCheck() {}
@@ -41,7 +43,8 @@ final class FirstStartCheck {
     }
   }
 
-  private static void bind(String what, HostPort address, CloseableStack sockets) throws SetupException {
+  private static void bind(String what, HostPort address, CloseableStack sockets)
+      throws SetupException {
     try {
       ServerSocket socket = sockets.add(new ServerSocket());
       socket.setReuseAddress(true);

@@ -33,7 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets up the cluster's floating addresses on this server: the group portals, at which hosts log in, and the shared admin addresses. It validates their settings, and joins the elections of the servers that hold them.
+ * Sets up the cluster's floating addresses on this server: the group portals, at which hosts log
+ * in, and the shared admin addresses. It validates their settings, and joins the elections of the
+ * servers that hold them.
  *
  * <p>Started by the node's thread; may be queried on any thread.
  */
@@ -46,14 +48,18 @@ final class GroupPortals {
    *
    * @param forwardedTo the local address at which its connections arrive, if not the portal itself
    */
-  private record ConfiguredAddress(HostPort portal, FloatingAddress address, @Nullable HostPort forwardedTo) {}
+  private record ConfiguredAddress(
+      HostPort portal, FloatingAddress address, @Nullable HostPort forwardedTo) {}
 
   private final List<ConfiguredAddress> configuredPortals = new ArrayList<>();
 
   /** The shared admin addresses that have an election of their own. */
   private final List<ConfiguredAddress> standaloneAdminAddresses = new ArrayList<>();
 
-  /** The shared admin addresses that have the IP address of a group portal, and move with it. The key is that portal. */
+  /**
+   * The shared admin addresses that have the IP address of a group portal, and move with it. The
+   * key is that portal.
+   */
   private final Map<HostPort, HostPort> adminAddressByPortal = new HashMap<>();
 
   private final List<GroupPortal> elected = new CopyOnWriteArrayList<>();
@@ -112,7 +118,8 @@ final class GroupPortals {
         return;
       }
     }
-    standaloneAdminAddresses.add(new ConfiguredAddress(admin, address(settings, admin, false, ""), null));
+    standaloneAdminAddresses.add(
+        new ConfiguredAddress(admin, address(settings, admin, false, ""), null));
   }
 
   /** Joins the elections for the portals. This server must be able to redirect logins by now. */
@@ -123,7 +130,8 @@ final class GroupPortals {
       BooleanSupplier isCutOff,
       CloseableStack parts)
       throws SetupException {
-    for (ConfiguredAddress one : Stream.concat(configuredPortals.stream(), standaloneAdminAddresses.stream()).toList()) {
+    for (ConfiguredAddress one :
+        Stream.concat(configuredPortals.stream(), standaloneAdminAddresses.stream()).toList()) {
       try {
         start(one, storage, cluster, admin, isCutOff, parts);
       } catch (IOException e) {
@@ -188,7 +196,8 @@ final class GroupPortals {
     portal.start();
   }
 
-  private Closeable listen(ConfiguredAddress one, TargetServer server, AdminStage admin) throws IOException {
+  private Closeable listen(ConfiguredAddress one, TargetServer server, AdminStage admin)
+      throws IOException {
     if (standaloneAdminAddresses.contains(one)) {
       return admin.listenAlso(one.portal());
     }

@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes trends, events and refused logins to the data directory. It has its own thread, {@code history-saving}, so that alerts keep working while the disk hangs.
+ * Writes trends, events and refused logins to the data directory. It has its own thread, {@code
+ * history-saving}, so that alerts keep working while the disk hangs.
  */
 final class HistoryWriter implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HistoryWriter.class);

@@ -23,7 +23,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Works out from this machine's subnets which iSCSI portal addresses hosts can reach, and so which ones to advertise. It knows nothing about routes, and so never declares a routed network unreachable. Does no I/O once it is created.
+ * Works out from this machine's subnets which iSCSI portal addresses hosts can reach, and so which
+ * ones to advertise. It knows nothing about routes, and so never declares a routed network
+ * unreachable. Does no I/O once it is created.
  *
  * @param own this machine's addresses
  * @param peerHost the address at which the other servers reach this one
@@ -47,7 +49,9 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
   }
 
   /**
-   * Returns the addresses to advertise for a portal. A wildcard address is replaced by this machine's addresses in the subnets of the group portals, or else by its peer address, or else by its first IPv4 and IPv6 addresses.
+   * Returns the addresses to advertise for a portal. A wildcard address is replaced by this
+   * machine's addresses in the subnets of the group portals, or else by its peer address, or else
+   * by its first IPv4 and IPv6 addresses.
    */
   List<HostPort> advertisedAddresses(HostPort portal) {
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(portal.host());
@@ -61,7 +65,10 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
             .toList();
     List<String> hosts =
         groupHosts.stream()
-            .flatMap(group -> first(usable, each -> !each.hasFullLengthPrefix() && each.isInSubnetWith(group)))
+            .flatMap(
+                group ->
+                    first(
+                        usable, each -> !each.hasFullLengthPrefix() && each.isInSubnetWith(group)))
             .distinct()
             .toList();
     if (hosts.isEmpty()
@@ -85,7 +92,8 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
    */
   boolean areOutOfReach(List<String> portals, String reached) {
     return !isAmongServers(reached)
-        && own.stream().anyMatch(each -> !each.hasFullLengthPrefix() && each.isInSubnetWith(reached))
+        && own.stream()
+            .anyMatch(each -> !each.hasFullLengthPrefix() && each.isInSubnetWith(reached))
         && hostsOf(portals).stream().allMatch(this::isAmongServers);
   }
 
@@ -95,7 +103,8 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
   }
 
   /**
-   * Warns of servers that have no portal in the hosts' network. That is the network of the group portals or, if there are none, of the other servers' portals.
+   * Warns of servers that have no portal in the hosts' network. That is the network of the group
+   * portals or, if there are none, of the other servers' portals.
    */
   Optional<String> warning(List<Member> members) {
     List<List<String>> entrances =
@@ -119,7 +128,10 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
                 .formatted(Words.listed(misplaced)));
   }
 
-  /** Returns the addresses at which to ping another server. Its portals are left out if its peer address is loopback. */
+  /**
+   * Returns the addresses at which to ping another server. Its portals are left out if its peer
+   * address is loopback.
+   */
   PathWatch.Addresses addressesOf(Member server, UnaryOperator<String> addressOf) {
     String peer = addressOf.apply(HostPort.parse(server.peer()).host());
     boolean isHere =
@@ -145,7 +157,8 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
             .filter(
                 each ->
                     Stream.concat(each.portals().stream(), Stream.of(each.peer()))
-                        .anyMatch(address -> canonical(HostPort.parse(address).host()).equals(host)))
+                        .anyMatch(
+                            address -> canonical(HostPort.parse(address).host()).equals(host)))
             .map(Member::id)
             .toList();
     return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
@@ -162,7 +175,8 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
   }
 
   private boolean isAmongServers(String host) {
-    return own.stream().anyMatch(each -> each.isInSubnetWith(peerHost) && each.isInSubnetWith(host));
+    return own.stream()
+        .anyMatch(each -> each.isInSubnetWith(peerHost) && each.isInSubnetWith(host));
   }
 
   private static List<String> hostsOf(List<String> portals) {

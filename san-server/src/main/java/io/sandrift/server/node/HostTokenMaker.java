@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Creates the token with which a host attaches a volume. It includes the URLs of the admin API, and the certificate by which the host verifies them.
+ * Creates the token with which a host attaches a volume. It includes the URLs of the admin API, and
+ * the certificate by which the host verifies them.
  */
 record HostTokenMaker(NodeSettings settings, ServerStatus status)
     implements HostTokensResource.Maker {
@@ -75,7 +76,9 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
   }
 
   /**
-   * Returns the certificate that a host should trust: the last of the server's chain, or its issuer if that is known. The issuer is better, because a server's own certificate matches neither another server nor its own renewal.
+   * Returns the certificate that a host should trust: the last of the server's chain, or its issuer
+   * if that is known. The issuer is better, because a server's own certificate matches neither
+   * another server nor its own renewal.
    *
    * @param peers the file of the servers' authorities; may be empty
    */
@@ -83,7 +86,9 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
     List<X509Certificate> chain = PemFiles.chain(CertificateAuthorities.read(file));
     X509Certificate last = chain.get(chain.size() - 1);
     List<X509Certificate> known =
-        peers.isEmpty() || PemFiles.isRoot(last) ? List.of() : CertificateAuthorities.read(Path.of(peers));
+        peers.isEmpty() || PemFiles.isRoot(last)
+            ? List.of()
+            : CertificateAuthorities.read(Path.of(peers));
     try {
       return Base64.getEncoder()
           .encodeToString(

@@ -15,7 +15,9 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import java.time.Clock;
 
 /**
- * The fifth stage of server startup: starts the background jobs. They scrub the disks, keep trends and alerts, watch the ZooKeeper ensemble, make backups, send notifications, and copy the data of independent clones.
+ * The fifth stage of server startup: starts the background jobs. They scrub the disks, keep trends
+ * and alerts, watch the ZooKeeper ensemble, make backups, send notifications, and copy the data of
+ * independent clones.
  */
 record JobsStage(
     NodeQueries queries,

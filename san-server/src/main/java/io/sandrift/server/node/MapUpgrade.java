@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts old partition maps in the background, by running the {@link MapMigration}. Only the cluster's first server ({@link Membership#isFirst}) does so, on the thread {@code maps}.
+ * Converts old partition maps in the background, by running the {@link MapMigration}. Only the
+ * cluster's first server ({@link Membership#isFirst}) does so, on the thread {@code maps}.
  */
 final class MapUpgrade implements AutoCloseable {
 

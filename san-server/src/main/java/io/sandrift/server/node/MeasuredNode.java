@@ -31,9 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Supplies the load sampler with the activity of this server's sessions, partitions and disks.
- */
+/** Supplies the load sampler with the activity of this server's sessions, partitions and disks. */
 final class MeasuredNode implements MeasuredServer {
 
   private final ServerId self;

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Creates and holds a server's access control components: iSCSI authentication, access lists, fencing of old logins, API users and QoS limits. It also holds the iSCSI targets that they protect.
+ * Creates and holds a server's access control components: iSCSI authentication, access lists,
+ * fencing of old logins, API users and QoS limits. It also holds the iSCSI targets that they
+ * protect.
  */
 record NodeAccess(
     Authentication authentication,
@@ -57,7 +59,8 @@ record NodeAccess(
                 storage.zookeeper(),
                 ClusterSecret.find(settings, storage.zookeeper()),
                 settings.get(ServerSettings.ACCESS_OPEN)));
-    ExtendedCopyLogins copies = new ExtendedCopyLogins(storage.zookeeper(), cluster.peers().calls());
+    ExtendedCopyLogins copies =
+        new ExtendedCopyLogins(storage.zookeeper(), cluster.peers().calls());
     VolumeTargets targets =
         new VolumeTargets(
             portals.server(),

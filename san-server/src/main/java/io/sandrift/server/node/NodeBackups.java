@@ -6,8 +6,8 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
-import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.backup.BackupContext;
+import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.monitoring.alert.AlertType;
@@ -27,9 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Starts the backup service, and connects it to the server's volumes, metrics and alerts.
- */
+/** Starts the backup service, and connects it to the server's volumes, metrics and alerts. */
 final class NodeBackups {
 
   private NodeBackups() {}

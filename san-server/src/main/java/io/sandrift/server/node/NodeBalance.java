@@ -3,9 +3,9 @@ package io.sandrift.server.node;
 import io.sandrift.server.balance.BalanceAgent;
 import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.balance.DataBalancer;
-import io.sandrift.server.balance.MeasurementInterference;
 import io.sandrift.server.balance.EmptyVolumeLocalizer;
 import io.sandrift.server.balance.LinkGauge;
+import io.sandrift.server.balance.MeasurementInterference;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.node.setup.SetupException;
@@ -18,7 +18,8 @@ import io.sandrift.volume.catalog.VolumeName;
 import java.time.Clock;
 
 /**
- * Creates and holds the components that balance data across servers: this server's measuring agent, and the balancer, which acts only while this server is the master.
+ * Creates and holds the components that balance data across servers: this server's measuring agent,
+ * and the balancer, which acts only while this server is the master.
  *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
@@ -66,7 +67,8 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     view.distribution()
         .onLocalHost(
             target -> volumes.access().targets().lineageOf(target).ifPresent(homes::hostArrived));
-    MeasurementInterference disturbances = MeasurementInterference.ofThisProcess(peers.links().stretch());
+    MeasurementInterference disturbances =
+        MeasurementInterference.ofThisProcess(peers.links().stretch());
     BalanceAgent agent =
         new BalanceAgent(
             local,

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Gives the replica reconciler its view of the cluster: which servers run, which are draining or in maintenance, and how much space they have.
+ * Gives the replica reconciler its view of the cluster: which servers run, which are draining or in
+ * maintenance, and how much space they have.
  */
 record NodeClusterView(
     Membership membership,

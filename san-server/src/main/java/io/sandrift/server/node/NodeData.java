@@ -19,7 +19,8 @@ import io.sandrift.volume.partition.PartitionStateWriter;
 import java.time.Clock;
 
 /**
- * Creates and holds a server's data path: its disks, the replicas on them, and the guard that checks both against the catalog.
+ * Creates and holds a server's data path: its disks, the replicas on them, and the guard that
+ * checks both against the catalog.
  *
  * @param load created at this stage, because it must count the volumes' I/O from the start
  */
@@ -95,7 +96,9 @@ record NodeData(
     ServerDepartures departures =
         new ServerDepartures(load::isDraining, load::isRemoved, online::areAllAwayFrom);
     BalanceMode unlessSet =
-        settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE) ? BalanceMode.FULL : BalanceMode.ADVISE;
+        settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE)
+            ? BalanceMode.FULL
+            : BalanceMode.ADVISE;
     BalanceTable balance = parts.add(new BalanceTable(storage.zookeeper(), unlessSet));
     return new NodeData(
         guard,

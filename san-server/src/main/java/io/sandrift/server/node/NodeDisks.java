@@ -35,7 +35,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates and holds the components that manage this server's disks. The constructor sets up the disks' ZooKeeper records and counters. {@link #start} opens the added disks later, because it needs the components that host volumes.
+ * Creates and holds the components that manage this server's disks. The constructor sets up the
+ * disks' ZooKeeper records and counters. {@link #start} opens the added disks later, because it
+ * needs the components that host volumes.
  */
 final class NodeDisks {
 
@@ -122,7 +124,10 @@ final class NodeDisks {
     addFirstDisks();
   }
 
-  /** Adds a new server's disks during startup, because it gets replicas at once, and none of them may land in the unencrypted data directory. */
+  /**
+   * Adds a new server's disks during startup, because it gets replicas at once, and none of them
+   * may land in the unencrypted data directory.
+   */
   private void addFirstDisks() throws SetupException {
     Path file = machine.firstDisksFile();
     try {
@@ -157,7 +162,8 @@ final class NodeDisks {
     return service.join();
   }
 
-  PlacementCandidates candidates(Map<ServerId, Double> weights, Set<ServerId> slow, ClusterSpace space) {
+  PlacementCandidates candidates(
+      Map<ServerId, Double> weights, Set<ServerId> slow, ClusterSpace space) {
     return PlacementCandidates.of(
         weights,
         !registry.ofAllServers().isEmpty(),
@@ -179,7 +185,8 @@ final class NodeDisks {
       open.find(entry.number())
           .ifPresent(
               disk ->
-                  page.register(ServerMetrics.DISK_MARK_WAITS, entry.name(), disk.ledger()::markWaits));
+                  page.register(
+                      ServerMetrics.DISK_MARK_WAITS, entry.name(), disk.ledger()::markWaits));
     }
     for (WritePath way : WritePath.values()) {
       page.register(

@@ -36,7 +36,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Supplies client distribution, which chooses the server for each iSCSI login, with the state of this server and the cluster: members, portals, zones, load and data locality. Safe for all threads.
+ * Supplies client distribution, which chooses the server for each iSCSI login, with the state of
+ * this server and the cluster: members, portals, zones, load and data locality. Safe for all
+ * threads.
  */
 final class NodeDistribution implements DistributionEnvironment {
 

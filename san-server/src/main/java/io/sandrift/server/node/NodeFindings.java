@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs the health checks of this server and the cluster, and collects the problems that they find, which become alerts. Called on the thread {@code history}.
+ * Runs the health checks of this server and the cluster, and collects the problems that they find,
+ * which become alerts. Called on the thread {@code history}.
  */
 final class NodeFindings {
 
@@ -157,7 +158,8 @@ final class NodeFindings {
         .map(words -> words + "; nothing expires by a clock in doubt. Check the time service (NTP)")
         .ifPresent(words -> findings.add(new Finding(AlertType.CLOCK_WRONG, words)));
     findings.addAll(
-        DiskFindings.of(disks.service(), disks.open(), clock.instant().minus(RESTORE_ALERT_DURATION)));
+        DiskFindings.of(
+            disks.service(), disks.open(), clock.instant().minus(RESTORE_ALERT_DURATION)));
     volumes
         .upkeep()
         .comparer()

@@ -42,7 +42,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures this server's load, publishes it through the load monitor, and gives access to the load of all servers.
+ * Measures this server's load, publishes it through the load monitor, and gives access to the load
+ * of all servers.
  *
  * <p>Counting begins at construction, before the portals open. {@link #start} runs the monitor once
  * the server is a member. Used by the node's thread; {@link #get} by any.

@@ -30,7 +30,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Creates and holds a server's monitoring components: trends, capacity forecasts and alerts. {@link AlertReporter} updates them periodically.
+ * Creates and holds a server's monitoring components: trends, capacity forecasts and alerts. {@link
+ * AlertReporter} updates them periodically.
  */
 record NodeMonitoring(
     Trends trends,

@@ -13,7 +13,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Supplies the network path monitor, {@link PathWatch}, with the servers and hosts to ping, and with the known network splits. Safe for all threads.
+ * Supplies the network path monitor, {@link PathWatch}, with the servers and hosts to ping, and
+ * with the known network splits. Safe for all threads.
  */
 record NodePaths(ServerId self, ClusterStage cluster, NodeData data, IsolationWatch isolation)
     implements PathWatch.Surroundings {

@@ -19,7 +19,8 @@ import io.sandrift.volume.partition.MissingDisk;
 import java.time.Clock;
 
 /**
- * Creates and holds the queries about this server and the cluster, such as status, usage and redundancy, which the admin API and the background jobs share.
+ * Creates and holds the queries about this server and the cluster, such as status, usage and
+ * redundancy, which the admin API and the background jobs share.
  */
 record NodeQueries(
     NodeStatus status,
@@ -51,7 +52,8 @@ record NodeQueries(
             volumes.data().disks().service()::deadDisks);
     ZooKeeperConnectionState link =
         parts.add(
-            new ZooKeeperConnectionState(storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
+            new ZooKeeperConnectionState(
+                storage.zookeeper(), storage.ensemble(), clock, storage.runtime()));
     PeerQueries questions = parts.add(new PeerQueries(cluster.peers().calls()));
     CatalogMirror mirror = volumes.mirror();
     UsageQuery usageQuery = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);

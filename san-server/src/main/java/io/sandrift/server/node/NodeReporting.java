@@ -28,7 +28,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Creates and holds the components that report to people outside the cluster: alert notifications, and this server's part of the support bundle.
+ * Creates and holds the components that report to people outside the cluster: alert notifications,
+ * and this server's part of the support bundle.
  */
 record NodeReporting(Notifications notifications, ServerReport report) {
 

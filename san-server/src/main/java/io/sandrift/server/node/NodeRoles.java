@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lists each server's current roles for the cluster overview: master, intake of a service class, holder of a group portal, or draining.
+ * Lists each server's current roles for the cluster overview: master, intake of a service class,
+ * holder of a group portal, or draining.
  */
 final class NodeRoles implements ClusterRoles {
 

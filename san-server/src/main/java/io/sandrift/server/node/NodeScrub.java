@@ -13,9 +13,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Starts this server's disk scrubs and replica comparisons, and registers their metrics.
- */
+/** Starts this server's disk scrubs and replica comparisons, and registers their metrics. */
 record NodeScrub(DiskScrubs scrubs, CopyComparer comparer) {
 
   static NodeScrub start(NodeSettings settings, VolumeStage volumes) {

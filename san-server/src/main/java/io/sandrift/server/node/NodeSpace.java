@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Computes each server's used and provisioned space from the cached load samples and partition maps. Makes no network requests; safe for all threads.
+ * Computes each server's used and provisioned space from the cached load samples and partition
+ * maps. Makes no network requests; safe for all threads.
  */
 record NodeSpace(Supplier<Collection<ServerId>> members, NodeLoad load, ProvisionedSpace promises)
     implements Supplier<ClusterSpace> {

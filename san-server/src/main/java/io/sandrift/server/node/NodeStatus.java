@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supplies the admin API with this server's status: readiness, space, sessions and damage. The node's thread completes it during startup, and Jetty's threads read it.
+ * Supplies the admin API with this server's status: readiness, space, sessions and damage. The
+ * node's thread completes it during startup, and Jetty's threads read it.
  */
 final class NodeStatus implements ServerStatus {
 

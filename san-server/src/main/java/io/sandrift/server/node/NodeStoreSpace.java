@@ -4,10 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.reconcile.FreeSpace;
 import io.sandrift.server.replication.repartition.StoreCapacity;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.ServerRanking;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Reports this server's capacity and free space to the components that move partitions or rebuild replicas here. Space that the trash uses counts as free.
+ * Reports this server's capacity and free space to the components that move partitions or rebuild
+ * replicas here. Space that the trash uses counts as free.
  */
 record NodeStoreSpace(Disks disks, LongSupplier trashBytes) implements StoreCapacity {
 

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Creates the trash for deleted volumes, starts its purger, and lets a write that finds no free space ask for space to be freed.
+ * Creates the trash for deleted volumes, starts its purger, and lets a write that finds no free
+ * space ask for space to be freed.
  */
 final class NodeTrash {
   private NodeTrash() {}

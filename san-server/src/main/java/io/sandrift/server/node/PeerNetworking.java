@@ -41,11 +41,15 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * This server's networking with the other servers: the listener, the outgoing connections, and their event loops. Opened and closed by the node.
+ * This server's networking with the other servers: the listener, the outgoing connections, and
+ * their event loops. Opened and closed by the node.
  */
 final class PeerNetworking implements AutoCloseable {
 
-  /** More loops would only wait for the lock that all replicas share, which is held for a tenth of a write's time. */
+  /**
+   * More loops would only wait for the lock that all replicas share, which is held for a tenth of a
+   * write's time.
+   */
   private static final int MAX_SECONDARY_LOOPS = 16;
 
   private final PeerServer server;

@@ -23,7 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a starting server in recovery mode while the catalog in ZooKeeper is missing or outdated. The server serves no volume, submits its saved copy of the catalog, and answers a reduced admin API until the catalog is recovered.
+ * Holds a starting server in recovery mode while the catalog in ZooKeeper is missing or outdated.
+ * The server serves no volume, submits its saved copy of the catalog, and answers a reduced admin
+ * API until the catalog is recovered.
  */
 final class RecoveryWait {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryWait.class);

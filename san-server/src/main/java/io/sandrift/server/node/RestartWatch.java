@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Detects that the server needs a restart, because its JDK or its jars were replaced, or the cluster's shared addresses have changed, since the process started.
+ * Detects that the server needs a restart, because its JDK or its jars were replaced, or the
+ * cluster's shared addresses have changed, since the process started.
  */
 final class RestartWatch {
   /** Taken once for the process, since a server may start its parts again within it. */

@@ -4,7 +4,8 @@ import io.sandrift.load.membership.ServerId;
 import java.util.function.Predicate;
 
 /**
- * Tells whether a server has been drained or permanently removed, so that the other servers needn't wait for it while it is down. Safe for all threads; makes no ZooKeeper requests.
+ * Tells whether a server has been drained or permanently removed, so that the other servers needn't
+ * wait for it while it is down. Safe for all threads; makes no ZooKeeper requests.
  */
 final class ServerDepartures {
 
@@ -27,7 +28,8 @@ final class ServerDepartures {
   }
 
   /**
-   * Whether a server is drained and has no replica left. No volume depends on it, so the merging of snapshot branches doesn't wait for it. It may still be undrained and return.
+   * Whether a server is drained and has no replica left. No volume depends on it, so the merging of
+   * snapshot branches doesn't wait for it. It may still be undrained and return.
    */
   boolean isEmptied(ServerId server) {
     return isDrained.test(server) && holdsNothing.test(server);

@@ -16,7 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates a slow network link between a server and its hosts, for demos and tests, without needing root. Linux paces each session's socket to an equal share of the speed, so data queue in the sockets as they would behind a real link.
+ * Simulates a slow network link between a server and its hosts, for demos and tests, without
+ * needing root. Linux paces each session's socket to an equal share of the speed, so data queue in
+ * the sockets as they would behind a real link.
  */
 final class SimulatedLink implements AutoCloseable {
 

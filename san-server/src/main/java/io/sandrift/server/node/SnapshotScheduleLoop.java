@@ -15,7 +15,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Runs the snapshot schedules. Only the cluster's first server ({@link Membership#isFirst}) takes and deletes scheduled snapshots, on the threads {@code schedules}.
+ * Runs the snapshot schedules. Only the cluster's first server ({@link Membership#isFirst}) takes
+ * and deletes scheduled snapshots, on the threads {@code schedules}.
  */
 final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseable {
 

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a server's components, and restarts them within the process whenever the catalog in ZooKeeper was recovered or turns out to be outdated.
+ * Starts a server's components, and restarts them within the process whenever the catalog in
+ * ZooKeeper was recovered or turns out to be outdated.
  *
  * <p>A failure of the first attempt goes to the caller, since its cause is usually a setting. Later
  * failures are logged and the attempt is repeated, since their cause is usually ZooKeeper.
@@ -32,7 +33,8 @@ final class StartLoop<T> implements AutoCloseable {
      * @param outdated to be completed, with the reason, if what was opened must be opened anew
      * @return empty if the next attempt is to follow at once
      */
-    Optional<T> open(CloseableStack parts, CompletableFuture<String> outdated) throws SetupException;
+    Optional<T> open(CloseableStack parts, CompletableFuture<String> outdated)
+        throws SetupException;
   }
 
   private final Attempt<T> attempt;

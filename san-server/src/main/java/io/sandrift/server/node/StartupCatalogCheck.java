@@ -3,10 +3,10 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.disks.DiskCatalogBackups;
 import io.sandrift.server.disks.DiskCounters;
 import io.sandrift.server.disks.DiskLosses;
 import io.sandrift.server.disks.DiskRegistry;
-import io.sandrift.server.disks.DiskCatalogBackups;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.SetupException;
@@ -33,11 +33,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The startup check that compares the data directory with the volume catalog in ZooKeeper, and its result. It detects that one of the two was lost, or restored from a backup, before any stale data can be served.
+ * The startup check that compares the data directory with the volume catalog in ZooKeeper, and its
+ * result. It detects that one of the two was lost, or restored from a backup, before any stale data
+ * can be served.
  *
- * @param outdated present if the server must wait for a catalog recovery; nothing has been started then
+ * @param outdated present if the server must wait for a catalog recovery; nothing has been started
+ *     then
  * @param replacement describes what was lost, if this start has replaced the data directory
- * @param oldDisk describes the effect on the volumes, if the data directory was restored from an older copy
+ * @param oldDisk describes the effect on the volumes, if the data directory was restored from an
+ *     older copy
  */
 record StartupCatalogCheck(
     CatalogCheck check,
@@ -69,7 +73,8 @@ record StartupCatalogCheck(
                   () -> !store.volumes().isEmpty()));
       CatalogCheck.Result result = compare(check);
       if (result instanceof CatalogCheck.Result.OldCatalog outdated) {
-        return new StartupCatalogCheck(check, Optional.of(outdated), Optional.empty(), Optional.empty());
+        return new StartupCatalogCheck(
+            check, Optional.of(outdated), Optional.empty(), Optional.empty());
       }
       Optional<String> replacement =
           DataIdentity.verify(zookeeper, self, directory.dataId(), settings);
@@ -113,7 +118,8 @@ record StartupCatalogCheck(
   }
 
   /**
-   * Gives a new data directory the catalog from the added disks, if ZooKeeper has lost it too. The comparison then makes the server wait for a catalog recovery.
+   * Gives a new data directory the catalog from the added disks, if ZooKeeper has lost it too. The
+   * comparison then makes the server wait for a catalog recovery.
    */
   private static void adoptSpareCatalogIfLost(
       NodeSettings settings, DataDirectory directory, CuratorFramework zookeeper)
@@ -124,7 +130,8 @@ record StartupCatalogCheck(
       return;
     }
     Optional<SavedCatalog> spare =
-        DiskCatalogBackups.newest(Path.of(settings.get(ServerSettings.STORE_DISKS)), directory.dataId())
+        DiskCatalogBackups.newest(
+                Path.of(settings.get(ServerSettings.STORE_DISKS)), directory.dataId())
             .filter(SavedCatalog::hasVolumes);
     if (spare.isPresent()) {
       LOG.warn(
@@ -135,7 +142,10 @@ record StartupCatalogCheck(
     }
   }
 
-  /** Restores the added disks' records from the saved catalogs. The spare catalog on those disks is the newer one if the data directory is new, or was restored. */
+  /**
+   * Restores the added disks' records from the saved catalogs. The spare catalog on those disks is
+   * the newer one if the data directory is new, or was restored.
+   */
   private static void restoreDiskRecords(
       DiskRegistry disks,
       SavedCatalog own,
@@ -145,7 +155,8 @@ record StartupCatalogCheck(
       throws IOException {
     mirror.start();
     Path root = Path.of(settings.get(ServerSettings.STORE_DISKS));
-    SavedCatalog spare = DiskCatalogBackups.newest(root, directory.dataId()).orElse(SavedCatalog.NONE);
+    SavedCatalog spare =
+        DiskCatalogBackups.newest(root, directory.dataId()).orElse(SavedCatalog.NONE);
     for (SavedCatalog saved : List.of(own, spare)) {
       disks.restoreFrom(saved, lineage -> mirror.map(lineage).isPresent());
     }

@@ -34,7 +34,8 @@ import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The first stage of server startup: locks the data directory, opens its store, and connects to ZooKeeper.
+ * The first stage of server startup: locks the data directory, opens its store, and connects to
+ * ZooKeeper.
  *
  * @param mirror the in-memory copy of the catalog, which is still loading
  * @param catalog how the data directory and ZooKeeper compare
@@ -79,7 +80,8 @@ record StorageStage(
       opening.handle((disk, failure) -> disk == null ? null : parts.add(disk)).join();
     }
     Disk disk = result(opening);
-    StartupCatalogCheck catalog = StartupCatalogCheck.run(settings, directory, disk, zookeeper, mirror, parts);
+    StartupCatalogCheck catalog =
+        StartupCatalogCheck.run(settings, directory, disk, zookeeper, mirror, parts);
     gate.guardBy(catalog.check()::admits);
     return new StorageStage(directory, disk, ensemble, zookeeper, mirror, catalog, runtime);
   }

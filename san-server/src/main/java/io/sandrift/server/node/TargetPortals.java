@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Creates the iSCSI target server from the settings, and opens the portals at which it listens.
- */
+/** Creates the iSCSI target server from the settings, and opens the portals at which it listens. */
 final class TargetPortals implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(TargetPortals.class);
@@ -126,7 +124,8 @@ final class TargetPortals implements AutoCloseable {
     }
   }
 
-  private HostPort listen(HostPort portal, @Nullable HostPort advertisedPortals) throws SetupException {
+  private HostPort listen(HostPort portal, @Nullable HostPort advertisedPortals)
+      throws SetupException {
     try {
       int port =
           server
@@ -134,7 +133,8 @@ final class TargetPortals implements AutoCloseable {
                   portal.resolve(),
                   advertisedPortals == null
                       ? null
-                      : new TargetAddress(advertisedPortals.host(), advertisedPortals.port(), PortalGroup.COMMON))
+                      : new TargetAddress(
+                          advertisedPortals.host(), advertisedPortals.port(), PortalGroup.COMMON))
               .getPort();
       return advertisedPortals == null ? portal.withPort(port) : advertisedPortals;
     } catch (UnknownHostException e) {

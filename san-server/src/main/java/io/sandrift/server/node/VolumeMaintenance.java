@@ -2,8 +2,8 @@ package io.sandrift.server.node;
 
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
 import io.sandrift.server.hosting.snapshot.Holds;
+import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.monitoring.clock.ClockComparison;
@@ -23,9 +23,11 @@ import io.sandrift.volume.schedule.Schedules;
 import java.time.Clock;
 
 /**
- * Creates and holds the services that maintain online volumes: the trash, snapshots and their schedules, scrubs and replica comparisons.
+ * Creates and holds the services that maintain online volumes: the trash, snapshots and their
+ * schedules, scrubs and replica comparisons.
  *
- * @param clock the wall clock, checked against the other servers; for everything that deletes or expires something by date
+ * @param clock the wall clock, checked against the other servers; for everything that deletes or
+ *     expires something by date
  */
 record VolumeMaintenance(
     Trash trash,

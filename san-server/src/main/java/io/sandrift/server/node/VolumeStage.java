@@ -31,8 +31,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The third stage of server startup: brings the volumes online, and then opens the iSCSI portals. The order
- * matters, because an initiator that reconnects after a restart stops retrying on "target not found".
+ * The third stage of server startup: brings the volumes online, and then opens the iSCSI portals.
+ * The order matters, because an initiator that reconnects after a restart stops retrying on "target
+ * not found".
  */
 record VolumeStage(
     TransactionalCatalog catalog,
@@ -91,7 +92,8 @@ record VolumeStage(
     TargetPortals portals = cluster.portals();
     portals.targets().searchBy(new TargetSearch(access.lists(), hosting)::search);
     VolumeMaintenance upkeep =
-        VolumeMaintenance.start(settings, storage, cluster, catalog, access, data, hosting, clock, parts);
+        VolumeMaintenance.start(
+            settings, storage, cluster, catalog, access, data, hosting, clock, parts);
 
     access.qos().start();
     mirror.watch(access.qos());
@@ -221,7 +223,8 @@ record VolumeStage(
   }
 
   /** Forgets deleted volumes and branches from now on, together with the other servers. */
-  void forgetDeleted(StorageStage storage, ClusterStage cluster, Clock clock, CloseableStack parts) {
+  void forgetDeleted(
+      StorageStage storage, ClusterStage cluster, Clock clock, CloseableStack parts) {
 
     DeletionMarks marks = new DeletionMarks(storage.zookeeper(), clock);
     parts

@@ -25,9 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Gives the diagnosis of slow volumes access to this server's sessions, store and volumes.
- */
+/** Gives the diagnosis of slow volumes access to this server's sessions, store and volumes. */
 record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volumes)
     implements ProfiledServer {
 

@@ -17,7 +17,9 @@ import org.apache.curator.framework.state.ConnectionStateListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the state of this server's ZooKeeper connection: since when ZooKeeper has been unreachable, or else the state of the ensemble. Updated on Curator's thread; may be read on any thread.
+ * Reports the state of this server's ZooKeeper connection: since when ZooKeeper has been
+ * unreachable, or else the state of the ensemble. Updated on Curator's thread; may be read on any
+ * thread.
  */
 final class ZooKeeperConnectionState implements ZooKeeperStatus, AutoCloseable {
 

@@ -17,7 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for the first connection to ZooKeeper while a server starts. If Sandrift manages the ensemble, it waits for a quorum until the server is stopped, because the machines of a cluster boot in any order. With any other ZooKeeper, a timeout may mean a wrong setting, and fails the start.
+ * Waits for the first connection to ZooKeeper while a server starts. If Sandrift manages the
+ * ensemble, it waits for a quorum until the server is stopped, because the machines of a cluster
+ * boot in any order. With any other ZooKeeper, a timeout may mean a wrong setting, and fails the
+ * start.
  */
 final class ZooKeeperWait {
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperWait.class);
@@ -46,7 +49,9 @@ final class ZooKeeperWait {
         if (obstacle.isPresent()) {
           throw new SetupException(obstacle.get());
         }
-        LOG.info("Waiting for a majority of ZooKeeper's voters: {}", ZooKeeperConnectionState.QUORUM_ADVICE);
+        LOG.info(
+            "Waiting for a majority of ZooKeeper's voters: {}",
+            ZooKeeperConnectionState.QUORUM_ADVICE);
       }
     } finally {
       isWaiting = stopping.getCount() == 0;

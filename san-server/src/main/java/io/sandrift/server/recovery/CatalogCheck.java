@@ -38,9 +38,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects whether this server's data directory or ZooKeeper was restored from a backup, by comparing the two at startup and after each reconnection. In between, it keeps the disk's copy of the catalog up to date. Once the two contradict each other, it saves nothing more.
+ * Detects whether this server's data directory or ZooKeeper was restored from a backup, by
+ * comparing the two at startup and after each reconnection. In between, it keeps the disk's copy of
+ * the catalog up to date. Once the two contradict each other, it saves nothing more.
  *
- * <p>Safe for all threads. The copy is changed by the starting thread, and from {@link #begin} on only by the thread {@code catalog-copy}.
+ * <p>Safe for all threads. The copy is changed by the starting thread, and from {@link #begin} on
+ * only by the thread {@code catalog-copy}.
  */
 public final class CatalogCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogCheck.class);

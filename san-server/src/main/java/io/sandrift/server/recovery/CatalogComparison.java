@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The result of comparing a server's saved catalog and counter with ZooKeeper's: which of the two is outdated, if either is. Pure.
+ * The result of comparing a server's saved catalog and counter with ZooKeeper's: which of the two
+ * is outdated, if either is. Pure.
  *
  * @param reason in words, unless the verdict is {@code CURRENT}
  */
@@ -61,7 +62,8 @@ record CatalogComparison(Verdict verdict, String reason) {
     }
     boolean isSameGeneration = ours.equals(theirs);
     if (counters == RestoreDetection.Age.OLD_DISK
-        || (counters == RestoreDetection.Age.OLD_CATALOG && ours.generation() < theirs.generation())) {
+        || (counters == RestoreDetection.Age.OLD_CATALOG
+            && ours.generation() < theirs.generation())) {
       return new CatalogComparison(
           Verdict.OLD_DISK,
           ours.equals(ClusterIdentity.NONE) || isSameGeneration

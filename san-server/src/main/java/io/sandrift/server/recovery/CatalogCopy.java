@@ -17,7 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mirrors the catalog in ZooKeeper into this server's {@link CatalogFile}, and keeps enough of it in memory to compare the two. A disk that can't be written causes no exception here: {@link #failure} reports it until a later {@link #replace} succeeds. Changed by one thread; blocks on the disk.
+ * Mirrors the catalog in ZooKeeper into this server's {@link CatalogFile}, and keeps enough of it
+ * in memory to compare the two. A disk that can't be written causes no exception here: {@link
+ * #failure} reports it until a later {@link #replace} succeeds. Changed by one thread; blocks on
+ * the disk.
  */
 final class CatalogCopy {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogCopy.class);

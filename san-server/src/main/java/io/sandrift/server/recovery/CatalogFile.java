@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code catalog.v1}, in which a server saves the catalog: a complete {@link SavedCatalog}, followed by a log of changes. Each part is preceded by its length and its CRC-32C. Only the owner may read the file, since it holds the cluster's secret. For one thread.
+ * The file {@code catalog.v1}, in which a server saves the catalog: a complete {@link
+ * SavedCatalog}, followed by a log of changes. Each part is preceded by its length and its CRC-32C.
+ * Only the owner may read the file, since it holds the cluster's secret. For one thread.
  */
 public final class CatalogFile {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFile.class);

@@ -32,7 +32,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a running server from opening, changing or freeing a lineage on the basis of a catalog that may have been restored from a backup. It allows that only once enough servers have compared ZooKeeper with their disks. Safe for all threads.
+ * Keeps a running server from opening, changing or freeing a lineage on the basis of a catalog that
+ * may have been restored from a backup. It allows that only once enough servers have compared
+ * ZooKeeper with their disks. Safe for all threads.
  */
 public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   /** After a cold start, the other servers get this long before their absence raises an alert. */
@@ -59,7 +61,8 @@ public final class CatalogGuard implements RestoreChecks, AutoCloseable {
     this.check = check;
     this.mirror = mirror;
     this.legacyFiles = legacyFiles;
-    this.counterSchedule = new CounterSchedule(check, () -> store.get().flushes() + store.get().dirtyBytes());
+    this.counterSchedule =
+        new CounterSchedule(check, () -> store.get().flushes() + store.get().dirtyBytes());
   }
 
   /**

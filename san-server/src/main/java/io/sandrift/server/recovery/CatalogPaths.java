@@ -4,9 +4,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.catalog.DeletionMarks;
 import java.util.List;
 
-/**
- * The ZooKeeper paths that make up the catalog, and those that restore detection uses.
- */
+/** The ZooKeeper paths that make up the catalog, and those that restore detection uses. */
 public final class CatalogPaths {
 
   /** The trees that servers save, and that a recovery puts back. */

@@ -14,7 +14,9 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Checks quickly whether a ZooKeeper contradicts what a running server knows, before the server connects to it. It blocks on a separate probe connection, and never on the disk or on the server's own client.
+ * Checks quickly whether a ZooKeeper contradicts what a running server knows, before the server
+ * connects to it. It blocks on a separate probe connection, and never on the disk or on the
+ * server's own client.
  */
 record CatalogProbe(ZooKeeper probe) {
 

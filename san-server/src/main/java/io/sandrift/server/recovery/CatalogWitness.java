@@ -12,7 +12,10 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a witness confirm that ZooKeeper wasn't restored from a backup, as a server does that has kept running. It remembers the {@link CheckedServers}, and puts them back when a rebooted server resets the list. It runs in the process of a ZooKeeper member. A restored leader can still replace that member's data, which it detects from the servers' counters.
+ * Lets a witness confirm that ZooKeeper wasn't restored from a backup, as a server does that has
+ * kept running. It remembers the {@link CheckedServers}, and puts them back when a rebooted server
+ * resets the list. It runs in the process of a ZooKeeper member. A restored leader can still
+ * replace that member's data, which it detects from the servers' counters.
  *
  * <p>Blocks on ZooKeeper. For one thread.
  */

@@ -17,14 +17,21 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * The list of servers that have compared their disks with this ZooKeeper, and found no sign that it was restored from a backup.
+ * The list of servers that have compared their disks with this ZooKeeper, and found no sign that it
+ * was restored from a backup.
  *
- * <p>The list is a znode, so a restored ZooKeeper brings an old one back. A server therefore trusts it only if ZooKeeper can't have been restored unnoticed: either this server has stayed in contact with it, or its session comes from the same ZooKeeper process as one that the list names. Otherwise it resets the list, and the servers that have kept running add back what they know.
+ * <p>The list is a znode, so a restored ZooKeeper brings an old one back. A server therefore trusts
+ * it only if ZooKeeper can't have been restored unnoticed: either this server has stayed in contact
+ * with it, or its session comes from the same ZooKeeper process as one that the list names.
+ * Otherwise it resets the list, and the servers that have kept running add back what they know.
  *
  * <p>Safe for all threads. Changes block on ZooKeeper.
  */
 public final class CheckedServers {
-  /** A server that is out of touch for longer may have missed too much to confirm that ZooKeeper wasn't restored. */
+  /**
+   * A server that is out of touch for longer may have missed too much to confirm that ZooKeeper
+   * wasn't restored.
+   */
   static final Duration LONGEST_ABSENCE = Duration.ofMinutes(1);
 
   /**
@@ -116,8 +123,7 @@ public final class CheckedServers {
   }
 
   /** Returns false if another server wrote first. */
-  private boolean tryToMerge(boolean isTrusted, long session, Set<ServerId> more)
-      throws Exception {
+  private boolean tryToMerge(boolean isTrusted, long session, Set<ServerId> more) throws Exception {
     Optional<ChildData> znode = Znodes.find(zookeeper, CatalogPaths.CHECKED);
     Stored found = znode.map(CheckedServers::decode).orElse(Stored.EMPTY);
     boolean isSameProcess = found.knowsProcessOf(session);

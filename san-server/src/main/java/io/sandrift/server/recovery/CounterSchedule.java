@@ -12,7 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the increments of a counter by which a restored backup is detected. It increments the counter on request, every few seconds while the data change, every few minutes otherwise, and at shutdown. Safe for all threads. The server's counter has one thread and the counters of its added disks have another, so that a hung disk doesn't block the server.
+ * Schedules the increments of a counter by which a restored backup is detected. It increments the
+ * counter on request, every few seconds while the data change, every few minutes otherwise, and at
+ * shutdown. Safe for all threads. The server's counter has one thread and the counters of its added
+ * disks have another, so that a hung disk doesn't block the server.
  */
 public final class CounterSchedule implements AutoCloseable {
 

@@ -1,11 +1,11 @@
 package io.sandrift.server.recovery;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.ledger.ReplicaMetadataStore;
 import io.sandrift.server.replication.ledger.LineageMetadata;
-import io.sandrift.server.replication.protocol.RestoreDetection;
+import io.sandrift.server.replication.ledger.ReplicaMetadataStore;
 import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.replication.protocol.RestoreDetection;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
@@ -18,9 +18,9 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -38,9 +38,10 @@ import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Handles a data directory or disk that was restored from a backup: it removes the replicas there from their in-sync sets, before any of them is opened. It may be interrupted at any point: the directory
- * counts as old until its counter is raised, so the next start repeats the work. Blocks on the disk
- * and on ZooKeeper.
+ * Handles a data directory or disk that was restored from a backup: it removes the replicas there
+ * from their in-sync sets, before any of them is opened. It may be interrupted at any point: the
+ * directory counts as old until its counter is raised, so the next start repeats the work. Blocks
+ * on the disk and on ZooKeeper.
  */
 public final class RestoredReplicas {
   private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(1);
@@ -55,7 +56,11 @@ public final class RestoredReplicas {
   private final List<VolumeName> incomplete = new ArrayList<>();
 
   public RestoredReplicas(
-      ServerId self, ReplicaMetadataStore ledger, ExtentStore store, PartitionMaps maps, CatalogMirror mirror) {
+      ServerId self,
+      ReplicaMetadataStore ledger,
+      ExtentStore store,
+      PartitionMaps maps,
+      CatalogMirror mirror) {
     this.self = self;
     this.ledger = ledger;
     this.store = store;

@@ -18,7 +18,9 @@ import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * A counter that this server increments both on its disk and in ZooKeeper. If one of the two is restored from a backup, its value is behind the other's; see {@link RestoreDetection}. Safe for all threads; blocks on the disk and on ZooKeeper.
+ * A counter that this server increments both on its disk and in ZooKeeper. If one of the two is
+ * restored from a backup, its value is behind the other's; see {@link RestoreDetection}. Safe for
+ * all threads; blocks on the disk and on ZooKeeper.
  */
 public final class ServerCounter {
   private final CuratorFramework zookeeper;

@@ -15,7 +15,8 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * The ZooKeeper requests that restore detection and catalog recovery share, such as listing the children of many znodes. They block, except for {@link #session}.
+ * The ZooKeeper requests that restore detection and catalog recovery share, such as listing the
+ * children of many znodes. They block, except for {@link #session}.
  */
 public final class ZnodeTrees {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);

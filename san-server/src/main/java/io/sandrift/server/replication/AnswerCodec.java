@@ -12,7 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes and decodes an {@link Answer} of the replication protocol: one byte for its kind, then its {@link WireFields}. DONE, the usual answer, has no bytes at all.
+ * Encodes and decodes an {@link Answer} of the replication protocol: one byte for its kind, then
+ * its {@link WireFields}. DONE, the usual answer, has no bytes at all.
  */
 final class AnswerCodec {
   private static final byte[] DONE = new byte[0];

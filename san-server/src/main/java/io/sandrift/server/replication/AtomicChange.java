@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the data that a COMPARE AND WRITE or an OR write stores, from the request and the existing data.
+ * Computes the data that a COMPARE AND WRITE or an OR write stores, from the request and the
+ * existing data.
  */
 record AtomicChange(BlockRequest request, int minInSync) implements PrimaryRole.Change {
 

@@ -6,7 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Coalesces calls of an expensive asynchronous task, such as a sync. One run serves all callers of the same batch of requests, and those that call during a run share the next one. So each caller gets the result of a run that began after its call. Use it on the {@link ReplicaLoop}.
+ * Coalesces calls of an expensive asynchronous task, such as a sync. One run serves all callers of
+ * the same batch of requests, and those that call during a run share the next one. So each caller
+ * gets the result of a run that began after its call. Use it on the {@link ReplicaLoop}.
  */
 final class BatchedTask {
   private final ReplicaLoop loop;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One chunk of the data that a resync copies for a range, snapshots included.
  *
- * @param history borrowed like the bytes of a {@link Payload}; one grain without bytes if the whole stripe unit is to be erased
+ * @param history borrowed like the bytes of a {@link Payload}; one grain without bytes if the whole
+ *     stripe unit is to be erased
  * @param next where the following part begins; only the sender knows this and {@code bytesSoFar}
  * @param bytesSoFar the size of this part and those before it
  */

@@ -17,17 +17,17 @@ import io.sandrift.server.replication.ledger.PartitionMetadata.Writer;
 import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.server.replication.protocol.Digest;
 import io.sandrift.server.replication.protocol.GrainSet;
-import io.sandrift.server.replication.protocol.ReplicaStorage;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.replication.protocol.ReplicaStorage;
 import io.sandrift.server.replication.protocol.SalvagedRange;
 import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LoggedWrite;
 import io.sandrift.server.store.WritePath;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -39,7 +39,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The production {@link ReplicaStorage}: keeps a partition's data in the store, and its resync marks and record in the disk's replica metadata. Offsets count within the partition, as if its stripe units were contiguous. A range lies within one stripe unit. Use it on the {@link ReplicaLoop}.
+ * The production {@link ReplicaStorage}: keeps a partition's data in the store, and its resync
+ * marks and record in the disk's replica metadata. Offsets count within the partition, as if its
+ * stripe units were contiguous. A range lies within one stripe unit. Use it on the {@link
+ * ReplicaLoop}.
  */
 final class DiskReplicaStorage implements ReplicaStorage {
   /** The delay before a retry when the store's queue is full, which doesn't count as a failure. */
@@ -127,7 +130,9 @@ final class DiskReplicaStorage implements ReplicaStorage {
 
   private int factsOfDisk() {
     return (store.watch().isSyncing() ? WritePath.DISK_SYNCS : 0)
-        | (store.location().disk().store().log().isIopsLimited() ? WritePath.DISK_IS_IOPS_LIMITED : 0);
+        | (store.location().disk().store().log().isIopsLimited()
+            ? WritePath.DISK_IS_IOPS_LIMITED
+            : 0);
   }
 
   /** Marks what is likely an overwrite. Returns whether it is one, and its marks are durable. */

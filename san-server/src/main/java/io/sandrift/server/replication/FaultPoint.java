@@ -8,7 +8,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Crash injection for tests: halts the process at a named step, as kill -9 would. It does nothing unless the system property {@code sandrift.fault.file} names a file that holds a server's id, a space and a step. When that server reaches the step, it deletes the file and halts.
+ * Crash injection for tests: halts the process at a named step, as kill -9 would. It does nothing
+ * unless the system property {@code sandrift.fault.file} names a file that holds a server's id, a
+ * space and a step. When that server reaches the step, it deletes the file and halts.
  */
 public final class FaultPoint {
 

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Resolves the setting {@code replication.lease}, which says whether this server may use leases that rely on its clock. A virtual machine's clock can stop with it, so {@code auto} means "on" only where the processor reports no hypervisor.
+ * Resolves the setting {@code replication.lease}, which says whether this server may use leases
+ * that rely on its clock. A virtual machine's clock can stop with it, so {@code auto} means "on"
+ * only where the processor reports no hypervisor.
  */
 public final class LeaseSetting {
   private LeaseSetting() {}

@@ -7,9 +7,9 @@ import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
+import io.sandrift.volume.partition.PartitionState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Fetches a lineage's partition map from ZooKeeper, or from other servers while this server cannot reach ZooKeeper. The other servers keep changing the in-sync sets, so this server couldn't keep serving with an old map. Thread-safe.
+ * Fetches a lineage's partition map from ZooKeeper, or from other servers while this server cannot
+ * reach ZooKeeper. The other servers keep changing the in-sync sets, so this server couldn't keep
+ * serving with an old map. Thread-safe.
  */
 final class LineageMaps implements MapSource {
   /** Asks a peer for its cached map. */

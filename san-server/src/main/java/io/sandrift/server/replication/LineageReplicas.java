@@ -7,8 +7,8 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.PendingLossNotices;
-import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.disks.DiskRouter;
+import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.replication.protocol.Replica;
@@ -16,9 +16,9 @@ import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestOutcome;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,9 +43,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Holds this server's replicas of one lineage (a volume with its snapshots and clones). It passes new partition maps to them, and batches their requests to ZooKeeper. A lineage that was never replicated costs almost nothing.
+ * Holds this server's replicas of one lineage (a volume with its snapshots and clones). It passes
+ * new partition maps to them, and batches their requests to ZooKeeper. A lineage that was never
+ * replicated costs almost nothing.
  *
- * <p>Public methods are thread-safe. The others must run on the {@link ReplicaLoop} unless they only read.
+ * <p>Public methods are thread-safe. The others must run on the {@link ReplicaLoop} unless they
+ * only read.
  */
 public final class LineageReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(LineageReplicas.class);

@@ -4,7 +4,9 @@ import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 
 /**
- * Delays non-urgent changes of a partition map on a server that is short of CPU time, so that several are written together. Every server reads the whole map after each write, so the many small writes of a rebuild would otherwise cost more than its copying. It does no I/O.
+ * Delays non-urgent changes of a partition map on a server that is short of CPU time, so that
+ * several are written together. Every server reads the whole map after each write, so the many
+ * small writes of a rebuild would otherwise cost more than its copying. It does no I/O.
  */
 final class MapWriteThrottle {
 

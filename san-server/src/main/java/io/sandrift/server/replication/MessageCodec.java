@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Encodes and decodes a {@link Message} of the replication protocol: one byte for its kind, then its {@link WireFields} in the record's order. The data of a write come last; a write of zeros has none.
+ * Encodes and decodes a {@link Message} of the replication protocol: one byte for its kind, then
+ * its {@link WireFields} in the record's order. The data of a write come last; a write of zeros has
+ * none.
  */
 final class MessageCodec {
   private static final int ASK_LEASE = 1;

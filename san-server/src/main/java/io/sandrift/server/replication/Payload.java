@@ -6,7 +6,8 @@ import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.volume.lineage.View;
 
 /**
- * The data of a read or write, with the view (volume, snapshot or clone) that they belong to. The buffer is borrowed: to keep it beyond the call that delivered it, take a {@link #retainedSlice}.
+ * The data of a read or write, with the view (volume, snapshot or clone) that they belong to. The
+ * buffer is borrowed: to keep it beyond the call that delivered it, take a {@link #retainedSlice}.
  *
  * @param length 0 for {@link #zeros}
  */

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The interface through which background jobs move this server's replicas and primary roles, and read their status. Thread-safe; no method blocks. A command that can't be carried out now is ignored, so the caller must check the partition map, and repeat it.
+ * The interface through which background jobs move this server's replicas and primary roles, and
+ * read their status. Thread-safe; no method blocks. A command that can't be carried out now is
+ * ignored, so the caller must check the partition map, and repeat it.
  */
 public interface ReplicaControl {
 
@@ -56,7 +58,8 @@ public interface ReplicaControl {
   }
 
   /**
-   * Makes these replicas refuse data as if their disk were full, while they are out of sync. Replaces the previous call's set.
+   * Makes these replicas refuse data as if their disk were full, while they are out of sync.
+   * Replaces the previous call's set.
    */
   default void holdBack(Set<PartitionId> partitions) {}
 

@@ -11,8 +11,8 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.PrimaryRole;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +23,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops this server's {@link Replica} of one partition, as the partition map and the state of its disk change. An unreplicated partition has no {@code Replica}, and its gate passes requests straight to the store. This class hands the partition's extents from one to the other. It runs on the {@link ReplicaLoop}.
+ * Starts and stops this server's {@link Replica} of one partition, as the partition map and the
+ * state of its disk change. An unreplicated partition has no {@code Replica}, and its gate passes
+ * requests straight to the store. This class hands the partition's extents from one to the other.
+ * It runs on the {@link ReplicaLoop}.
  *
  * <pre>
  *  the gate's ──one of several replicas, gate quiet──▶ a replica's
@@ -32,9 +35,11 @@ import org.jspecify.annotations.Nullable;
  *      └──── dropped: writes ended, record erased ◀────────┘
  * </pre>
  *
- * <p>The replica's record is erased before the extents may be freed; otherwise a later resync would copy too little.
+ * <p>The replica's record is erased before the extents may be freed; otherwise a later resync would
+ * copy too little.
  *
- * <p>While the partition's disk can't be used, there is no replica, as if this server were down for that one partition. A replica that is created afterwards behaves like one after a restart.
+ * <p>While the partition's disk can't be used, there is no replica, as if this server were down for
+ * that one partition. A replica that is created afterwards behaves like one after a restart.
  */
 final class ReplicaLifecycle {
   private static final Duration WAIT_FOR_QUIET = Duration.ofMillis(5);
@@ -78,7 +83,8 @@ final class ReplicaLifecycle {
     Location usable = usableLocation();
     if (usable != null) {
       this.location = volume.onDisk(usable);
-      this.exclusive = usable.ledger().record(number).isNone() ? null : volume.owned().acquireForReplica(number);
+      this.exclusive =
+          usable.ledger().record(number).isNone() ? null : volume.owned().acquireForReplica(number);
     }
   }
 

@@ -15,11 +15,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes all work on a server's replicas, using one lock and one event loop thread. A <em>turn</em> is one task that runs under the lock. Work submitted to the thread after the server has stopped is dropped.
+ * Serializes all work on a server's replicas, using one lock and one event loop thread. A
+ * <em>turn</em> is one task that runs under the lock. Work submitted to the thread after the server
+ * has stopped is dropped.
  *
- * <p>The loop's own thread runs timers and resyncs. <em>Borrowed threads</em> take the lock themselves for the requests that they have received, since handing a write to another thread and back costs as much as the write. They are the sessions' event loops, and those that serve other servers' replicas. A borrowed thread never blocks on the lock: after a short spin, its work goes to the loop's thread instead.
+ * <p>The loop's own thread runs timers and resyncs. <em>Borrowed threads</em> take the lock
+ * themselves for the requests that they have received, since handing a write to another thread and
+ * back costs as much as the write. They are the sessions' event loops, and those that serve other
+ * servers' replicas. A borrowed thread never blocks on the lock: after a short spin, its work goes
+ * to the loop's thread instead.
  *
- * <p>Turns only make decisions. Slow work, such as sending and storing, runs {@link #afterTurn}, on all threads in parallel. A thread first runs the turns for everything that it has received, and then does the slow work in one batch. This keeps code and data in the processor's caches.
+ * <p>Turns only make decisions. Slow work, such as sending and storing, runs {@link #afterTurn}, on
+ * all threads in parallel. A thread first runs the turns for everything that it has received, and
+ * then does the slow work in one batch. This keeps code and data in the processor's caches.
  */
 final class ReplicaLoop {
 
@@ -94,7 +102,10 @@ final class ReplicaLoop {
     }
   }
 
-  /** Runs the work on this thread after it has released the lock, in order; at once if it doesn't hold the lock. */
+  /**
+   * Runs the work on this thread after it has released the lock, in order; at once if it doesn't
+   * hold the lock.
+   */
   void afterTurn(Runnable work) {
     if (turn.isHeldByCurrentThread()) {
       drivers.get().due.add(work);
@@ -163,7 +174,9 @@ final class ReplicaLoop {
       return true;
     }
 
-    /** Acquires the lock. Borrowed threads yield to the loop's thread, because it renews the leases. */
+    /**
+     * Acquires the lock. Borrowed threads yield to the loop's thread, because it renews the leases.
+     */
     private boolean begin() {
       for (int spin = 0; spin < SPINS && (isLoop || borrowed != null); spin++) {
         if (!turn.hasQueuedThreads() && turn.tryLock()) {

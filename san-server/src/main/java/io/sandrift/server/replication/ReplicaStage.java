@@ -6,15 +6,16 @@ import io.sandrift.server.block.Stage;
 import io.sandrift.server.replication.protocol.PrimaryRole;
 import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestOutcome;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The stage of the request path that passes requests for replicated partitions to their replicas, and all others to the next stage. Thread-safe.
+ * The stage of the request path that passes requests for replicated partitions to their replicas,
+ * and all others to the next stage. Thread-safe.
  */
 final class ReplicaStage implements Stage {
   private final LineageReplicas volume;
@@ -132,7 +133,8 @@ final class ReplicaStage implements Stage {
     return primaryRole == null ? reply -> reply.end(RequestOutcome.MOVED) : primaryRole::confirm;
   }
 
-  private void afterStore(BlockRequest request, IoStatus status, List<Consumer<Reply>> replicaCalls) {
+  private void afterStore(
+      BlockRequest request, IoStatus status, List<Consumer<Reply>> replicaCalls) {
     if (status != IoStatus.OK) {
       request.end(status);
     } else if (!context.loop().run(() -> askAll(request, replicaCalls))) {

@@ -2,8 +2,8 @@ package io.sandrift.server.replication;
 
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
-import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.ExclusivePartitionAccess;
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.RetryToken;
 import io.sandrift.server.block.Stage;
@@ -22,7 +22,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates block requests for one replicated partition into calls of its {@link Replica}. Reads run on the calling thread while the lease holds; writes run on the {@link ReplicaLoop}.
+ * Translates block requests for one replicated partition into calls of its {@link Replica}. Reads
+ * run on the calling thread while the lease holds; writes run on the {@link ReplicaLoop}.
  */
 final class ReplicatedPartition implements Stage {
   private final Replica replica;

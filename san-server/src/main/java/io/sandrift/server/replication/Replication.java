@@ -12,9 +12,9 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.disks.DiskRouter;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
@@ -26,9 +26,9 @@ import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionStateWriter;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
+import io.sandrift.volume.partition.PartitionStateWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replication service of one server. It opens and closes each lineage's replicas, dispatches the other servers' replication messages, runs the periodic tick, and hands over its primary roles at shutdown. Thread-safe.
+ * The replication service of one server. It opens and closes each lineage's replicas, dispatches
+ * the other servers' replication messages, runs the periodic tick, and hands over its primary roles
+ * at shutdown. Thread-safe.
  */
 public final class Replication implements ReplicaControl, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
@@ -221,13 +223,16 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       return;
     }
     boolean isCostly =
-        context.replicas().awake() > MANY_REPLICAS || StretchLevels.isLagging(messages.stretch().own());
+        context.replicas().awake() > MANY_REPLICAS
+            || StretchLevels.isLagging(messages.stretch().own());
     loop.after(isCostly ? SLOW_TICK : TICK, this::tick);
     boolean isDiskHealthy = !store.health().isHung();
     if (isDiskHealthy != wasHealthy) {
       wasHealthy = isDiskHealthy;
       LOG.warn(
-          isDiskHealthy ? "The disk answers again" : "The disk doesn't answer; other replicas take over");
+          isDiskHealthy
+              ? "The disk answers again"
+              : "The disk doesn't answer; other replicas take over");
     }
     if (isDiskHealthy && splits.yieldsToAny()) {
       context.replicas().handOverTo(splits::handsOverTo);
@@ -364,7 +369,10 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     context.replicas().handle(from, message, reply);
   }
 
-  /** Whether this server refuses to resync because it keeps pausing. That applies only if the partition can do without this one replica, and never to the new replica of a rebuild. */
+  /**
+   * Whether this server refuses to resync because it keeps pausing. That applies only if the
+   * partition can do without this one replica, and never to the new replica of a rebuild.
+   */
   private boolean staysOut(LineageReplicas volume, Message.Open open) {
     PartitionState entry = open.entry();
     Location location = volume.extents().location(open.partition().number());
@@ -529,7 +537,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   public void close() {
     long deadline = System.nanoTime() + HAND_OVER_TIMEOUT.toNanos();
     if (loop.soon(() -> closeWhenLedElsewhere(context.replicas().handOverAll(), deadline))) {
-      closed.completeOnTimeout(null, 2 * HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+      closed
+          .completeOnTimeout(null, 2 * HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
     }
   }
 

@@ -5,7 +5,8 @@ import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The operations through which replication detects a disk or a ZooKeeper that was restored from an older backup; see {@code RestoreDetection}. Thread-safe; no method blocks.
+ * The operations through which replication detects a disk or a ZooKeeper that was restored from an
+ * older backup; see {@code RestoreDetection}. Thread-safe; no method blocks.
  */
 public interface RestoreChecks {
   /** Completes once this server's disk has the lineage's map as ZooKeeper has it now. */

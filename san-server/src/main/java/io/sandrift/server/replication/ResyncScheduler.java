@@ -16,9 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the copying of all resyncs for which this server is the source. The partition with the fewest in-sync replicas goes first, then the oldest resync. It runs on the {@link ReplicaLoop}; any thread may read its statistics.
+ * Schedules the copying of all resyncs for which this server is the source. The partition with the
+ * fewest in-sync replicas goes first, then the oldest resync. It runs on the {@link ReplicaLoop};
+ * any thread may read its statistics.
  *
- * <p>Each source disk has its own window of grains in flight. Their sum is limited too, because lease renewals and hosts' writes share the network link. That limit grows while the receivers answer promptly.
+ * <p>Each source disk has its own window of grains in flight. Their sum is limited too, because
+ * lease renewals and hosts' writes share the network link. That limit grows while the receivers
+ * answer promptly.
  */
 final class ResyncScheduler {
   /** This many grains (1 MiB) may always be in flight, and the limit grows by as many at a time. */
@@ -27,7 +31,10 @@ final class ResyncScheduler {
   /** The most grains (4 MiB) in flight from one disk. */
   static final int DISK_WINDOW = 64;
 
-  /** The limit on grains in flight for resyncs with a slow disk or link, which would otherwise soon fill the window. */
+  /**
+   * The limit on grains in flight for resyncs with a slow disk or link, which would otherwise soon
+   * fill the window.
+   */
   static final int SLOW_WINDOW = 4;
 
   /** A later answer of a receiver shows that grains queue on the way. */
@@ -234,7 +241,9 @@ final class ResyncScheduler {
     bytes.addAndGet(resync.key.to().equals(self) ? 0 : count);
     PartitionId partition = resync.key.partition();
     long pause =
-        count == 0 ? 0 : pace.recordCopied(partition.volume(), partition.number(), resync.key.to(), count);
+        count == 0
+            ? 0
+            : pace.recordCopied(partition.volume(), partition.number(), resync.key.to(), count);
     if (pause > 0) {
       pause(resync, pause);
     } else {

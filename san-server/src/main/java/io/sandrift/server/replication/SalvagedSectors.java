@@ -10,7 +10,9 @@ import java.util.BitSet;
 import java.util.function.IntFunction;
 
 /**
- * The sectors of a range that a store can still read in one view, as they are sent for a repair. The encoding is the view's number, then the bytes, the lost sectors and the unverified sectors, each preceded by its length. Only an answer has the unverified sectors.
+ * The sectors of a range that a store can still read in one view, as they are sent for a repair.
+ * The encoding is the view's number, then the bytes, the lost sectors and the unverified sectors,
+ * each preceded by its length. Only an answer has the unverified sectors.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
 

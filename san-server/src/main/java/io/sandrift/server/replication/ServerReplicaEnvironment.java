@@ -35,7 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The production {@link ReplicaEnvironment}: connects the replication protocol to the real clocks, network and ZooKeeper. It runs on the {@link ReplicaLoop}.
+ * The production {@link ReplicaEnvironment}: connects the replication protocol to the real clocks,
+ * network and ZooKeeper. It runs on the {@link ReplicaLoop}.
  */
 final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private static final Logger LOG = LoggerFactory.getLogger(ServerReplicaEnvironment.class);
@@ -75,7 +76,9 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public boolean isExcludedAsSlow(PartitionId partition, ServerId server, int others) {
     LineageReplicas volume =
-        slowCopies.isExcludedAsSlow(partition, server, others) ? volumes.get(partition.volume()) : null;
+        slowCopies.isExcludedAsSlow(partition, server, others)
+            ? volumes.get(partition.volume())
+            : null;
     return volume != null && others >= volume.minInSync();
   }
 
@@ -88,7 +91,8 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void answeredAfter(ServerId server, long nanos) {
-    if (!StretchLevels.isLagging(stretch(server))) { // otherwise the delay says nothing about the link
+    if (!StretchLevels.isLagging(
+        stretch(server))) { // otherwise the delay says nothing about the link
       slowCopies.answeredAfter(server, nanos);
     }
     resyncs.answeredAfter(server, nanos);

@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells replication how to behave in a network split, where running servers cannot reach each other. One side of the split keeps serving, and the others yield their partitions to it. Thread-safe; no method blocks.
+ * Tells replication how to behave in a network split, where running servers cannot reach each
+ * other. One side of the split keeps serving, and the others yield their partitions to it.
+ * Thread-safe; no method blocks.
  */
 public interface SplitBrainGuard {
   /** For a server that never yields. */

@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Declares every server setting with its type, default and description, in the order in which {@code --help-settings} shows them. The {@code limits.*} settings bound the resources that anybody who can reach a portal can make the server use.
+ * Declares every server setting with its type, default and description, in the order in which
+ * {@code --help-settings} shows them. The {@code limits.*} settings bound the resources that
+ * anybody who can reach a portal can make the server use.
  */
 public final class ServerSettings {
 

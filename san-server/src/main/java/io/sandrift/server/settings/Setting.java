@@ -4,7 +4,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The definition of one server setting: its names in the file, the environment and the flags, its accepted values, its default and its description. {@link ServerSettings} declares them all.
+ * The definition of one server setting: its names in the file, the environment and the flags, its
+ * accepted values, its default and its description. {@link ServerSettings} declares them all.
  *
  * @param <T> the type of its value
  */

@@ -16,7 +16,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The type of a setting's value, such as a size or a duration: it parses, validates and prints the value.
+ * The type of a setting's value, such as a size or a duration: it parses, validates and prints the
+ * value.
  *
  * @param unit what a bare number counts, or the kind of value: {@code bytes}, {@code host:port}
  * @param range what is accepted, in words, as {@code --help-settings} and error messages show it

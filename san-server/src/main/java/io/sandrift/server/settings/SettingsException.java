@@ -2,9 +2,7 @@ package io.sandrift.server.settings;
 
 import java.util.List;
 
-/**
- * Thrown when a server's settings are invalid. The message lists every mistake.
- */
+/** Thrown when a server's settings are invalid. The message lists every mistake. */
 public final class SettingsException extends Exception {
 
   private final transient List<String> problems;

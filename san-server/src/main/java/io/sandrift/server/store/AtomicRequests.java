@@ -9,7 +9,9 @@ import java.util.concurrent.locks.StampedLock;
 import java.util.function.Function;
 
 /**
- * Executes the read-modify-write requests COMPARE AND WRITE and OR atomically, by holding the stripe unit's exclusive lock across the read and the write. Runs on the calling thread, which may wait for the lock and the disk.
+ * Executes the read-modify-write requests COMPARE AND WRITE and OR atomically, by holding the
+ * stripe unit's exclusive lock across the read and the write. Runs on the calling thread, which may
+ * wait for the lock and the disk.
  */
 final class AtomicRequests {
 

@@ -4,7 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Throttles the background work that frees space: it pauses that work while reads or writes use the same disk, and lets it run at full speed on an idle disk. For one thread at a time.
+ * Throttles the background work that frees space: it pauses that work while reads or writes use the
+ * same disk, and lets it run at full speed on an idle disk. For one thread at a time.
  */
 final class BackgroundThrottle {
 
@@ -40,7 +41,9 @@ final class BackgroundThrottle {
     LockSupport.parkNanos(pauseAfter(began, System.nanoTime()));
   }
 
-  /** The pause after a step: twice the time of the work, so that hosts wait for one step at most. */
+  /**
+   * The pause after a step: twice the time of the work, so that hosts wait for one step at most.
+   */
   long pauseAfter(long began, long now) {
     pauseNanos = isDiskBusy(now) ? pauseNanos + 2 * (now - began) : 0;
     if (pauseNanos < MIN_PAUSE_NANOS) {

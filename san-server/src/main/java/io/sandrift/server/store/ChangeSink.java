@@ -1,7 +1,8 @@
 package io.sandrift.server.store;
 
 /**
- * Receives the byte ranges in which two views of a volume (such as two snapshots) differ, in ascending order.
+ * Receives the byte ranges in which two views of a volume (such as two snapshots) differ, in
+ * ascending order.
  */
 @FunctionalInterface
 public interface ChangeSink {

@@ -18,7 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background thread that limits how much a power cut leaves unverified. It clears the {@link StaleChecksumMap} marks of regions that weren't written for a minute, and makes the records of damaged blocks durable. It also flushes snapshot layers that have pending blocks, for hosts that never flush. It sleeps when there is no such work.
+ * The background thread that limits how much a power cut leaves unverified. It clears the {@link
+ * StaleChecksumMap} marks of regions that weren't written for a minute, and makes the records of
+ * damaged blocks durable. It also flushes snapshot layers that have pending blocks, for hosts that
+ * never flush. It sleeps when there is no such work.
  */
 final class ChecksumMarkClearer implements AutoCloseable {
 
@@ -111,8 +114,7 @@ final class ChecksumMarkClearer implements AutoCloseable {
       }
     }
     for (SlotPool pool : pools.get()) {
-      pool
-          .openFiles()
+      pool.openFiles()
           .forEach(
               (index, file) -> {
                 try {

@@ -16,7 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background thread that syncs a store's checksum files whenever writes pause, and advances each {@link SnapshotSeal}. After a power cut, only a durable checksum can tell a good block from a corrupt one. Idle until it is started. Its methods are safe for all threads.
+ * The background thread that syncs a store's checksum files whenever writes pause, and advances
+ * each {@link SnapshotSeal}. After a power cut, only a durable checksum can tell a good block from
+ * a corrupt one. Idle until it is started. Its methods are safe for all threads.
  */
 public final class ChecksumSyncer {
 
@@ -28,7 +30,10 @@ public final class ChecksumSyncer {
   /** The least time between two syncs, so that a trickle of writes doesn't pay for one each. */
   private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The delay before sealing is retried. It is long, since the search for unverified blocks reads the index. */
+  /**
+   * The delay before sealing is retried. It is long, since the search for unverified blocks reads
+   * the index.
+   */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   private final ExtentStore store;

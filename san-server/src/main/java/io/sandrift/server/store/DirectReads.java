@@ -6,7 +6,11 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 
 /**
- * Sends short reads to the disk as asynchronous direct I/O while nearly all of them miss the page cache. Filling the cache costs more processor time than the rest of such a read. An event loop submits the reads of one iteration together, and completes them itself. Some reads still go through the cache: they warm it, and show when it becomes useful again. Safe for all threads; a lost counter update costs only time.
+ * Sends short reads to the disk as asynchronous direct I/O while nearly all of them miss the page
+ * cache. Filling the cache costs more processor time than the rest of such a read. An event loop
+ * submits the reads of one iteration together, and completes them itself. Some reads still go
+ * through the cache: they warm it, and show when it becomes useful again. Safe for all threads; a
+ * lost counter update costs only time.
  */
 final class DirectReads {
   /** The cache counts as cold if at most {@link #FEW_HITS} of so many reads found their data. */

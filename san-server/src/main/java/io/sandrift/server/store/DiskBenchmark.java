@@ -10,7 +10,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * Generates load on a disk with a scratch file, to measure the disk's speed. Each step writes 64 KiB, syncs it, and reads it back from the disk rather than the page cache. A test of reads alone would only measure the drive's own cache.
+ * Generates load on a disk with a scratch file, to measure the disk's speed. Each step writes 64
+ * KiB, syncs it, and reads it back from the disk rather than the page cache. A test of reads alone
+ * would only measure the drive's own cache.
  */
 public final class DiskBenchmark {
 

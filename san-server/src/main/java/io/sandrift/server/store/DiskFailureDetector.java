@@ -1,7 +1,8 @@
 package io.sandrift.server.store;
 
 /**
- * Distinguishes a failed disk from a bad sector. The disk counts as failed when I/O has failed in three stripe units in a row, with no success in between. Safe for all threads.
+ * Distinguishes a failed disk from a bad sector. The disk counts as failed when I/O has failed in
+ * three stripe units in a row, with no success in between. Safe for all threads.
  */
 final class DiskFailureDetector {
 

@@ -12,7 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Detects a hung disk: reads, writes or syncs are in flight, and none of them completes in time. A long queue that makes progress isn't a hang, even if it is the kernel's queue: see {@link #noteDeviceWrites}.
+ * Detects a hung disk: reads, writes or syncs are in flight, and none of them completes in time. A
+ * long queue that makes progress isn't a hang, even if it is the kernel's queue: see {@link
+ * #noteDeviceWrites}.
  */
 public final class DiskHangDetector {
 
@@ -64,7 +66,10 @@ public final class DiskHangDetector {
     }
   }
 
-  /** The reads that don't complete within the submitting call. On an added disk, that is all of them. */
+  /**
+   * The reads that don't complete within the submitting call. On an added disk, that is all of
+   * them.
+   */
   final Progress reads = new Progress(HANG_TIMEOUT);
 
   /** An added disk's reads that wait on its threads: cached reads still complete during a hang. */
@@ -101,9 +106,13 @@ public final class DiskHangDetector {
     return syncs.isBusy();
   }
 
-  /** Submits a request, and watches the call. The caller must watch any work that continues after the call returns. */
+  /**
+   * Submits a request, and watches the call. The caller must watch any work that continues after
+   * the call returns.
+   */
   public void submit(Stage store, BlockRequest request) {
-    Progress calls = callers.computeIfAbsent(Thread.currentThread(), any -> new Progress(HANG_TIMEOUT));
+    Progress calls =
+        callers.computeIfAbsent(Thread.currentThread(), any -> new Progress(HANG_TIMEOUT));
     calls.begin();
     try {
       store.submit(request);

@@ -24,7 +24,8 @@ public final class DiskHealth {
   private long hungSinceNanos;
 
   /**
-   * @param timeoutFactor the factor for timeouts while I/O waits for a processor rather than for the disk
+   * @param timeoutFactor the factor for timeouts while I/O waits for a processor rather than for
+   *     the disk
    */
   DiskHealth(BooleanSupplier hasFailed, LongSupplier nanoTime, IntSupplier timeoutFactor) {
     this.timeoutFactor = timeoutFactor;

@@ -6,7 +6,9 @@ import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Measures the latency and busy time of one disk. Reads, writes and syncs are timed separately, so that many fast requests don't hide a few slow ones. Requests that the page cache answers at once aren't timed. Safe for all threads.
+ * Measures the latency and busy time of one disk. Reads, writes and syncs are timed separately, so
+ * that many fast requests don't hide a few slow ones. Requests that the page cache answers at once
+ * aren't timed. Safe for all threads.
  */
 public final class DiskMeter {
 

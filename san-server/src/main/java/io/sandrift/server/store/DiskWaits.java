@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records each wait for one disk in the right counters. A caller says what kind of wait it has, and this class alone decides how that counts for the {@link DiskHangDetector}, which detects hangs, and for the {@link DiskMeter}, which measures how busy the disk is. Safe for all threads.
+ * Records each wait for one disk in the right counters. A caller says what kind of wait it has, and
+ * this class alone decides how that counts for the {@link DiskHangDetector}, which detects hangs,
+ * and for the {@link DiskMeter}, which measures how busy the disk is. Safe for all threads.
  */
 public final class DiskWaits {
 
@@ -23,7 +25,10 @@ public final class DiskWaits {
   /** Work that may have to wait for a sync, and so may take long. */
   public final Wait behindSync;
 
-  /** The same for a write that hang detection counts already. The {@link WriteProbe} then keeps the disk from looking hung. */
+  /**
+   * The same for a write that hang detection counts already. The {@link WriteProbe} then keeps the
+   * disk from looking hung.
+   */
   final Wait writeBehindSync;
 
   /** A record on its way to the write log. */
@@ -32,7 +37,11 @@ public final class DiskWaits {
   /** A sync that the store or the ledger makes. */
   public final Wait sync;
 
-  DiskWaits(DiskHangDetector watch, DiskHangDetector.Progress misses, DiskMeter meter, Runnable wakeProbe) {
+  DiskWaits(
+      DiskHangDetector watch,
+      DiskHangDetector.Progress misses,
+      DiskMeter meter,
+      Runnable wakeProbe) {
     Runnable nothing = () -> {};
     miss = new Wait(misses, meter, Kind.READ, nothing);
     write = new Wait(watch.writes, meter, null, nothing);

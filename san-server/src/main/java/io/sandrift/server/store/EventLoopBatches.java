@@ -10,7 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Collects the reads of one event loop iteration into a batch. Each loop has its own batch, since a shared one would wait for the slowest loop. Safe for all threads.
+ * Collects the reads of one event loop iteration into a batch. Each loop has its own batch, since a
+ * shared one would wait for the slowest loop. Safe for all threads.
  */
 final class EventLoopBatches<R> {
   private final InlineIo inline;

@@ -40,9 +40,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The storage engine of one disk: it keeps the volumes' stripe units in flat files, with an index in RocksDB, checksums and a write log. Its disk opens it once and closes it. Its methods are safe for all threads.
+ * The storage engine of one disk: it keeps the volumes' stripe units in flat files, with an index
+ * in RocksDB, checksums and a write log. Its disk opens it once and closes it. Its methods are safe
+ * for all threads.
  *
- * <p>It guarantees that a completed write survives a crash of the process, that a flushed write survives a power cut, that a reused slot never shows one volume the data of another, and that bytes which the disk has corrupted are not served.
+ * <p>It guarantees that a completed write survives a crash of the process, that a flushed write
+ * survives a power cut, that a reused slot never shows one volume the data of another, and that
+ * bytes which the disk has corrupted are not served.
  *
  * <p>See docs/decisions/0001-extents-in-flat-files-map-in-rocksdb.md.
  */
@@ -299,7 +303,8 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /**
-   * Whether there is space beyond the reserve. If not, reads and overwrites still work, and only writes that need new space are refused.
+   * Whether there is space beyond the reserve. If not, reads and overwrites still work, and only
+   * writes that need new space are refused.
    */
   public boolean hasFreeSpace() {
     return space.disk().hasFreeSpace(System.nanoTime());

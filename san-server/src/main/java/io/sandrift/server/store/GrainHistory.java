@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All snapshot layers of one 64 KiB grain, in the format in which they are copied from one store to another. A long history is split into parts, each for a range of layer keys. It refers to no slot and to no other grain. Blocks of zeros are sent only as bits of a mask, and in layer (0, 0) not at all.
+ * All snapshot layers of one 64 KiB grain, in the format in which they are copied from one store to
+ * another. A long history is split into parts, each for a range of layer keys. It refers to no slot
+ * and to no other grain. Blocks of zeros are sent only as bits of a mask, and in layer (0, 0) not
+ * at all.
  *
  * <pre>
  *   first branch (8) number (8)    next branch (8) number (8), both 0 in the last part

@@ -9,10 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of one step of a copy between stores: a {@link GrainHistory} for each of some adjacent grains of a stripe unit. Only the first may continue an earlier part, and only the last may be incomplete.
+ * The data of one step of a copy between stores: a {@link GrainHistory} for each of some adjacent
+ * grains of a stripe unit. Only the first may continue an earlier part, and only the last may be
+ * incomplete.
  *
  * @param firstGrain its number within the stripe unit
- * @param doubts the blocks that a power cut has left unverified; they are never sent to another server
+ * @param doubts the blocks that a power cut has left unverified; they are never sent to another
+ *     server
  */
 public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<UnverifiedBlock> doubts) {
 
@@ -48,7 +51,10 @@ public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Unveri
     return firstGrain + grains.size();
   }
 
-  /** Where the next part begins, for a copy that stops before grain {@code end}; null if the copy is complete. */
+  /**
+   * Where the next part begins, for a copy that stops before grain {@code end}; null if the copy is
+   * complete.
+   */
   public @Nullable Place nextBefore(int end) {
     GrainHistory.Cursor more = grains.get(grains.size() - 1).next();
     if (more != null) {

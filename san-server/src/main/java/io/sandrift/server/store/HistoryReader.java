@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads the data and snapshot layers of some grains into a {@link HistoryPart}, for a copy to another store. Used once, by one thread, which waits for the disk.
+ * Reads the data and snapshot layers of some grains into a {@link HistoryPart}, for a copy to
+ * another store. Used once, by one thread, which waits for the disk.
  */
 final class HistoryReader {
   /** A part of this length takes no further grain. */
@@ -99,7 +100,9 @@ final class HistoryReader {
     }
   }
 
-  /** Asks for all blocks at once, since each would otherwise wait in a busy disk's queue by itself. */
+  /**
+   * Asks for all blocks at once, since each would otherwise wait in a busy disk's queue by itself.
+   */
   private void prefetch(UnitLayers layers) throws IOException {
     int offset = from.grain() * BlockMasks.GRAIN_BYTES;
     if (offset % (SlotPool.PREFETCH_BYTES / 2) == 0) {
@@ -183,7 +186,8 @@ final class HistoryReader {
       ByteBuffer block = out.nioBuffer(start + at, BlockMasks.BYTES);
       boolean isFlawed = sums != null && BlockChecksum.isFlawed(sums[at / BlockMasks.BYTES]);
       if (sums != null && BlockChecksum.isUnverified(sums[at / BlockMasks.BYTES])) {
-        doubts.add(new HistoryPart.UnverifiedBlock(key, run.offset() + at, sums[at / BlockMasks.BYTES]));
+        doubts.add(
+            new HistoryPart.UnverifiedBlock(key, run.offset() + at, sums[at / BlockMasks.BYTES]));
       }
       if (sums != null && BlockChecksum.isDamaged(sums[at / BlockMasks.BYTES])) {
         damage.put(BlockMasks.at(run.offset() + at), sums[at / BlockMasks.BYTES]);

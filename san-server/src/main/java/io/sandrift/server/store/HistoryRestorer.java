@@ -21,9 +21,15 @@ import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * Applies a {@link HistoryPart} from another store, so that the grains get the same data and snapshot layers here. Used once, by one thread, which waits for the disk. Nobody writes the grains meanwhile.
+ * Applies a {@link HistoryPart} from another store, so that the grains get the same data and
+ * snapshot layers here. Used once, by one thread, which waits for the disk. Nobody writes the
+ * grains meanwhile.
  *
- * <p>Blocks that are already equal aren't touched. Two stores may also hold the same bytes in different layers, since each merges layers at its own pace. So blocks are first added, then rewritten, then dropped, with a flush wherever a step relies on the earlier ones. A view that read the same data in both stores then still does so after a power cut at any moment. Most copies need no flush.
+ * <p>Blocks that are already equal aren't touched. Two stores may also hold the same bytes in
+ * different layers, since each merges layers at its own pace. So blocks are first added, then
+ * rewritten, then dropped, with a flush wherever a step relies on the earlier ones. A view that
+ * read the same data in both stores then still does so after a power cut at any moment. Most copies
+ * need no flush.
  */
 final class HistoryRestorer {
 
@@ -111,7 +117,13 @@ final class HistoryRestorer {
               .patches(BlockMasks.grainOf(markUnverified.offset()))
               .getOrDefault(markUnverified.layer(), Patch.NONE);
       if ((patch.held() & BlockMasks.at(markUnverified.offset())) != 0) {
-        records.slots().markUnverified(records.mainExtent(unit), patch.slot(), markUnverified.offset(), markUnverified.sum());
+        records
+            .slots()
+            .markUnverified(
+                records.mainExtent(unit),
+                patch.slot(),
+                markUnverified.offset(),
+                markUnverified.sum());
       }
     }
   }
@@ -243,7 +255,9 @@ final class HistoryRestorer {
     }
   }
 
-  /** A block that has become corrupt at the source is kept if it provably is what the source's was. */
+  /**
+   * A block that has become corrupt at the source is kept if it provably is what the source's was.
+   */
   private boolean isWanted(ByteBuffer block, int offset, GrainHistory.Content content) {
     long damage = content.damageAt(offset);
     if (damage != BlockChecksum.NONE) {

@@ -4,8 +4,8 @@ import io.sandrift.server.store.index.LayerIndex;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
-import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.server.store.layer.LayerNumberFilter;
+import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.server.store.layer.UnitDiff;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.server.store.layer.UnitSpace;
@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Computes the changed ranges between two snapshots, and the space that snapshots and partitions take, from a volume's index. It reads no data and takes no lock. Safe for all threads.
+ * Computes the changed ranges between two snapshots, and the space that snapshots and partitions
+ * take, from a volume's index. It reads no data and takes no lock. Safe for all threads.
  */
 final class IndexQueries {
 
-  /** Up to this total size of a volume's slots, space is counted exactly. Above it, it is estimated. */
+  /**
+   * Up to this total size of a volume's slots, space is counted exactly. Above it, it is estimated.
+   */
   private static final long EXACT_BYTES = 4L << 30;
 
   private final UnitRecords records;

@@ -14,9 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a store's I/O on the calling thread, which saves the hand-off to a thread pool. Safe for all threads.
+ * Runs a store's I/O on the calling thread, which saves the hand-off to a thread pool. Safe for all
+ * threads.
  *
- * <p>An isolated store does that only through {@link LoopDiskCalls}, so that a hung disk stops no event loop. While a loop has abandoned a hung call of this store, all of the store's I/O goes to the store's own threads.
+ * <p>An isolated store does that only through {@link LoopDiskCalls}, so that a hung disk stops no
+ * event loop. While a loop has abandoned a hung call of this store, all of the store's I/O goes to
+ * the store's own threads.
  *
  * <p>See docs/decisions/0002-io-on-the-event-loop.md.
  */
@@ -92,7 +95,9 @@ final class InlineIo {
     }
   }
 
-  /** Lets no more work begin, and waits for the work in flight. Returns false if some hasn't ended. */
+  /**
+   * Lets no more work begin, and waits for the work in flight. Returns false if some hasn't ended.
+   */
   boolean close(long timeoutSeconds) {
     isClosed = true;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class IoThreads implements Executor {
 
   /**
-   * How much I/O may wait for a thread; more of it is answered with UNAVAILABLE, and the initiator retries.
+   * How much I/O may wait for a thread; more of it is answered with UNAVAILABLE, and the initiator
+   * retries.
    */
   private static final int MAX_WAITING_IO = 16 * 1024;
 

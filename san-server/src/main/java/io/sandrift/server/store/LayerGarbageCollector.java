@@ -17,13 +17,17 @@ import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * The garbage collector for deleted snapshots and clones: it frees the blocks that no remaining view reads, and merges layers, as {@link MergePlanner} plans it. It handles stripe units in batches, and holds none of their locks across a flush:
+ * The garbage collector for deleted snapshots and clones: it frees the blocks that no remaining
+ * view reads, and merges layers, as {@link MergePlanner} plans it. It handles stripe units in
+ * batches, and holds none of their locks across a flush:
  *
  * <pre>
  *   trim ─▶ flush ─▶ copy ─▶ flush ─▶ merge
  * </pre>
  *
- * <p>A stripe unit with nothing left to do is marked as done. It isn't read again until its records change, or a view that may affect it is deleted. So an interrupted pass resumes where it stopped. One thread at a time.
+ * <p>A stripe unit with nothing left to do is marked as done. It isn't read again until its records
+ * change, or a view that may affect it is deleted. So an interrupted pass resumes where it stopped.
+ * One thread at a time.
  *
  * <p>See docs/decisions/0012-snapshots.md.
  */
@@ -60,7 +64,8 @@ final class LayerGarbageCollector {
   private boolean needsFlush;
   private boolean hasSkipped;
 
-  LayerGarbageCollector(UnitRecords records, UnitIo io, Supplier<IoStatus> flush, BackgroundThrottle throttle) {
+  LayerGarbageCollector(
+      UnitRecords records, UnitIo io, Supplier<IoStatus> flush, BackgroundThrottle throttle) {
     this.throttle = throttle;
     this.records = records;
     this.io = io;
@@ -99,7 +104,8 @@ final class LayerGarbageCollector {
    * Whether no unit has a layer of these branches. Units that have one are looked at by the next
    * pass.
    *
-   * @param isFinal whether a result of true must stay true, even after a power cut or a copy from another store
+   * @param isFinal whether a result of true must stay true, even after a power cut or a copy from
+   *     another store
    */
   synchronized boolean isFreeOf(Set<Long> branches, boolean isFinal) {
     if (isFinal) {

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads and writes a stripe unit that has snapshot layers, using the view's {@link ResolvedUnit} to locate each block. Callers hold the stripe unit's lock.
+ * Reads and writes a stripe unit that has snapshot layers, using the view's {@link ResolvedUnit} to
+ * locate each block. Callers hold the stripe unit's lock.
  */
 final class LayeredIo {
 

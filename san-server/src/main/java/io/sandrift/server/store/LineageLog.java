@@ -21,11 +21,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the write log's records of one lineage (a volume with its snapshots and clones), so that a replay never undoes a newer write, and decides what the lineage's flushes must do. Safe for all threads.
+ * Tracks the write log's records of one lineage (a volume with its snapshots and clones), so that a
+ * replay never undoes a newer write, and decides what the lineage's flushes must do. Safe for all
+ * threads.
  *
- * <p>Large writes, unmaps and resyncs bypass the log, and a replay of older records would undo them. So if such a change overlaps a record, it <em>outdates</em> all records of its stripe unit. The next flush syncs, and then revokes the outdated records. A flush that follows only logged writes has nothing to do.
+ * <p>Large writes, unmaps and resyncs bypass the log, and a replay of older records would undo
+ * them. So if such a change overlaps a record, it <em>outdates</em> all records of its stripe unit.
+ * The next flush syncs, and then revokes the outdated records. A flush that follows only logged
+ * writes has nothing to do.
  *
- * <p>A crash of the process must not lose such a change even before that flush. So the change is acknowledged only once the log has an overwrite notice for it, which costs one write to the log.
+ * <p>A crash of the process must not lose such a change even before that flush. So the change is
+ * acknowledged only once the log has an overwrite notice for it, which costs one write to the log.
  *
  * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */
@@ -201,7 +207,10 @@ final class LineageLog {
     writes.forEach(write -> write.noteCovered(notice));
   }
 
-  /** Has flushes cover a ZERO before it completes: a second ZERO may find the stripe unit already freed, and then flush. */
+  /**
+   * Has flushes cover a ZERO before it completes: a second ZERO may find the stripe unit already
+   * freed, and then flush.
+   */
   synchronized void beginZero(BlockRequest zero) {
     zerosInFlight++;
     outdate(zero.unit(), zero.offset(), zero.length());

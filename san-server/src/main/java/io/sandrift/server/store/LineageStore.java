@@ -6,9 +6,9 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
+import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.BlockMasks;
@@ -45,7 +45,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests for one lineage (a volume with its snapshots and clones) on one disk. A request's {@link View} says which volume or snapshot it addresses. Safe for all threads. Reads and writes run on the calling thread as long as the {@link IoDispatcher} expects them not to block.
+ * Serves the requests for one lineage (a volume with its snapshots and clones) on one disk. A
+ * request's {@link View} says which volume or snapshot it addresses. Safe for all threads. Reads
+ * and writes run on the calling thread as long as the {@link IoDispatcher} expects them not to
+ * block.
  *
  * <p>A thread that is in one of its methods must not be interrupted: that would close the files.
  */
@@ -156,7 +159,8 @@ public final class LineageStore implements Stage, ExtentUsage {
   public void submit(BlockRequest request) {
     if (request.operation() == BlockRequest.Operation.WRITE) {
       int facts =
-          WritePath.ofLength(request.length()) | (request.wantsDurability() ? WritePath.DURABLE : 0);
+          WritePath.ofLength(request.length())
+              | (request.wantsDurability() ? WritePath.DURABLE : 0);
       WritePath path = WritePath.choose(facts);
       if (path.isLogged() && !logAndWrite(request)) {
         path = WritePath.choose(facts | WritePath.NO_LOG);
@@ -254,7 +258,8 @@ public final class LineageStore implements Stage, ExtentUsage {
   /** Has a unit's map read from the index, unless memory has it. Doesn't block. */
   void prefetchMap(long unit) {
     if (records.knownMainExtent(unit) == UnitMap.UNKNOWN) {
-      runAsync(store.ioThreads(), () -> io.shared(unit, () -> records.mainExtent(unit)), status -> {});
+      runAsync(
+          store.ioThreads(), () -> io.shared(unit, () -> records.mainExtent(unit)), status -> {});
     }
   }
 
@@ -610,8 +615,8 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * Has the {@link SnapshotSeal} cover the snapshots up to a number, in the background. To be repeated
-   * now and then.
+   * Has the {@link SnapshotSeal} cover the snapshots up to a number, in the background. To be
+   * repeated now and then.
    *
    * @param number no snapshot up to it is still being taken
    */
@@ -654,7 +659,9 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private synchronized LayerGarbageCollector collector() {
     if (collector == null) {
-      collector = new LayerGarbageCollector(records, io, this::flushAndWait, new BackgroundThrottle(store.meter()));
+      collector =
+          new LayerGarbageCollector(
+              records, io, this::flushAndWait, new BackgroundThrottle(store.meter()));
     }
     return collector;
   }

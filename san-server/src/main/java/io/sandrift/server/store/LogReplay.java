@@ -13,9 +13,14 @@ import org.rocksdb.RocksDBException;
 /**
  * Replays the write log after a crash: it writes the logged data to their slots, and syncs them.
  *
- * <p>After a power cut it repeats the logged writes. After a crash of the process it does so too, but skips the parts that later unlogged changes have overwritten. It can't rely on the page cache: the kernel may have failed to write a page, dropped it, and reported that only to another program. An interrupted replay is repeated from the beginning.
+ * <p>After a power cut it repeats the logged writes. After a crash of the process it does so too,
+ * but skips the parts that later unlogged changes have overwritten. It can't rely on the page
+ * cache: the kernel may have failed to write a page, dropped it, and reported that only to another
+ * program. An interrupted replay is repeated from the beginning.
  *
- * <p>A failed sync doesn't tell which block the disk has refused. So the store is then opened once more, with a <em>careful</em> replay that syncs each block separately. A block on a bad sector counts as damaged, and everything else is served.
+ * <p>A failed sync doesn't tell which block the disk has refused. So the store is then opened once
+ * more, with a <em>careful</em> replay that syncs each block separately. A block on a bad sector
+ * counts as damaged, and everything else is served.
  *
  * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */

@@ -8,7 +8,8 @@ import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.log.WriteLog;
 
 /**
- * A write that goes to the disk's write log before it goes to its slot. The caller commits it, and then either applies or abandons it. Safe for all threads.
+ * A write that goes to the disk's write log before it goes to its slot. The caller commits it, and
+ * then either applies or abandons it. Safe for all threads.
  *
  * <pre>
  *   appended ─commit─▶ written ─apply─▶ applied ─checkpoint─▶ retired
@@ -68,7 +69,8 @@ public final class LoggedWrite extends LogEntry {
       // A unit's first write needs no map, but its next access does.
       lineage.prefetchMap(record().unit());
     } else {
-      // A part may have been written, and only the log record protects its checksums against a power cut.
+      // A part may have been written, and only the log record protects its checksums against a
+      // power cut.
       lineage.syncForWrite(synced -> abandon(() -> write.end(status)));
     }
   }

@@ -15,7 +15,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks a volume's layer merges that are waiting for a sync, and the stripe units that are pinned against merging. Requests continue meanwhile: a write in place is repeated in the merge's target, and any other change of a grain cancels its merge. Safe for all threads. Callers hold the stripe unit's lock, exclusively except for pins.
+ * Tracks a volume's layer merges that are waiting for a sync, and the stripe units that are pinned
+ * against merging. Requests continue meanwhile: a write in place is repeated in the merge's target,
+ * and any other change of a grain cancels its merge. Safe for all threads. Callers hold the stripe
+ * unit's lock, exclusively except for pins.
  */
 final class PendingMerges {
 
@@ -128,7 +131,9 @@ final class PendingMerges {
     return pins.keySet().stream().anyMatch(this::isPinned);
   }
 
-  /** Rejects copies from other stores that contain layers of these branches. Called by one thread. */
+  /**
+   * Rejects copies from other stores that contain layers of these branches. Called by one thread.
+   */
   void refuse(Set<Long> branches) {
     for (Iterator<Long> oldest = refusedBranches.iterator();
         refusedBranches.size() > MAX_REFUSED_BRANCHES && oldest.hasNext(); ) {

@@ -8,7 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the logged writes of one lineage that a replay would repeat after a crash of the process. An unlogged change that overlaps one of them needs an overwrite notice in the log before it is acknowledged. Guarded by the {@link LineageLog}.
+ * Tracks the logged writes of one lineage that a replay would repeat after a crash of the process.
+ * An unlogged change that overlaps one of them needs an overwrite notice in the log before it is
+ * acknowledged. Guarded by the {@link LineageLog}.
  */
 final class ReplayedWrites {
 

@@ -9,7 +9,8 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
- * Reports the latency of each of a store's requests to listeners. Requests are timed only while there is a listener; otherwise a request pays for one field read. Safe for all threads.
+ * Reports the latency of each of a store's requests to listeners. Requests are timed only while
+ * there is a listener; otherwise a request pays for one field read. Safe for all threads.
  */
 public final class RequestLatencies {
 

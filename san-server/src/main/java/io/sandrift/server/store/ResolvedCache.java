@@ -9,7 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the {@link ResolvedUnit} block maps of one volume's stripe units that have snapshot layers. Safe for all threads; the user of an entry holds its stripe unit's lock. If two readers add a map at the same time, one of the maps may be dropped.
+ * Caches the {@link ResolvedUnit} block maps of one volume's stripe units that have snapshot
+ * layers. Safe for all threads; the user of an entry holds its stripe unit's lock. If two readers
+ * add a map at the same time, one of the maps may be dropped.
  */
 final class ResolvedCache {
 

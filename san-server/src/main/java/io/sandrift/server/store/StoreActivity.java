@@ -3,7 +3,8 @@ package io.sandrift.server.store;
 /**
  * The flush statistics of a store since it was opened, and its unflushed bytes.
  *
- * @param dirtyBytes written since the last flush of their volume, including what the operating system has written back by itself since then
+ * @param dirtyBytes written since the last flush of their volume, including what the operating
+ *     system has written back by itself since then
  * @param flushes completed syncs, each of which served all flushes that waited for it
  * @param flushNanos the total time of those syncs
  * @param isStalled whether writes are throttled or blocked now

@@ -19,7 +19,8 @@ import java.util.function.ToLongFunction;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reports the damaged and the unverified blocks that reads and scrubs have found in a store, and the stripe units that they belong to. Safe for all threads.
+ * Reports the damaged and the unverified blocks that reads and scrubs have found in a store, and
+ * the stripe units that they belong to. Safe for all threads.
  */
 public final class StoreDamage {
 
@@ -75,7 +76,8 @@ public final class StoreDamage {
   }
 
   /** See {@link UnitDamage#unverifiedRanges}. Blocks; empty if the unit can't be read. */
-  public Optional<List<DamagedRange>> unverifiedRanges(VolumeId lineage, long unit, Map<Long, View> views) {
+  public Optional<List<DamagedRange>> unverifiedRanges(
+      VolumeId lineage, long unit, Map<Long, View> views) {
     List<DamagedRange> ranges = new ArrayList<>();
     return store
         .find(lineage)
@@ -83,7 +85,9 @@ public final class StoreDamage {
             its ->
                 its.shared(
                         unit,
-                        () -> ranges.addAll(new UnitDamage(its.records(), unit).unverifiedRanges(views)))
+                        () ->
+                            ranges.addAll(
+                                new UnitDamage(its.records(), unit).unverifiedRanges(views)))
                     == IoStatus.OK)
         .map(its -> ranges);
   }
@@ -92,7 +96,9 @@ public final class StoreDamage {
   public void acceptUnverified(VolumeId lineage, long unit) {
     store
         .find(lineage)
-        .ifPresent(its -> its.shared(unit, () -> new UnitDamage(its.records(), unit).acceptAllUnverified()));
+        .ifPresent(
+            its ->
+                its.shared(unit, () -> new UnitDamage(its.records(), unit).acceptAllUnverified()));
   }
 
   private interface SlotTest {

@@ -16,7 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The resources for snapshot layers that all volumes of a store share: the journal of layer records, the format version that announces it, and the threads that copy grains between stores. Safe for all threads.
+ * The resources for snapshot layers that all volumes of a store share: the journal of layer
+ * records, the format version that announces it, and the threads that copy grains between stores.
+ * Safe for all threads.
  */
 final class StoreLayers implements AutoCloseable {
 

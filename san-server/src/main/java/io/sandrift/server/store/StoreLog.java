@@ -25,9 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the life cycle of a store's {@link WriteLog}: opens it at the first small write, runs its checkpoints, and closes it with the store. Safe for all threads.
+ * Manages the life cycle of a store's {@link WriteLog}: opens it at the first small write, runs its
+ * checkpoints, and closes it with the store. Safe for all threads.
  *
- * <p>A checkpoint syncs the data, checksums, index entries and resync marks of the applied records, and then retires the records. While the log may have records, the store's format version keeps older releases from opening the store. Retired records leave hosts' data in the file, so the file is emptied at each start and stop, once the store is empty, and after a volume is deleted.
+ * <p>A checkpoint syncs the data, checksums, index entries and resync marks of the applied records,
+ * and then retires the records. While the log may have records, the store's format version keeps
+ * older releases from opening the store. Retired records leave hosts' data in the file, so the file
+ * is emptied at each start and stop, once the store is empty, and after a volume is deleted.
  *
  * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */

@@ -29,11 +29,16 @@ import org.rocksdb.AbstractEventListener;
 import org.rocksdb.RocksDBException;
 
 /**
- * Opens an {@link ExtentStore}, and recovers it after a crash. It first verifies the checksums of the index and the lengths of the files. A damaged store is refused and left unchanged. Used once, by one thread.
+ * Opens an {@link ExtentStore}, and recovers it after a crash. It first verifies the checksums of
+ * the index and the lengths of the files. A damaged store is refused and left unchanged. Used once,
+ * by one thread.
  */
 public final class StoreOpener {
 
-  /** A second source that may know of a failed sync in the last run. It is asked once the directory is locked. */
+  /**
+   * A second source that may know of a failed sync in the last run. It is asked once the directory
+   * is locked.
+   */
   public interface FailedSyncSource {
     boolean hasNotedFailedSync(String storeId) throws IOException;
   }
@@ -294,8 +299,7 @@ public final class StoreOpener {
           long fileBytes = FileLayer.FILE_BYTES / pool.slotBytes() * pool.slotBytes();
           long bytes = (long) slots.length() * pool.slotBytes();
           for (int file = 0; bytes > 0; file++) {
-            lengths.put(
-                String.valueOf(pool.path(file).getFileName()), Math.min(bytes, fileBytes));
+            lengths.put(String.valueOf(pool.path(file).getFileName()), Math.min(bytes, fileBytes));
             bytes -= fileBytes;
           }
         });

@@ -6,8 +6,10 @@ import java.time.Duration;
 /**
  * The settings of one store: its space limits, threads, write log and cache.
  *
- * @param capacityBytes how many bytes of extents it may hold; 0 for as many as fit in the file system
- * @param reserveBytes how much of the file system is to stay free, so that the index can always be written
+ * @param capacityBytes how many bytes of extents it may hold; 0 for as many as fit in the file
+ *     system
+ * @param reserveBytes how much of the file system is to stay free, so that the index can always be
+ *     written
  * @param ioThreads how many threads do the I/O that the page cache doesn't answer, 1 or more
  * @param flushTarget writes are slowed down when a flush would take longer than this
  * @param logBytes the size of its write log's ring, in whole pages

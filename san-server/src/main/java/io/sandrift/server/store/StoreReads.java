@@ -52,7 +52,9 @@ final class StoreReads {
         && store.isCacheTrusted();
   }
 
-  /** Asks the dispatcher again, since the reads that were queued before this one may have been slow. */
+  /**
+   * Asks the dispatcher again, since the reads that were queued before this one may have been slow.
+   */
   private @Nullable IoStatus attempt(BlockRequest request) {
     return store.dispatcher().isInline() ? readAtOnce(store.dispatcher(), request) : null;
   }

@@ -16,7 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the space that a store uses, and decides whether a write fits, both within the configured capacity and on the disk. Only written blocks count as used. Whether a write fits on the disk is decided by the file system's free space, never by that count. Safe for all threads.
+ * Tracks the space that a store uses, and decides whether a write fits, both within the configured
+ * capacity and on the disk. Only written blocks count as used. Whether a write fits on the disk is
+ * decided by the file system's free space, never by that count. Safe for all threads.
  */
 final class StoreSpace {
   private static final Logger LOG = LoggerFactory.getLogger(StoreSpace.class);

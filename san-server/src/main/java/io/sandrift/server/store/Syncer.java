@@ -32,15 +32,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that executes a store's flushes, with group commit. Flushes that arrive during a sync are served together by the next batch: one {@code fdatasync} for each file that any of their volumes wrote to, and one for the index's log, all in parallel. The index's log may become durable before the data, as it always can through the kernel's writeback. Only the end of a {@link FlushGenerations generation} must follow the data, so a batch with new blocks in snapshot layers syncs the index's log afterwards.
+ * The thread that executes a store's flushes, with group commit. Flushes that arrive during a sync
+ * are served together by the next batch: one {@code fdatasync} for each file that any of their
+ * volumes wrote to, and one for the index's log, all in parallel. The index's log may become
+ * durable before the data, as it always can through the kernel's writeback. Only the end of a
+ * {@link FlushGenerations generation} must follow the data, so a batch with new blocks in snapshot
+ * layers syncs the index's log afterwards.
  *
- * <p>Volumes share files. So while other volumes have much unsynced data, a batch that changes no extent map syncs only the range from the lowest to the highest slot that its own volumes wrote.
+ * <p>Volumes share files. So while other volumes have much unsynced data, a batch that changes no
+ * extent map syncs only the range from the lowest to the highest slot that its own volumes wrote.
  *
- * <p>Logged writes leave no mark that their checksums may be stale. So their checksums are synced with the data: before the writes' records are retired, and before newer layers become durable, since a replay would then write to those layers instead.
+ * <p>Logged writes leave no mark that their checksums may be stale. So their checksums are synced
+ * with the data: before the writes' records are retired, and before newer layers become durable,
+ * since a replay would then write to those layers instead.
  *
  * <p>An index that is out of space keeps its changes, and the next flush tries again.
  *
- * <p>A failed {@code fdatasync} is final. The kernel has dropped the pages that it couldn't write, and would report success the next time. So from then on every flush of this store fails until it is reopened, and no initiator is told that its data are safe when they may not be.
+ * <p>A failed {@code fdatasync} is final. The kernel has dropped the pages that it couldn't write,
+ * and would report success the next time. So from then on every flush of this store fails until it
+ * is reopened, and no initiator is told that its data are safe when they may not be.
  */
 final class Syncer implements AutoCloseable {
 
@@ -170,7 +180,8 @@ final class Syncer implements AutoCloseable {
     if (isClosed) {
       completion.done(IoStatus.UNAVAILABLE);
     } else if (isFailed) {
-      // Checked after the dirty marks: a failed sync has cleared them too, without making anything durable.
+      // Checked after the dirty marks: a failed sync has cleared them too, without making anything
+      // durable.
       completion.done(IoStatus.MEDIUM_ERROR);
     } else if (isDurable) {
       completion.done(IoStatus.OK);
@@ -287,8 +298,10 @@ final class Syncer implements AutoCloseable {
       files.merge(records.slots().mainExtents(), flush.volume.dirty().takeFiles(), Written::and);
       files.merge(records.slots().grains(), flush.volume.dirty().takeGrainFiles(), Written::and);
       if (flush.withSums || generation != FlushGenerations.NONE) {
-        sums.merge(records.slots().mainExtents(), flush.volume.dirty().takeChecksums(), Written::and);
-        sums.merge(records.slots().grains(), flush.volume.dirty().takeGrainChecksums(), Written::and);
+        sums.merge(
+            records.slots().mainExtents(), flush.volume.dirty().takeChecksums(), Written::and);
+        sums.merge(
+            records.slots().grains(), flush.volume.dirty().takeGrainChecksums(), Written::and);
       }
       foreignBytes = flush.volume.dirty().bytesOfStore();
       if (flush.volume.dirty().takeMap() || generation != FlushGenerations.NONE) {
@@ -327,7 +340,10 @@ final class Syncer implements AutoCloseable {
     }
   }
 
-  /** Whether the index's log may be synced in parallel with the data. Not if it is to record that a generation is durable, or that a new file exists. */
+  /**
+   * Whether the index's log may be synced in parallel with the data. Not if it is to record that a
+   * generation is durable, or that a new file exists.
+   */
   private boolean mayLogOvertake(List<FileSync> files, Collection<Long> generations) {
     return generations.stream().allMatch(generation -> generation == FlushGenerations.NONE)
         && files.stream()
@@ -359,7 +375,8 @@ final class Syncer implements AutoCloseable {
   }
 
   /**
-   * Makes files durable, and waits for that. After a failure all flushes fail, whoever requested this sync: clients' data may be among what was lost, and the kernel tells it only once.
+   * Makes files durable, and waits for that. After a failure all flushes fail, whoever requested
+   * this sync: clients' data may be among what was lost, and the kernel tells it only once.
    */
   void syncFiles(Map<SlotPool, Set<Integer>> files) throws IOException {
     List<FileSync> all = new ArrayList<>();

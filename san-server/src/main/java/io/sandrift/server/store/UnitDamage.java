@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Finds and repairs the damaged and the unverified blocks of one stripe unit. It addresses blocks by view, not by layer: each store merges layers at its own pace, but a view reads the same in all stores. Used by one thread, which holds the stripe unit's lock.
+ * Finds and repairs the damaged and the unverified blocks of one stripe unit. It addresses blocks
+ * by view, not by layer: each store merges layers at its own pace, but a view reads the same in all
+ * stores. Used by one thread, which holds the stripe unit's lock.
  */
 final class UnitDamage {
 
@@ -46,7 +48,9 @@ final class UnitDamage {
         views, place -> slots.isDamaged(mainExtent, place.slot, place.offset, BlockMasks.BYTES));
   }
 
-  /** The blocks that remain unverified, after those of sealed snapshots have been marked as damaged. */
+  /**
+   * The blocks that remain unverified, after those of sealed snapshots have been marked as damaged.
+   */
   List<DamagedRange> unverifiedRanges(Map<Long, View> views) throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     for (View view : views.values()) {
@@ -64,8 +68,12 @@ final class UnitDamage {
     }
   }
 
-  /** Resolves a range's unverified blocks without another copy: those of sealed snapshots are damaged, and the others are accepted. */
-  void resolveUnverifiedLocally(View view, int offset, int length) throws IOException, RocksDBException {
+  /**
+   * Resolves a range's unverified blocks without another copy: those of sealed snapshots are
+   * damaged, and the others are accepted.
+   */
+  void resolveUnverifiedLocally(View view, int offset, int length)
+      throws IOException, RocksDBException {
     ResolvedUnit map = records.resolve(unit, view, false);
     markSealedAsDamaged(map, offset, length);
     for (int at = offset - offset % BlockMasks.BYTES;

@@ -1,8 +1,8 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.BlockChecksum;
-import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ChecksumKind;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Patch;
@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Computes hashes of one stripe unit's grains, to compare them with the replica in another store. Used by one thread, which holds the stripe unit's lock.
+ * Computes hashes of one stripe unit's grains, to compare them with the replica in another store.
+ * Used by one thread, which holds the stripe unit's lock.
  */
 final class UnitDigests {
   private static final int BLOCKS_PER_GRAIN = BlockMasks.GRAIN_BYTES / BlockMasks.BYTES;
@@ -70,8 +71,8 @@ final class UnitDigests {
   }
 
   /**
-   * One word for each grain, or 0 if it has a damaged or unverified block. It goes by views and not by
-   * layers, since each store merges layers in its own time.
+   * One word for each grain, or 0 if it has a damaged or unverified block. It goes by views and not
+   * by layers, since each store merges layers in its own time.
    *
    * @param readsData whether the data of the volumes and the newest snapshots are read from the
    *     disk
@@ -105,7 +106,11 @@ final class UnitDigests {
   }
 
   private long ofGrain(
-      UnitReader reader, int grain, List<ResolvedUnit> maps, Set<ResolvedUnit> read, ChecksumKind sums)
+      UnitReader reader,
+      int grain,
+      List<ResolvedUnit> maps,
+      Set<ResolvedUnit> read,
+      ChecksumKind sums)
       throws IOException {
     Map<Integer, SlotGrain> slots = new HashMap<>();
     MessageDigest all = Hashes.sha256();

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * A transaction on the snapshot layers of one stripe unit. Data are written at once and index records at {@link #commit}, so no record refers to data that didn't fit on the disk. Closing it without a commit frees the slots that it has allocated. For one thread, which holds the stripe unit's lock exclusively.
+ * A transaction on the snapshot layers of one stripe unit. Data are written at once and index
+ * records at {@link #commit}, so no record refers to data that didn't fit on the disk. Closing it
+ * without a commit frees the slots that it has allocated. For one thread, which holds the stripe
+ * unit's lock exclusively.
  */
 final class UnitEdit implements AutoCloseable {
 

@@ -28,11 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes a volume's stripe units on the calling thread: it takes the stripe unit's lock, chooses {@link PlainIo} or {@link LayeredIo}, and turns failures into statuses. Safe for all threads.
+ * Reads and writes a volume's stripe units on the calling thread: it takes the stripe unit's lock,
+ * chooses {@link PlainIo} or {@link LayeredIo}, and turns failures into statuses. Safe for all
+ * threads.
  *
- * <p>Writers hold the lock exclusively. The kernel copies cached pages without locking, so a concurrent read of the same block could otherwise see a partial write.
+ * <p>Writers hold the lock exclusively. The kernel copies cached pages without locking, so a
+ * concurrent read of the same block could otherwise see a partial write.
  *
- * <p>An event loop must not wait for the index. So it looks a stripe unit up once, under its lock, and keeps using the result, even if that is evicted from the cache meanwhile.
+ * <p>An event loop must not wait for the index. So it looks a stripe unit up once, under its lock,
+ * and keeps using the result, even if that is evicted from the cache meanwhile.
  */
 final class UnitIo {
 
@@ -97,7 +101,10 @@ final class UnitIo {
    * before it takes the unit's lock, which an event loop may want.
    */
   IoStatus prepareAndWrite(
-      IoDispatcher dispatcher, BlockRequest write, ByteBuffer source, @Nullable LoggedWrite record) {
+      IoDispatcher dispatcher,
+      BlockRequest write,
+      ByteBuffer source,
+      @Nullable LoggedWrite record) {
     Paths paths = paths(record != null, write.offset(), write.length());
     long unit = write.unit();
     try {
@@ -137,7 +144,8 @@ final class UnitIo {
   }
 
   /** Null if it would have to wait for the unit's lock, or is found to need the disk. */
-  @Nullable IoStatus readAtOnce(IoDispatcher dispatcher, BlockRequest request, ByteBuffer destination) {
+  @Nullable IoStatus readAtOnce(
+      IoDispatcher dispatcher, BlockRequest request, ByteBuffer destination) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.tryReadLock();
     if (stamp == 0) {
@@ -212,7 +220,8 @@ final class UnitIo {
   /**
    * @param wasTried by {@link #readAtOnce}; then the cache isn't asked again
    */
-  IoStatus read(IoDispatcher dispatcher, BlockRequest request, ByteBuffer destination, boolean wasTried) {
+  IoStatus read(
+      IoDispatcher dispatcher, BlockRequest request, ByteBuffer destination, boolean wasTried) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.readLock();
     try {
@@ -232,7 +241,8 @@ final class UnitIo {
   /**
    * @param dispatcher is told how long an event loop would have been blocked
    */
-  IoStatus readLocked(IoDispatcher dispatcher, View view, long unit, int offset, ByteBuffer destination) {
+  IoStatus readLocked(
+      IoDispatcher dispatcher, View view, long unit, int offset, ByteBuffer destination) {
     return readLocked(dispatcher, view, unit, offset, destination, false, false);
   }
 
@@ -263,7 +273,8 @@ final class UnitIo {
           if (isDecided || !e.isUnverified()) {
             throw e;
           }
-          new UnitDamage(records, unit).resolveUnverifiedLocally(view, offset, destination.limit() - start);
+          new UnitDamage(records, unit)
+              .resolveUnverifiedLocally(view, offset, destination.limit() - start);
           isDecided = true;
         }
       }
@@ -317,7 +328,10 @@ final class UnitIo {
    * may hold across the disk.
    */
   @Nullable IoStatus writeAtOnce(
-      IoDispatcher dispatcher, BlockRequest request, ByteBuffer source, @Nullable LoggedWrite record) {
+      IoDispatcher dispatcher,
+      BlockRequest request,
+      ByteBuffer source,
+      @Nullable LoggedWrite record) {
     long stamp = locks.of(request.unit()).tryWriteLock();
     if (stamp == 0) {
       return null;
@@ -359,7 +373,8 @@ final class UnitIo {
   /**
    * @param dispatcher learns how long it took, the index included
    */
-  IoStatus writeLocked(IoDispatcher dispatcher, View view, long unit, int offset, ByteBuffer source) {
+  IoStatus writeLocked(
+      IoDispatcher dispatcher, View view, long unit, int offset, ByteBuffer source) {
     return writeLocked(dispatcher, usual, view, unit, offset, source);
   }
 

@@ -3,7 +3,8 @@ package io.sandrift.server.store;
 import java.util.concurrent.locks.StampedLock;
 
 /**
- * A few hundred striped read-write locks for the stripe units of a volume. Several volumes may share one set. Readers share a stripe unit's lock; writers hold it exclusively.
+ * A few hundred striped read-write locks for the stripe units of a volume. Several volumes may
+ * share one set. Readers share a stripe unit's lock; writers hold it exclusively.
  */
 final class UnitLocks {
 

@@ -13,7 +13,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a stripe unit's blocks in ascending order, for a copy or a comparison. The kernel does no readahead for reads that bypass the page cache, so this class does it for the main extent. Used by one thread, which holds the stripe unit's lock.
+ * Reads a stripe unit's blocks in ascending order, for a copy or a comparison. The kernel does no
+ * readahead for reads that bypass the page cache, so this class does it for the main extent. Used
+ * by one thread, which holds the stripe unit's lock.
  */
 final class UnitReader implements AutoCloseable {
 

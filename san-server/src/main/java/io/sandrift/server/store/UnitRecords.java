@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * The metadata of one volume's stripe units: each one's main extent and snapshot layers. It keeps the index and the caches in memory consistent. Memory caches each stripe unit's main extent and whether it has layer records; the layer records are read on demand. Safe for all threads. Callers hold the stripe unit's lock, exclusively if they change it.
+ * The metadata of one volume's stripe units: each one's main extent and snapshot layers. It keeps
+ * the index and the caches in memory consistent. Memory caches each stripe unit's main extent and
+ * whether it has layer records; the layer records are read on demand. Safe for all threads. Callers
+ * hold the stripe unit's lock, exclusively if they change it.
  */
 final class UnitRecords {
 
@@ -128,8 +131,8 @@ final class UnitRecords {
   }
 
   /**
-   * Marks an unverified block as damaged if it belongs to a sealed snapshot, and so can't have been written. Goes by the map's own view, since a
-   * cached map may be from before the newest snapshot.
+   * Marks an unverified block as damaged if it belongs to a sealed snapshot, and so can't have been
+   * written. Goes by the map's own view, since a cached map may be from before the newest snapshot.
    */
   void markDamagedIfSealed(long mainExtent, ResolvedUnit map, int offset)
       throws IOException, RocksDBException {

@@ -21,9 +21,12 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocates, frees, reads and writes the slots of one volume. All of the volume's I/O on extent files passes through here, and each write is recorded for the next flush. Safe for all threads; callers hold the stripe unit's lock.
+ * Allocates, frees, reads and writes the slots of one volume. All of the volume's I/O on extent
+ * files passes through here, and each write is recorded for the next flush. Safe for all threads;
+ * callers hold the stripe unit's lock.
  *
- * <p>A location is given by the stripe unit's {@code mainExtent}, the {@code slot} of a {@link Patch}, and an {@code offset} from the stripe unit's start.
+ * <p>A location is given by the stripe unit's {@code mainExtent}, the {@code slot} of a {@link
+ * Patch}, and an {@code offset} from the stripe unit's start.
  */
 final class VolumeSlots {
 
@@ -52,7 +55,9 @@ final class VolumeSlots {
     this.isLogged = true;
   }
 
-  /** The same slots for logged writes of whole blocks, which needn't wait for a stale-checksum mark. */
+  /**
+   * The same slots for logged writes of whole blocks, which needn't wait for a stale-checksum mark.
+   */
   VolumeSlots logged() {
     return new VolumeSlots(this);
   }
@@ -220,7 +225,8 @@ final class VolumeSlots {
 
   boolean isUnverified(long mainExtent, int slot, int offset) {
     return slot != Patch.NO_SLOT
-        && pool(slot).isUnverified(number(mainExtent, slot), within(slot, offset), BlockMasks.BYTES);
+        && pool(slot)
+            .isUnverified(number(mainExtent, slot), within(slot, offset), BlockMasks.BYTES);
   }
 
   /** See {@link SlotPool#acceptUnverified}. */
@@ -239,7 +245,8 @@ final class VolumeSlots {
   }
 
   /** See {@link ChecksummedFile#replaceUnverified}. */
-  void replaceUnverified(long mainExtent, int slot, int offset, ByteBuffer block) throws IOException {
+  void replaceUnverified(long mainExtent, int slot, int offset, ByteBuffer block)
+      throws IOException {
     space.add(
         0, pool(slot).replaceUnverified(number(mainExtent, slot), within(slot, offset), block));
   }

@@ -3,7 +3,8 @@ package io.sandrift.server.store;
 import io.sandrift.server.store.checksum.BlockChecksum;
 
 /**
- * Tracks the disk space that one volume takes in a store, and keeps the store's total up to date. Safe for all threads.
+ * Tracks the disk space that one volume takes in a store, and keeps the store's total up to date.
+ * Safe for all threads.
  */
 final class VolumeSpace {
 

@@ -1,7 +1,8 @@
 package io.sandrift.server.store;
 
 /**
- * Is notified of the ranges of a lineage that may have changed. Called on any thread; must not block.
+ * Is notified of the ranges of a lineage that may have changed. Called on any thread; must not
+ * block.
  */
 @FunctionalInterface
 public interface WriteListener {

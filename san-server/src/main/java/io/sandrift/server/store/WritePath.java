@@ -3,7 +3,8 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.BlockRequest;
 
 /**
- * The path that a write takes to one disk, with the reason for it. Only {@link #choose} makes that decision.
+ * The path that a write takes to one disk, with the reason for it. Only {@link #choose} makes that
+ * decision.
  *
  * <ul>
  *   <li>A <em>cached</em> write goes to the page cache, once its resync marks are durable.
@@ -55,8 +56,9 @@ public enum WritePath {
   public static final int DISK_IS_IOPS_LIMITED = 1 << 6;
 
   /**
-   * Chooses the path for a bitwise OR of the facts. Only trying tells {@link #UNMARKED} and a refusal of the log.
-   * So a caller leaves those out at first, and asks again if the path has failed for one of them.
+   * Chooses the path for a bitwise OR of the facts. Only trying tells {@link #UNMARKED} and a
+   * refusal of the log. So a caller leaves those out at first, and asks again if the path has
+   * failed for one of them.
    */
   public static WritePath choose(int facts) {
     boolean isLarge = has(facts, LARGE);

@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distinguishes a slow disk from a hung one during long syncs. A sync may take half a minute, but a working disk still accepts a write meanwhile. So this writes one byte periodically, as long as syncs are in progress.
+ * Distinguishes a slow disk from a hung one during long syncs. A sync may take half a minute, but a
+ * working disk still accepts a write meanwhile. So this writes one byte periodically, as long as
+ * syncs are in progress.
  */
 public final class WriteProbe implements AutoCloseable {
 

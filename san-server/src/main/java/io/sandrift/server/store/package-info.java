@@ -1,5 +1,6 @@
 /**
- * The extent store: the storage engine that keeps the partitions of one disk in the files of one directory.
+ * The extent store: the storage engine that keeps the partitions of one disk in the files of one
+ * directory.
  *
  * <pre>
  *   lock            held while the store is open

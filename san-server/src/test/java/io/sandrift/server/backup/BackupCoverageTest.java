@@ -77,7 +77,8 @@ class BackupCoverageTest {
   @Test
   void aUsersFailureIsShownForADay() {
     BackupCoverage failed =
-        new BackupCoverage(DB, NONE.failed(new BackupStatus.Failure(NINE, "full", false)), List.of());
+        new BackupCoverage(
+            DB, NONE.failed(new BackupStatus.Failure(NINE, "full", false)), List.of());
     assertThat(failed.failure(NINE.plusSeconds(86_399))).isPresent();
     assertThat(failed.failure(NINE.plusSeconds(86_400))).isEmpty();
   }

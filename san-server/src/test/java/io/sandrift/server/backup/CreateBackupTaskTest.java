@@ -54,10 +54,13 @@ class CreateBackupTaskTest {
   void aLossOutlivesTheRemovalOfItsTarget() {
     BackupStatus forgotten = BackupStatus.empty("nas", "v");
 
-    assertThat(CreateBackupTask.beforeLoss(StandbyTest.backup("v", 1, 0, ""), forgotten, LossCount.of(8)))
+    assertThat(
+            CreateBackupTask.beforeLoss(
+                StandbyTest.backup("v", 1, 0, ""), forgotten, LossCount.of(8)))
         .isEqualTo("1");
     assertThat(
-            CreateBackupTask.beforeLoss(StandbyTest.backup("v", 2, 0, "1"), forgotten, LossCount.of(7)))
+            CreateBackupTask.beforeLoss(
+                StandbyTest.backup("v", 2, 0, "1"), forgotten, LossCount.of(7)))
         .isEqualTo("1");
   }
 }

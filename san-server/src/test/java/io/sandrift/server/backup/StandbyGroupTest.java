@@ -16,7 +16,9 @@ class StandbyGroupTest {
 
   @Test
   void theMomentIsTheNewestBackupThatAllHave() {
-    assertThat(group(standby("db", 1, 2, 3), standby("log", 1, 2), standby("web", 1)).promotionBackup())
+    assertThat(
+            group(standby("db", 1, 2, 3), standby("log", 1, 2), standby("web", 1))
+                .promotionBackup())
         .contains(backup(2, 0));
   }
 

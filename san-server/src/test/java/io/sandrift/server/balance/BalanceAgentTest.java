@@ -15,11 +15,11 @@ import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.server.replication.ResyncThrottle;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceMode;
+import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.NeighbourLimit;
-import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.file.Path;
@@ -112,7 +112,8 @@ class BalanceAgentTest {
         new BalanceAgent.Service(() -> entries, disk -> "ssd", disk -> List.of(), () -> false);
     agent =
         new BalanceAgent(
-            new BalanceAgent.LocalComponents(A, server.disks, service, server, replicas, qos, () -> false),
+            new BalanceAgent.LocalComponents(
+                A, server.disks, service, server, replicas, qos, () -> false),
             table,
             new LinkGauge(calls, PeerTraffic::new, any -> false),
             () -> Set.of(A, B),
@@ -149,7 +150,8 @@ class BalanceAgentTest {
 
   @Test
   void copiesAreListedOnlyOnRequest() {
-    PlannerOrders wanting = new PlannerOrders(Set.of(), List.of(), List.of(), true, true, null, null);
+    PlannerOrders wanting =
+        new PlannerOrders(Set.of(), List.of(), List.of(), true, true, null, null);
 
     assertThat(ask(PlannerOrders.NONE).report().disks().get(0).copies()).isEmpty();
     assertThat(ask(wanting).report().disks().get(0).copies()).hasSize(2);
@@ -157,7 +159,8 @@ class BalanceAgentTest {
 
   @Test
   void aCopyIsAwaitedAtItsPlannedDiskUntilItIsInSync() {
-    ReplicaMove shift = OneServer.shift(db, 1, OneServer.THERE, OneServer.HERE, ReplicaMove.Goal.SPACE);
+    ReplicaMove shift =
+        OneServer.shift(db, 1, OneServer.THERE, OneServer.HERE, ReplicaMove.Goal.SPACE);
     server.place(db, 1, List.of(B, A), List.of(B));
     assertThat(order(shift).awaited()).containsExactly(shift);
     assertThat(server.disks.planned()).isEqualTo(Map.of(db, Map.of(1, Disk.FIRST)));
@@ -178,7 +181,8 @@ class BalanceAgentTest {
 
   @Test
   void theLeadGoesOnlyToACopyThatIsInSync() {
-    ReplicaMove lead = OneServer.shift(db, 0, OneServer.HERE, OneServer.THERE, ReplicaMove.Goal.LEAD);
+    ReplicaMove lead =
+        OneServer.shift(db, 0, OneServer.HERE, OneServer.THERE, ReplicaMove.Goal.LEAD);
     server.place(db, 0, List.of(A, B), List.of(A));
     order(lead);
     assertThat(placed).isEmpty();

@@ -86,7 +86,9 @@ class DataBalancerTest {
 
   private DataBalancer balancer(Membership membership, BalanceTable table, PeerCalls calls) {
     new PeerRpc(calls)
-        .serve(PlannerOrders.TOPIC, (from, orders) -> CompletableFuture.completedFuture(answer(orders)));
+        .serve(
+            PlannerOrders.TOPIC,
+            (from, orders) -> CompletableFuture.completedFuture(answer(orders)));
     DataBalancer.Cluster cluster =
         new DataBalancer.Cluster(
             membership,

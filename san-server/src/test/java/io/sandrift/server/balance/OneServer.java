@@ -19,16 +19,16 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.OneDisk;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.balance.DiskOrServer;
-import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
@@ -41,7 +41,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A test fixture: one server, named a, with a real store as its only disk and the lineages that a test gives it. */
+/**
+ * A test fixture: one server, named a, with a real store as its only disk and the lineages that a
+ * test gives it.
+ */
 final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
   static final ServerId A = new ServerId("a");
   static final ServerId B = new ServerId("b");
@@ -133,7 +136,8 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
     buffer.release();
   }
 
-  static ReplicaMove shift(VolumeId id, int partition, DiskOrServer from, DiskOrServer to, ReplicaMove.Goal goal) {
+  static ReplicaMove shift(
+      VolumeId id, int partition, DiskOrServer from, DiskOrServer to, ReplicaMove.Goal goal) {
     return new ReplicaMove(
         new CopyLoad(
             id, new VolumeName("db"), partition, UNIT, 0, 0, List.of(A, B), true, "", UNIT),

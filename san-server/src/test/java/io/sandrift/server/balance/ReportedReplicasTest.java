@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.PartitionId;
-import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.replication.repartition.PlannerMoves;
 import io.sandrift.volume.balance.DiskOrServer;
-import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ReplicaMove;
+import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.Plan;
@@ -26,7 +26,8 @@ class RunningReplicaMovesTest {
   private static final ReplicaMove BETWEEN =
       OneServer.shift(DB, 0, OneServer.THERE, OneServer.HERE, ReplicaMove.Goal.SPACE);
   private static final ReplicaMove WITHIN =
-      OneServer.shift(DB, 1, new DiskOrServer(OneServer.A, 2, "d2"), OneServer.HERE, ReplicaMove.Goal.SPACE);
+      OneServer.shift(
+          DB, 1, new DiskOrServer(OneServer.A, 2, "d2"), OneServer.HERE, ReplicaMove.Goal.SPACE);
 
   private final List<PlanRecord> records = new ArrayList<>();
   private long nanos;
@@ -163,7 +164,8 @@ class RunningReplicaMovesTest {
   @Test
   @Tag("D6")
   void aRoleIsHandedOverBesideAMove() {
-    ReplicaMove lead = OneServer.shift(DB, 2, OneServer.HERE, OneServer.THERE, ReplicaMove.Goal.LEAD);
+    ReplicaMove lead =
+        OneServer.shift(DB, 2, OneServer.HERE, OneServer.THERE, ReplicaMove.Goal.LEAD);
     begin(BETWEEN);
 
     shifts.begin(List.of(lead));
@@ -178,12 +180,14 @@ class RunningReplicaMovesTest {
     answer(1, true, false, planned);
   }
 
-  private void answer(int secondsLater, boolean isReady, boolean isCopying, ReplicaMove... awaited) {
+  private void answer(
+      int secondsLater, boolean isReady, boolean isCopying, ReplicaMove... awaited) {
     nanos += Duration.ofSeconds(secondsLater).toNanos();
     ServerReport report =
         new ServerReport(OneServer.A, List.of(), List.of(), null, List.of(), false, null);
     shifts.follow(
-        Map.of(OneServer.A, new PlannerOrders.Answer(report, List.of(awaited), isReady, isCopying)));
+        Map.of(
+            OneServer.A, new PlannerOrders.Answer(report, List.of(awaited), isReady, isCopying)));
   }
 
   private long add(Plan plan, String by) {

@@ -2,14 +2,17 @@ package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** A test stage that sets each request's partition map, as a {@link Route} does, and can change the map at each flush. */
+/**
+ * A test stage that sets each request's partition map, as a {@link Route} does, and can change the
+ * map at each flush.
+ */
 public final class ChangingMap implements Stage {
 
   private final Stage next;

@@ -154,7 +154,9 @@ public final class Interleavings {
       turn.release();
     }
 
-    /** A thread that waits for a monitor continues by itself once another thread has released it. */
+    /**
+     * A thread that waits for a monitor continues by itself once another thread has released it.
+     */
     boolean isRunning() {
       return !isStopped && !hasEnded && getState() != State.BLOCKED;
     }

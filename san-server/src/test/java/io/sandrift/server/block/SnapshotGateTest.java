@@ -20,7 +20,8 @@ class SnapshotGateTest {
   private static final VolumeId ID = VolumeId.random();
   private static final List<SnapshotPoint> MONDAY =
       List.of(
-          new SnapshotPoint(1, 0, ID, "monday", Instant.EPOCH, 1 << 20, SnapshotPoint.State.READY, true, "", 0));
+          new SnapshotPoint(
+              1, 0, ID, "monday", Instant.EPOCH, 1 << 20, SnapshotPoint.State.READY, true, "", 0));
   private static final Lineage TAKEN = new Lineage(ID, 1, 1, List.of(new Branch(0, 0, ID)), MONDAY);
   private static final Lineage DELETED = new Lineage(ID, 2, 1, TAKEN.branches(), List.of());
   private static final Lineage ROLLED_BACK =

@@ -3,10 +3,10 @@ package io.sandrift.server.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.sandrift.server.disks.DiskBalance.TransferOption;
 import io.sandrift.server.disks.DiskBalance.CandidateDisk;
-import io.sandrift.volume.space.SpaceAdmission;
+import io.sandrift.server.disks.DiskBalance.TransferOption;
 import io.sandrift.volume.space.Fullness;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +72,8 @@ class DiskBalanceTest {
 
   @Test
   void aFullDiskTriesItsClassFirstAndThenUnpinnedVolumesAndGivesAwayLittle() {
-    Map<Integer, CandidateDisk> disks = Map.of(1, ssd(1000, 1000), 2, hdd(0, 9000), 3, ssd(880, 1000));
+    Map<Integer, CandidateDisk> disks =
+        Map.of(1, ssd(1000, 1000), 2, hdd(0, 9000), 3, ssd(880, 1000));
 
     assertThat(DiskBalance.transferOptions(1, disks, true))
         .extracting(TransferOption::to, TransferOption::terms)

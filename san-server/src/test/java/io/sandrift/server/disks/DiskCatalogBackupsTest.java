@@ -46,7 +46,12 @@ class DiskCatalogBackupsTest {
     Files.write(damaged, bytes);
 
     assertThat(
-            DiskCatalogBackups.newest(root, DATA).orElseThrow().znodes().firstEntry().getValue().zxid())
+            DiskCatalogBackups.newest(root, DATA)
+                .orElseThrow()
+                .znodes()
+                .firstEntry()
+                .getValue()
+                .zxid())
         .isEqualTo(6);
   }
 
@@ -56,7 +61,12 @@ class DiskCatalogBackupsTest {
     save("d2", new UUID(9, 9), 6);
 
     assertThat(
-            DiskCatalogBackups.newest(root, DATA).orElseThrow().znodes().firstEntry().getValue().zxid())
+            DiskCatalogBackups.newest(root, DATA)
+                .orElseThrow()
+                .znodes()
+                .firstEntry()
+                .getValue()
+                .zxid())
         .isEqualTo(6);
   }
 
@@ -74,6 +84,7 @@ class DiskCatalogBackupsTest {
     }
     return Files.write(
         DiskCatalogBackups.file(mount),
-        DiskCatalogBackups.encode(new SavedCatalog(CLUSTER, zxid, 0, Map.of(), znodes, List.of()), A));
+        DiskCatalogBackups.encode(
+            new SavedCatalog(CLUSTER, zxid, 0, Map.of(), znodes, List.of()), A));
   }
 }

@@ -21,8 +21,8 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.placement.FreeSpaceByClass;
+import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.space.ClusterSpace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,8 @@ final class DiskServer implements AutoCloseable {
     hosting = new HostingServer(id, disks, zookeeper, mirror, cluster, () -> false);
     DiskCounters counters = new DiskCounters(zookeeper, id, data);
     arrivals =
-        new DiskAdmissionCheck(id, zookeeper, mirror, disks, counters, hosting.hosting, hosting.online);
+        new DiskAdmissionCheck(
+            id, zookeeper, mirror, disks, counters, hosting.hosting, hosting.online);
     service =
         new DiskService(
             new DiskSetup(
@@ -116,7 +117,8 @@ final class DiskServer implements AutoCloseable {
     List.of(names).forEach(name -> weights.put(new ServerId(name), 1.0));
     return new HostingServer.Cluster(
         new ConcurrentHashMap<>(),
-        new PlacementCandidates(weights, false, Set.of(), FreeSpaceByClass.UNKNOWN, ClusterSpace.UNKNOWN),
+        new PlacementCandidates(
+            weights, false, Set.of(), FreeSpaceByClass.UNKNOWN, ClusterSpace.UNKNOWN),
         false);
   }
 

@@ -169,7 +169,8 @@ class FillSimulationTest {
       VolumeId id = new VolumeId(new UUID(random.nextLong(), random.nextLong()));
       Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
       servers.forEach(
-          (server, its) -> sites.put(server, new PlacementTopology.Site("", Math.max(1, its.free()))));
+          (server, its) ->
+              sites.put(server, new PlacementTopology.Site("", Math.max(1, its.free()))));
       List<PartitionState> entries =
           InitialPlacement.byFreeSpace(
               new LineageSpec(
@@ -306,8 +307,10 @@ class FillSimulationTest {
           (disk, its) ->
               sites.put(
                   disk,
-                  new DiskBalance.CandidateDisk("ssd", new Fullness(its.capacity(), its.allocated()))));
-      return DiskBalance.transferOptions(from, sites, true).stream().anyMatch(way -> shed(from, way));
+                  new DiskBalance.CandidateDisk(
+                      "ssd", new Fullness(its.capacity(), its.allocated()))));
+      return DiskBalance.transferOptions(from, sites, true).stream()
+          .anyMatch(way -> shed(from, way));
     }
 
     private boolean shed(int from, DiskBalance.TransferOption shedding) {

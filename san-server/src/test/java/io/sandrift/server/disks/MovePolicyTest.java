@@ -53,7 +53,8 @@ class MovePolicyTest {
           DEAD,     OFF,     false,   false,     PASS
           GIVEN_UP, OFF,     false,   false,     PASS
           """)
-  void eachStateHasItsDuty(State state, BalanceMode mode, boolean isResting, boolean isInPass, Duty duty) {
+  void eachStateHasItsDuty(
+      State state, BalanceMode mode, boolean isResting, boolean isInPass, Duty duty) {
     assertThat(MovePolicy.duty(state, mode, isResting, isInPass)).isEqualTo(duty);
   }
 

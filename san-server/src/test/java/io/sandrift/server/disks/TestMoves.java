@@ -11,9 +11,7 @@ import io.sandrift.volume.partition.PartitionState;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/**
- * Lets the tests of other packages move partitions between disks.
- */
+/** Lets the tests of other packages move partitions between disks. */
 public final class TestMoves {
   private TestMoves() {}
 

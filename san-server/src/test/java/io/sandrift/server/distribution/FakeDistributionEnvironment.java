@@ -5,8 +5,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
-import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.Liveness;
+import io.sandrift.load.view.ReservedLoad;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.iscsi.session.SessionIdentity;
@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A fake {@link DistributionEnvironment} with some other registered servers, and no load unless the test sets it. */
+/**
+ * A fake {@link DistributionEnvironment} with some other registered servers, and no load unless the
+ * test sets it.
+ */
 final class FakeDistributionEnvironment implements DistributionEnvironment {
 
   static final ServerId SELF = new ServerId("server-a");

@@ -219,7 +219,9 @@ class IntakeCoordinatorTest {
         .create()
         .creatingParentsIfNeeded()
         .forPath(IntakeTable.INTAKES + "/gold", Json.bytes(IntakeTable.announcement(ahead)));
-    peers.ask(B, DistributionMessages.INTAKE, IntakeTable.announcement(ahead)).get(30, TimeUnit.SECONDS);
+    peers
+        .ask(B, DistributionMessages.INTAKE, IntakeTable.announcement(ahead))
+        .get(30, TimeUnit.SECONDS);
     pass(9);
     assertThat(gold().intake()).isEqualTo(SELF);
   }

@@ -34,8 +34,10 @@ class MoveMethodTest {
   @Test
   void initiatorThatWasLostAfterALogoutIsDroppedTheNextTime() {
     String name = "iqn.2026-11.com.example:unknown";
-    assertThat(MoveMethod.forSession(session(name, RANDOM), Set.of(name))).isEqualTo(MoveMethod.DROP);
-    assertThat(MoveMethod.forSession(session(name, RANDOM), Set.of())).isEqualTo(MoveMethod.LOGOUT_REQUEST);
+    assertThat(MoveMethod.forSession(session(name, RANDOM), Set.of(name)))
+        .isEqualTo(MoveMethod.DROP);
+    assertThat(MoveMethod.forSession(session(name, RANDOM), Set.of()))
+        .isEqualTo(MoveMethod.LOGOUT_REQUEST);
   }
 
   private static SessionIdentity session(String name, long isid) {

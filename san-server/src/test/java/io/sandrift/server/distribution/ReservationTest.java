@@ -132,7 +132,8 @@ class ReservationTest {
             Map.of(),
             "");
     DistributionMessages.SessionRef who =
-        new DistributionMessages.SessionRef("s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
+        new DistributionMessages.SessionRef(
+            "s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
     byte[] answer =
         line.ask(
             DistributionMessages.RESERVE.name(),

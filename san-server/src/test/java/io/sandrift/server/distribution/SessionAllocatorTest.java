@@ -18,17 +18,21 @@ class SessionAllocatorTest {
   @ValueSource(strings = {"192.0.2.7", "127.0.0.7"})
   @Tag("D6")
   void aHostsAddressLeadsToItsZone(String address) throws Exception {
-    FakeDistributionEnvironment environment = new FakeDistributionEnvironment(new ServerId("server-b"));
+    FakeDistributionEnvironment environment =
+        new FakeDistributionEnvironment(new ServerId("server-b"));
     environment.hearAll(Instant.now());
     environment.hostZones = Map.of(address, "server-b");
     SessionAllocator allocator =
         new SessionAllocator(environment, service -> ServicePolicy.DEFAULT, Clock.systemUTC());
     DistributionMessages.SessionRef who =
-        new DistributionMessages.SessionRef("s", "host", "1", "v", "").at(InetAddress.getByName(address));
+        new DistributionMessages.SessionRef("s", "host", "1", "v", "")
+            .at(InetAddress.getByName(address));
 
     assertThat(
             allocator
-                .allocate(allocator.request(who, "v", "default", FakeDistributionEnvironment.SELF, Set.of()))
+                .allocate(
+                    allocator.request(
+                        who, "v", "default", FakeDistributionEnvironment.SELF, Set.of()))
                 .orElseThrow()
                 .reason())
         .startsWith("server-b is in the host's zone");

@@ -18,7 +18,9 @@ class SessionDirectoryTest {
         DistributionMessages.SESSIONS,
         which -> new DistributionMessages.Sessions(List.of()));
     ClusterSessions survey =
-        new SessionDirectory(new FakeDistributionEnvironment(silent), new PeerRpc(peers)).find("").join();
+        new SessionDirectory(new FakeDistributionEnvironment(silent), new PeerRpc(peers))
+            .find("")
+            .join();
     assertThat(survey).isEqualTo(new ClusterSessions(List.of(), List.of(silent)));
   }
 }

@@ -10,8 +10,8 @@ import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Clock;
@@ -31,7 +31,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A randomized fault test of a volume with one to three replicas on simulated machines. It alternates rounds of commands and injected faults with fault-free phases, in which everything recovers and is checked.
+ * A randomized fault test of a volume with one to three replicas on simulated machines. It
+ * alternates rounds of commands and injected faults with fault-free phases, in which everything
+ * recovers and is checked.
  */
 @SuppressWarnings("try")
 final class ClusterScenario implements Scenario {
@@ -154,7 +156,10 @@ final class ClusterScenario implements Scenario {
     endStorm();
   }
 
-  /** May keep one replica's server down until the next fault-free phase. Returns the machines of the others. */
+  /**
+   * May keep one replica's server down until the next fault-free phase. Returns the machines of the
+   * others.
+   */
   private List<Machine> withoutOnePerhaps() {
     List<Machine> others = new ArrayList<>(site.holders());
     if (others.size() > 1 && random.nextInt(3) > 0) {
@@ -166,7 +171,8 @@ final class ClusterScenario implements Scenario {
   }
 
   /**
-   * Cuts the power once, during durable writes of one size to a volume that has been idle. In a round of many faults, earlier writes and restarts have mostly marked everything for a resync.
+   * Cuts the power once, during durable writes of one size to a volume that has been idle. In a
+   * round of many faults, earlier writes and restarts have mostly marked everything for a resync.
    */
   private void cutOnce() {
     int sectors = site.holders().size() > 1 ? DriveFile.PAGE / ExpectedData.SECTOR : 256;

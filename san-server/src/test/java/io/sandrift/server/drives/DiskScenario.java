@@ -29,8 +29,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A randomized fault test of one disk that has the only replica of a volume, without a network. Nothing here waits for a lease, so a
- * fault costs a fifth of one in a {@link ClusterScenario}, and no other copy hides a loss.
+ * A randomized fault test of one disk that has the only replica of a volume, without a network.
+ * Nothing here waits for a lease, so a fault costs a fifth of one in a {@link ClusterScenario}, and
+ * no other copy hides a loss.
  */
 final class DiskScenario implements Scenario {
   private static final int ROUNDS = 12;
@@ -155,7 +156,8 @@ final class DiskScenario implements Scenario {
   }
 
   /**
-   * Makes sure that the process is running. Returns false if the store says that it lacks acknowledged writes.
+   * Makes sure that the process is running. Returns false if the store says that it lacks
+   * acknowledged writes.
    *
    * @param endsFailedRun whether a store is restarted after a failed sync
    */

@@ -27,7 +27,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A simulated drive with its file system and page cache, in memory, into which tests inject {@link Fault}s. Safe for all threads.
+ * A simulated drive with its file system and page cache, in memory, into which tests inject {@link
+ * Fault}s. Safe for all threads.
  */
 final class Drive {
   private static final Duration HANG = Duration.ofMillis(1500);

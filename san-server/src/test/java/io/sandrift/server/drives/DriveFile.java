@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
- * Simulates one file as Linux keeps it: pages on the drive, and pages in the cache. A page that a sync has
- * failed to write counts as clean, and shows the drive's old bytes once it is dropped. One bad
- * sector fails all cached reads of its folio. Pages are never changed, so that copies share them.
- * Used under a lock.
+ * Simulates one file as Linux keeps it: pages on the drive, and pages in the cache. A page that a
+ * sync has failed to write counts as clean, and shows the drive's old bytes once it is dropped. One
+ * bad sector fails all cached reads of its folio. Pages are never changed, so that copies share
+ * them. Used under a lock.
  */
 final class DriveFile {
   static final int PAGE = 4096;

@@ -12,9 +12,10 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * The test oracle: tracks which data a host may legally read from each sector, given the responses that it has received. It knows nothing of the server's design. Each write has a
- * number, which fills its sectors; 0 stands for zeros. Each sector ends with its own CRC32C, as
- * some of ext4 and PostgreSQL do, so all written blocks have the same CRC32C.
+ * The test oracle: tracks which data a host may legally read from each sector, given the responses
+ * that it has received. It knows nothing of the server's design. Each write has a number, which
+ * fills its sectors; 0 stands for zeros. Each sector ends with its own CRC32C, as some of ext4 and
+ * PostgreSQL do, so all written blocks have the same CRC32C.
  */
 final class ExpectedData {
   static final int SECTOR = 512;

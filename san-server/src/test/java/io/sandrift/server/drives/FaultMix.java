@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Randomly selects a few kinds of commands and faults for one round of a test, and generates them. With all kinds at once, large writes would
- * hide what small ones have lost, and crashes would leave no time for other faults.
+ * Randomly selects a few kinds of commands and faults for one round of a test, and generates them.
+ * With all kinds at once, large writes would hide what small ones have lost, and crashes would
+ * leave no time for other faults.
  */
 final class FaultMix {
   private static final int BLOCK = DriveFile.PAGE / ExpectedData.SECTOR;

@@ -19,7 +19,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A simulated host that sends commands as the SCSI layer does, and checks each answer. For one thread. */
+/**
+ * A simulated host that sends commands as the SCSI layer does, and checks each answer. For one
+ * thread.
+ */
 final class Host {
   static final int UNIT = 256 << 10;
   static final int SIZE = 8 * UNIT;

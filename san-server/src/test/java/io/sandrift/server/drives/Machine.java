@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A simulated machine with one or two drives, and its administrator: a thread that starts the server after
- * each crash, and restarts it when a disk has failed. Safe for all threads.
+ * A simulated machine with one or two drives, and its administrator: a thread that starts the
+ * server after each crash, and restarts it when a disk has failed. Safe for all threads.
  */
 final class Machine {
   private static final Duration LOOK = Duration.ofMillis(100);

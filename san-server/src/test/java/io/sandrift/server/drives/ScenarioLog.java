@@ -13,9 +13,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
-/** The log of one scenario: its steps and faults, and what its servers have logged. Safe for all threads. */
+/**
+ * The log of one scenario: its steps and faults, and what its servers have logged. Safe for all
+ * threads.
+ */
 final class ScenarioLog {
-  private static final InheritableThreadLocal<ScenarioLog> OF_THREAD = new InheritableThreadLocal<>();
+  private static final InheritableThreadLocal<ScenarioLog> OF_THREAD =
+      new InheritableThreadLocal<>();
 
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();

@@ -11,7 +11,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A simulated drive that fails exactly where a test says so. Like a {@link Drive}, it consists of {@link DriveFile}s. */
+/**
+ * A simulated drive that fails exactly where a test says so. Like a {@link Drive}, it consists of
+ * {@link DriveFile}s.
+ */
 public final class ScriptedDrive implements FileLayer {
   private static final int SECTOR_BYTES = 512;
 

@@ -25,8 +25,9 @@ import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * One simulated process of a {@link Machine}'s server, from start to crash. After a crash its threads keep running until it is closed, but
- * reach neither the drives, nor ZooKeeper, nor another server.
+ * One simulated process of a {@link Machine}'s server, from start to crash. After a crash its
+ * threads keep running until it is closed, but reach neither the drives, nor ZooKeeper, nor another
+ * server.
  */
 final class ServerProcess implements AutoCloseable {
   private final Machine machine;

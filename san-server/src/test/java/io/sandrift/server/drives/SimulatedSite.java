@@ -11,12 +11,12 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.PlacementCandidates;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.FreeSpaceByClass;
+import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.space.ClusterSpace;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -32,7 +32,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 
-/** The simulated cluster of one scenario: its machines, and their volume. This object is also the lock of all their drives. */
+/**
+ * The simulated cluster of one scenario: its machines, and their volume. This object is also the
+ * lock of all their drives.
+ */
 final class SimulatedSite {
 
   static final int PARTITIONS = 2;
@@ -78,7 +81,8 @@ final class SimulatedSite {
       }
     }
     PlacementCandidates places =
-        new PlacementCandidates(holders, false, Set.of(), FreeSpaceByClass.UNKNOWN, ClusterSpace.UNKNOWN);
+        new PlacementCandidates(
+            holders, false, Set.of(), FreeSpaceByClass.UNKNOWN, ClusterSpace.UNKNOWN);
     cluster = new HostingServer.Cluster(new ConcurrentHashMap<>(), places, random.nextBoolean());
 
     zookeeper = newClient();

@@ -1,6 +1,6 @@
 /**
- * The test harness for drive faults: up to three servers in the test's process, with the real store, write
- * log, ledger, checksums, replication and snapshots, on drives in memory.
+ * The test harness for drive faults: up to three servers in the test's process, with the real
+ * store, write log, ledger, checksums, replication and snapshots, on drives in memory.
  *
  * <pre>
  *   FailingDrivesIT ─▶ DiskScenario ─────────────────────┬─▶ Drive ─▶ DriveFile   what a fault does

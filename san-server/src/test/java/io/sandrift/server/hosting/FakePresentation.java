@@ -11,7 +11,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * A fake {@link LunPresenter} that records the presented volumes for a test. As with real targets, each name is presented only once.
+ * A fake {@link LunPresenter} that records the presented volumes for a test. As with real targets,
+ * each name is presented only once.
  */
 final class FakePresentation implements LunPresenter {
 

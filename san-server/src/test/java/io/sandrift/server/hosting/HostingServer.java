@@ -9,8 +9,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.block.WriteLease;
-import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
 import io.sandrift.server.hosting.snapshot.Holds;
+import io.sandrift.server.hosting.snapshot.LocalLineageAccess;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.net.Trace;
@@ -49,7 +49,8 @@ import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * An in-process test server with all layers from the disks up to the volumes, including snapshots and repairs. It can stop abruptly, like a process that is killed.
+ * An in-process test server with all layers from the disks up to the volumes, including snapshots
+ * and repairs. It can stop abruptly, like a process that is killed.
  */
 public final class HostingServer implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -25,7 +25,8 @@ class ServerDeparturesTest {
       boolean holdsNothing,
       boolean emptied,
       boolean removed) {
-    ServerDepartures departures = new ServerDepartures(id -> drained, id -> toldToLeave, id -> holdsNothing);
+    ServerDepartures departures =
+        new ServerDepartures(id -> drained, id -> toldToLeave, id -> holdsNothing);
     assertThat(departures.isEmptied(SERVER)).isEqualTo(emptied);
     assertThat(departures.isRemoved(SERVER)).isEqualTo(removed);
   }

@@ -5,7 +5,8 @@ import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A stub of {@link RestoreChecks} for tests in which no disk or ZooKeeper is restored from a backup.
+ * A stub of {@link RestoreChecks} for tests in which no disk or ZooKeeper is restored from a
+ * backup.
  */
 public final class TrustedCatalog implements RestoreChecks {
   @Override

@@ -109,7 +109,8 @@ class CacheBudgetTest {
     evictAll();
 
     assertThat(io().readAtOnce(store.dispatcher(), write, ByteBuffer.allocate(BLOCK))).isNull();
-    assertThat(io().writeAtOnce(store.dispatcher(), write, LineageStore.data(write), null)).isNull();
+    assertThat(io().writeAtOnce(store.dispatcher(), write, LineageStore.data(write), null))
+        .isNull();
     assertThat(disk(lineage.view(0)).read(0, 0, BLOCK)).isEqualTo(filled(BLOCK, 2));
     assertThat(disk(lineage.view(1)).read(0, 0, BLOCK)).isEqualTo(filled(BLOCK, 1));
   }

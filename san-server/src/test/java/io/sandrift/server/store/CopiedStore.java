@@ -14,7 +14,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * A test harness that runs a store on real files, and simulates a crash by copying them, above all those of the index.
+ * A test harness that runs a store on real files, and simulates a crash by copying them, above all
+ * those of the index.
  */
 public final class CopiedStore {
   /** So small that some fifty writes call for a checkpoint. */

@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * A fake of the resync marks that the replicas' metadata store keeps for a store's write log.
- */
+/** A fake of the resync marks that the replicas' metadata store keeps for a store's write log. */
 final class FakeResyncMarks implements StoreLog.Marks {
   final List<LogRecord.Grains> restored = new CopyOnWriteArrayList<>();
   volatile boolean isFull;

@@ -7,9 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/**
- * Simulates a disk that fills up while files are being written.
- */
+/** Simulates a disk that fills up while files are being written. */
 public final class FullDisk {
 
   private FullDisk() {}

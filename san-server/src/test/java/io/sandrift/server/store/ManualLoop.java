@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/**
- * A fake event loop thread, whose queued calls the test runs by hand.
- */
+/** A fake event loop thread, whose queued calls the test runs by hand. */
 final class ManualLoop extends Thread implements LoopDiskCalls {
   private final List<Call> calls = new ArrayList<>();
 

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A test fixture for the directory that a store leaves when its process is killed. Tests use it to check how the store then starts.
+ * A test fixture for the directory that a store leaves when its process is killed. Tests use it to
+ * check how the store then starts.
  */
 final class StoppedStore {
 

@@ -19,7 +19,8 @@ class StoreReadsTest {
   private static final int UNIT = 1 << 20;
 
   @Test
-  void anAddedDisksHungReadIsNoticedThoughCachedOnesContinue(@TempDir Path directory) throws Exception {
+  void anAddedDisksHungReadIsNoticedThoughCachedOnesContinue(@TempDir Path directory)
+      throws Exception {
     VolatileFiles files = new VolatileFiles();
     CompletableFuture<Void> answers = new CompletableFuture<>();
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT.isolated(), files)) {

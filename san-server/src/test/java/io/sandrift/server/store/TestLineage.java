@@ -54,10 +54,13 @@ public final class TestLineage {
             new Branch(link.branch(), origin, live.containsKey(link.branch()) ? ANY : null));
         if (!link.isWritable()) {
           SnapshotPoint.State state =
-              live.containsKey(link.to()) ? SnapshotPoint.State.READY : SnapshotPoint.State.NAMELESS;
+              live.containsKey(link.to())
+                  ? SnapshotPoint.State.READY
+                  : SnapshotPoint.State.NAMELESS;
           points.put(
               link.to(),
-              new SnapshotPoint(link.to(), link.branch(), ANY, "", Instant.EPOCH, 0, state, false, "", 0));
+              new SnapshotPoint(
+                  link.to(), link.branch(), ANY, "", Instant.EPOCH, 0, state, false, "", 0));
         }
       }
     }

@@ -36,7 +36,8 @@ class WritePathTest {
           new Row(WritePath.FLUSHED_NO_LOG, DURABLE | NO_LOG | MAY_SYNC | DISK_SYNCS, LARGE),
           new Row(WritePath.FLUSHED_NO_LOG, DURABLE | NO_LOG, LARGE | MAY_SYNC),
           new Row(WritePath.LOGGED_DURABLE, DURABLE, LARGE | NO_LOG | DISK_IS_IOPS_LIMITED),
-          new Row(WritePath.LOGGED_DURABLE, DURABLE | DISK_IS_IOPS_LIMITED | UNMARKED, LARGE | NO_LOG),
+          new Row(
+              WritePath.LOGGED_DURABLE, DURABLE | DISK_IS_IOPS_LIMITED | UNMARKED, LARGE | NO_LOG),
           new Row(
               WritePath.LOGGED_DURABLE,
               DURABLE | DISK_IS_IOPS_LIMITED,

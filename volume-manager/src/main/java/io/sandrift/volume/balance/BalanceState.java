@@ -7,14 +7,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data planner's persistent state: its mode, the slow disks and servers, and its latest decisions. It is stored in ZooKeeper as JSON, so that a new master continues from it.
+ * The data planner's persistent state: its mode, the slow disks and servers, and its latest
+ * decisions. It is stored in ZooKeeper as JSON, so that a new master continues from it.
  *
  * @param mode null until an administrator or a new cluster sets one
  * @param allowsAside whether a slow copy may be set aside although only one other is in sync
  * @param decisions the latest, the newest first
  */
 public record BalanceState(
-    @Nullable BalanceMode mode, boolean allowsAside, List<SlowPart> slow, List<PlannerDecision> decisions) {
+    @Nullable BalanceMode mode,
+    boolean allowsAside,
+    List<SlowPart> slow,
+    List<PlannerDecision> decisions) {
 
   public static final BalanceState EMPTY = new BalanceState(null, false, List.of(), List.of());
 
@@ -24,7 +28,8 @@ public record BalanceState(
   /**
    * A disk or server that was found slow.
    *
-   * @param standing NORMAL while the planner only advises; ASIDE only while {@code aside} lists replicas
+   * @param standing NORMAL while the planner only advises; ASIDE only while {@code aside} lists
+   *     replicas
    * @param speed the speed that its probe measured
    * @param holdSeconds for how long it counts as slow at least
    * @param shedsSessions whether it is a server that hands over its sessions
@@ -52,7 +57,12 @@ public record BalanceState(
 
     /** A part that keeps its copies and its sessions. */
     public SlowPart(
-        DiskOrServer part, Standing standing, String reason, Instant since, double speed, int holdSeconds) {
+        DiskOrServer part,
+        Standing standing,
+        String reason,
+        Instant since,
+        double speed,
+        int holdSeconds) {
       this(part, standing, reason, since, speed, holdSeconds, false, 0, List.of());
     }
 
@@ -119,7 +129,10 @@ public record BalanceState(
     return new BalanceState(other, allowsAside, kept, decisions);
   }
 
-  /** Allows or forbids setting a replica aside when only one other is in sync. Forbidding it also brings back the replicas that are aside, so that this needs no master. */
+  /**
+   * Allows or forbids setting a replica aside when only one other is in sync. Forbidding it also
+   * brings back the replicas that are aside, so that this needs no master.
+   */
   public BalanceState allowingAside(boolean allows) {
     List<SlowPart> kept =
         allows || !allowsAside
@@ -131,8 +144,8 @@ public record BalanceState(
   }
 
   /**
-   * Whether a copy that is listed as aside may be out of the in-sync set. Its primary asks this all the
-   * time, so a copy that is needed returns without the master.
+   * Whether a copy that is listed as aside may be out of the in-sync set. Its primary asks this all
+   * the time, so a copy that is needed returns without the master.
    *
    * @param others how many copies are in sync without it
    */

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how to rebalance data when disks or servers are slow, hot or full: which to avoid, which replicas and primary roles to move, and which volumes to throttle. It takes the cheapest action first, and escalates only if hosts still wait. A new master creates a new planner, and continues from the stored state. Used by one thread.
+ * Decides how to rebalance data when disks or servers are slow, hot or full: which to avoid, which
+ * replicas and primary roles to move, and which volumes to throttle. It takes the cheapest action
+ * first, and escalates only if hosts still wait. A new master creates a new planner, and continues
+ * from the stored state. Used by one thread.
  *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
@@ -54,7 +57,8 @@ public final class DataPlanner {
    * @param at the wall-clock time, used only for the timestamps that users see
    * @param uptime of this planner, by a monotonic clock
    */
-  public Outcome plan(BalanceMode mode, BalanceState state, PlannerInput survey, Instant at, Duration uptime) {
+  public Outcome plan(
+      BalanceMode mode, BalanceState state, PlannerInput survey, Instant at, Duration uptime) {
     if (mode == BalanceMode.OFF) {
       return new Outcome(
           state.next(List.of(), state.decisions()), Set.of(), List.of(), List.of(), false);

@@ -4,7 +4,10 @@ import io.sandrift.volume.balance.PlannedLayout.Disk;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Forecasts how fast hosts fill each disk. A slow disk takes replicas back only slowly, so it is too late to start using it once the others are full. Used by one thread. */
+/**
+ * Forecasts how fast hosts fill each disk. A slow disk takes replicas back only slowly, so it is
+ * too late to start using it once the others are full. Used by one thread.
+ */
 final class DiskFillForecast {
 
   private static final double WINDOW_SECONDS = 10;
@@ -77,7 +80,10 @@ final class DiskFillForecast {
     return own(disk) > 0;
   }
 
-  /** How full a fast disk will soon be, with this many additional bytes. Growth moves with the copies. */
+  /**
+   * How full a fast disk will soon be, with this many additional bytes. Growth moves with the
+   * copies.
+   */
   double expectedFill(Disk disk, long more) {
     return disk.fill(more) + HORIZON_SECONDS * Math.max(own(disk), pooled);
   }

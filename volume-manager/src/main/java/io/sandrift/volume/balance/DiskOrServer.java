@@ -3,7 +3,8 @@ package io.sandrift.volume.balance;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * Identifies something whose speed the planner monitors: a disk, or a whole server as the other servers see it.
+ * Identifies something whose speed the planner monitors: a disk, or a whole server as the other
+ * servers see it.
  *
  * @param disk its number at the server; negative for the server itself
  * @param name of the disk; empty for the server itself

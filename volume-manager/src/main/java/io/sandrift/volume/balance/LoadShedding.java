@@ -7,7 +7,12 @@ import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Set;
 
-/** Decides what load a slow disk or server sheds until its replicas have moved: a server hands over its sessions, and some replicas are set aside, so that they get no writes. A replica is aside only while its move to another server is in progress. So it always has a destination, and it returns as soon as that move ends, for whatever reason. */
+/**
+ * Decides what load a slow disk or server sheds until its replicas have moved: a server hands over
+ * its sessions, and some replicas are set aside, so that they get no writes. A replica is aside
+ * only while its move to another server is in progress. So it always has a destination, and it
+ * returns as soon as that move ends, for whatever reason.
+ */
 final class LoadShedding {
 
   private LoadShedding() {}
@@ -49,8 +54,7 @@ final class LoadShedding {
         leaving.stream()
             .filter(move -> mayGo && move.changesServer())
             .map(ReplicaMove::copy)
-            .filter(
-                copy -> copy.writes() > 0 && state.allowsAsideWith(copy.replicas().size() - 1))
+            .filter(copy -> copy.writes() > 0 && state.allowsAsideWith(copy.replicas().size() - 1))
             .map(copy -> new Copy(copy.lineage(), copy.partition()))
             .toList();
     if (known.aside().isEmpty() && !aside.isEmpty()) {

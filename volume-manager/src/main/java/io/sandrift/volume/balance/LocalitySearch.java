@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Plans one batch of moves that gather a lineage's primaries on one server, its home server, or that stripe them over several servers again. The layout must list all the lineage's replicas. Used by one thread.
+ * Plans one batch of moves that gather a lineage's primaries on one server, its home server, or
+ * that stripe them over several servers again. The layout must list all the lineage's replicas.
+ * Used by one thread.
  *
  * <p>See docs/decisions/0019-home-servers.md.
  */
@@ -53,7 +55,11 @@ final class LocalitySearch {
   private final Map<ServerId, Integer> leads = new TreeMap<>();
 
   LocalitySearch(
-      VolumeId lineage, PlannedLayout layout, MoveSearch search, RecentReplicaMoves recentMoves, DiskFillForecast growth) {
+      VolumeId lineage,
+      PlannedLayout layout,
+      MoveSearch search,
+      RecentReplicaMoves recentMoves,
+      DiskFillForecast growth) {
     this.layout = layout;
     this.search = search;
     this.recentMoves = recentMoves;
@@ -111,7 +117,10 @@ final class LocalitySearch {
     }
   }
 
-  /** Whether a server's disks of a class are idle enough, and have free space for the volume at its full size. */
+  /**
+   * Whether a server's disks of a class are idle enough, and have free space for the volume at its
+   * full size.
+   */
   private boolean canHold(ServerId home, String diskClass) {
     List<Disk> disks =
         layout.disks.stream()
@@ -182,7 +191,10 @@ final class LocalitySearch {
     return to.isPresent();
   }
 
-  /** Spreads the replicas evenly over the disks, since those of a thin volume don't show in the disks' fill yet. */
+  /**
+   * Spreads the replicas evenly over the disks, since those of a thin volume don't show in the
+   * disks' fill yet.
+   */
   private boolean move(PlacedReplica held, Predicate<ServerId> isWanted) {
     Optional<Disk> to =
         layout.disks.stream()

@@ -14,7 +14,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Enforces volumes' minimum IOPS by throttling their busiest neighbours on the same disks. A limit falls by a fifth while a volume starves, and rises by a twentieth while it doesn't, so the disks' capacity need not be known. The limits end when the volume's demand falls, or when they prove unable to give it its minimum. Used by one thread. */
+/**
+ * Enforces volumes' minimum IOPS by throttling their busiest neighbours on the same disks. A limit
+ * falls by a fifth while a volume starves, and rises by a twentieth while it doesn't, so the disks'
+ * capacity need not be known. The limits end when the volume's demand falls, or when they prove
+ * unable to give it its minimum. Used by one thread.
+ */
 final class MinIopsController {
 
   private static final double CUT = 0.8;
@@ -71,7 +76,9 @@ final class MinIopsController {
     double askedAt;
     double abandonedUntil;
 
-    /** The rates before the current series of cuts, taken once the neighbours' queues had drained. */
+    /**
+     * The rates before the current series of cuts, taken once the neighbours' queues had drained.
+     */
     @Nullable Split first;
 
     StarvedVolume(int minIops) {
@@ -112,8 +119,7 @@ final class MinIopsController {
     wantsCopies = false;
     efforts
         .entrySet()
-        .removeIf(
-            each -> !follow(each.getKey(), each.getValue(), volumes.get(each.getKey()), run));
+        .removeIf(each -> !follow(each.getKey(), each.getValue(), volumes.get(each.getKey()), run));
     if (run.now >= stepAt) {
       stepAt = run.now + SECONDS_BETWEEN_STEPS;
       step(volumes, run);
@@ -127,7 +133,8 @@ final class MinIopsController {
   }
 
   /** Returns whether the effort is still to be remembered. */
-  private boolean follow(String name, StarvedVolume effort, @Nullable VolumeLoad volume, PlannerRun run) {
+  private boolean follow(
+      String name, StarvedVolume effort, @Nullable VolumeLoad volume, PlannerRun run) {
     if (volume != null && volume.minIops() != effort.minIops) {
       endLimits(name, "its minimum has changed", run);
       return false;
@@ -187,7 +194,11 @@ final class MinIopsController {
     }
   }
 
-  /** Whether limits can't give the volume its minimum. This is decided once the neighbours have lost half of what they could spare when their queues drained; until then no cut gains much. If that raised a volume from 100 to 150 IOPS, the other half won't take it to 1,000. */
+  /**
+   * Whether limits can't give the volume its minimum. This is decided once the neighbours have lost
+   * half of what they could spare when their queues drained; until then no cut gains much. If that
+   * raised a volume from 100 to 150 IOPS, the other half won't take it to 1,000.
+   */
   private boolean isHopeless(
       StarvedVolume effort, VolumeLoad victim, List<VolumeLoad> noisy, PlannerInput survey) {
     boolean isQueued =
@@ -240,7 +251,8 @@ final class MinIopsController {
         .toList();
   }
 
-  private static Stream<DiskLoad> disksOf(VolumeLoad volume, double busierThan, PlannerInput survey) {
+  private static Stream<DiskLoad> disksOf(
+      VolumeLoad volume, double busierThan, PlannerInput survey) {
     return survey.disks().stream()
         .filter(
             disk ->

@@ -1,10 +1,10 @@
 package io.sandrift.volume.balance;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.balance.PlannerDecision.ActionKind;
 import io.sandrift.volume.balance.PlannedLayout.Disk;
-import io.sandrift.volume.balance.SessionLocality.Stay;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
 import io.sandrift.volume.balance.ReplicaMove.Goal;
+import io.sandrift.volume.balance.SessionLocality.Stay;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
@@ -20,7 +20,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when the planner moves replicas; {@link MoveSearch} decides which. Moves are made in batches, each planned from what was measured after the previous one. Used by one thread. */
+/**
+ * Decides when the planner moves replicas; {@link MoveSearch} decides which. Moves are made in
+ * batches, each planned from what was measured after the previous one. Used by one thread.
+ */
 final class MoveScheduler {
 
   private static final double SECONDS_TO_MEASURE = 3;
@@ -39,7 +42,10 @@ final class MoveScheduler {
   private final DiskFillForecast growth = new DiskFillForecast();
   private final SessionLocality stays = new SessionLocality();
 
-  /** The slow or hot disks from which replicas are being moved away. That continues until nothing more is gained. */
+  /**
+   * The slow or hot disks from which replicas are being moved away. That continues until nothing
+   * more is gained.
+   */
   private final Set<DiskOrServer> shedding = new HashSet<>();
 
   private List<ReplicaMove> last = List.of();
@@ -68,7 +74,11 @@ final class MoveScheduler {
    * @param pressing the slow parts for which hosts still wait
    * @param zones the zone of each lineage that is used from just one
    */
-  List<ReplicaMove> next(Set<DiskOrServer> slow, Set<DiskOrServer> pressing, Map<VolumeId, String> zones, PlannerRun run) {
+  List<ReplicaMove> next(
+      Set<DiskOrServer> slow,
+      Set<DiskOrServer> pressing,
+      Map<VolumeId, String> zones,
+      PlannerRun run) {
     PlannedLayout layout = new PlannedLayout(run.survey, slow, zones);
     recentMoves.forgetUntil(run.now);
     stays.note(run);
@@ -81,9 +91,7 @@ final class MoveScheduler {
         run.survey.isFullyReplicated() || !run.survey.absent().isEmpty() ? run.now : repairingSince;
     if (run.survey.isMoving() || !run.survey.isFullyReplicated()) {
       measuredAt = run.now + SECONDS_TO_MEASURE;
-      if (hasCopies
-          && !run.survey.isMoving()
-          && run.now >= repairingSince + SECONDS_FOR_REPAIRS) {
+      if (hasCopies && !run.survey.isMoving() && run.now >= repairingSince + SECONDS_FOR_REPAIRS) {
         // Repairs go first, but this one may be waiting for free space.
         search.evenSpace(disk -> disk.fill(0) > MoveSearch.FULL);
         scheduleSearch(layout, run);
@@ -98,10 +106,7 @@ final class MoveScheduler {
       scheduleSearch(layout, run);
     }
     boolean needsSlowDisks = needsSlowDisks(layout, run.survey.isFullyReplicated());
-    if (needsSlowDisks
-        && hasCopies
-        && !run.survey.isMoving()
-        && run.survey.absent().isEmpty()) {
+    if (needsSlowDisks && hasCopies && !run.survey.isMoving() && run.survey.absent().isEmpty()) {
       layout = withSlowDisks(layout, run);
     }
     boolean isFilling =
@@ -130,7 +135,10 @@ final class MoveScheduler {
     return due != null && isAsked ? followSessions(due, layout, run) : logAndFilter(layout, run);
   }
 
-  /** Locality is the last goal. Its moves aren't recorded as recent moves, so any other goal may undo them. */
+  /**
+   * Locality is the last goal. Its moves aren't recorded as recent moves, so any other goal may
+   * undo them.
+   */
   private List<ReplicaMove> followSessions(Stay stay, PlannedLayout layout, PlannerRun run) {
     LocalitySearch search =
         new LocalitySearch(stay.lineage, layout, searchIn(layout), recentMoves, growth);
@@ -144,7 +152,8 @@ final class MoveScheduler {
     }
     stay.searched(!layout.shifts.isEmpty(), run.now);
     for (Goal goal : List.of(Goal.LOCALITY, Goal.LEAD)) {
-      List<ReplicaMove> shifts = layout.shifts.stream().filter(shift -> shift.goal() == goal).toList();
+      List<ReplicaMove> shifts =
+          layout.shifts.stream().filter(shift -> shift.goal() == goal).toList();
       if (!shifts.isEmpty()) {
         run.decide(
             actionKindOf(goal),
@@ -290,7 +299,8 @@ final class MoveScheduler {
     boolean advises = run.now >= adviceAt;
     List<ReplicaMove> allowed = new ArrayList<>();
     for (Goal goal : Goal.values()) {
-      List<ReplicaMove> shifts = layout.batch().stream().filter(shift -> shift.goal() == goal).toList();
+      List<ReplicaMove> shifts =
+          layout.batch().stream().filter(shift -> shift.goal() == goal).toList();
       ActionKind lever = actionKindOf(goal);
       if (shifts.isEmpty() || !(run.allows(lever) || advises)) {
         continue;
@@ -315,7 +325,8 @@ final class MoveScheduler {
   }
 
   /**
-   * One batch may seem useless because the load has changed. After two, no replica is moved because of heat for a long time.
+   * One batch may seem useless because the load has changed. After two, no replica is moved because
+   * of heat for a long time.
    */
   void noteGain(boolean hasGained, double now) {
     List<ReplicaMove> forHeat = last.stream().filter(shift -> shift.goal() == Goal.HEAT).toList();

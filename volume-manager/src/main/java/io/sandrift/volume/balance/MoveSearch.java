@@ -6,8 +6,8 @@ import io.sandrift.volume.balance.ReplicaMove.Goal;
 import io.sandrift.volume.repartition.GreedySearch;
 import io.sandrift.volume.repartition.GreedySearch.Choice;
 import io.sandrift.volume.repartition.GreedySearch.Gain;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,10 +19,17 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** Chooses which replicas the planner moves, and where to, for one goal after another: leaving slow disks, matching disk classes, spreading heat, and evening out space. Each goal has its own {@link GreedySearch}. No move harms an earlier goal. Used by one thread. */
+/**
+ * Chooses which replicas the planner moves, and where to, for one goal after another: leaving slow
+ * disks, matching disk classes, spreading heat, and evening out space. Each goal has its own {@link
+ * GreedySearch}. No move harms an earlier goal. Used by one thread.
+ */
 final class MoveSearch {
 
-  /** A disk that is fuller than this gives replicas to any disk that is clearly emptier, and gets none for other reasons. */
+  /**
+   * A disk that is fuller than this gives replicas to any disk that is clearly emptier, and gets
+   * none for other reasons.
+   */
   static final double FULL = Fullness.Level.FILLING.share();
 
   static final double OVERLOADED = 0.8;
@@ -32,16 +39,23 @@ final class MoveSearch {
   /** Disks of a class count as equally full within this gap. */
   private static final double EVEN = 0.10;
 
-  /** A slow disk's replicas may fill other disks only up to this, or they would be moved straight back. */
+  /**
+   * A slow disk's replicas may fill other disks only up to this, or they would be moved straight
+   * back.
+   */
   private static final double MAX_DESTINATION_FILL = FULL - EVEN;
 
   /** A home server's disks may be this much fuller than the emptiest of their class. */
   private static final double HOME_SERVER_GAP = 0.3;
 
-  /** Space is kept for a thin volume to grow to this many times its data, if its size allows that. */
+  /**
+   * Space is kept for a thin volume to grow to this many times its data, if its size allows that.
+   */
   private static final int MAX_GROWTH = 3;
 
-  /** A slow disk takes about this share of its capacity in one batch, so that space is freed soon. */
+  /**
+   * A slow disk takes about this share of its capacity in one batch, so that space is freed soon.
+   */
   private static final double SLOW_BATCH = 0.05;
 
   static final double HALF_BUSY = 0.5;
@@ -62,7 +76,12 @@ final class MoveSearch {
   private final int maxMoves;
   private final Map<String, Double> emptiestAtFirst;
 
-  MoveSearch(PlannedLayout layout, RecentReplicaMoves recentMoves, DiskFillForecast growth, SessionLocality stays, int maxMoves) {
+  MoveSearch(
+      PlannedLayout layout,
+      RecentReplicaMoves recentMoves,
+      DiskFillForecast growth,
+      SessionLocality stays,
+      int maxMoves) {
     this.layout = layout;
     this.recentMoves = recentMoves;
     this.growth = growth;
@@ -87,7 +106,8 @@ final class MoveSearch {
   }
 
   /**
-   * Whether a disk can take a copy, and still has free space once its volume and the others have grown.
+   * Whether a disk can take a copy, and still has free space once its volume and the others have
+   * grown.
    */
   boolean keepsFreeSpace(Copy copy, Disk to) {
     long more = to.leaving + copy.bytes();
@@ -101,7 +121,8 @@ final class MoveSearch {
   /** Up to this fill, a disk keeps the copies that its own server's sessions read. */
   double fullestHomeServer(Disk disk) {
     return Math.min(
-        MAX_DESTINATION_FILL, emptiestAtFirst.getOrDefault(disk.report.diskClass(), 1.0) + HOME_SERVER_GAP);
+        MAX_DESTINATION_FILL,
+        emptiestAtFirst.getOrDefault(disk.report.diskClass(), 1.0) + HOME_SERVER_GAP);
   }
 
   private boolean staysWithItsSession(Copy copy, Disk from, Disk to) {
@@ -121,7 +142,10 @@ final class MoveSearch {
     return copy.load().writes() + copy.led() + copy.heat() / 1000;
   }
 
-  /** Frees space on the disks that are filling up, by moving replicas to fast disks that keep enough free space, or else to slow ones. The layout must treat no disk as slow. */
+  /**
+   * Frees space on the disks that are filling up, by moving replicas to fast disks that keep enough
+   * free space, or else to slow ones. The layout must treat no disk as slow.
+   */
   void freeUpSpace(Predicate<Disk> isSlow) {
     search(
         Goal.SPACE,
@@ -134,7 +158,8 @@ final class MoveSearch {
                     && freesEnough(copy, from, to)
                     && growth.expectedFill(from, 0) > MAX_DESTINATION_FILL
                     && to.fill(copy.bytes()) <= from.fill(-copy.bytes())
-                    && layout.suits(copy, from, to, SpaceAdmission.forFreeingSpace(from.fullness(0)))
+                    && layout.suits(
+                        copy, from, to, SpaceAdmission.forFreeingSpace(from.fullness(0)))
                 ? (isSlow.test(to) ? 0 : 1) + (1 - to.fill(0)) * fitnessToFreeSpace(copy, from)
                 : 0);
   }
@@ -158,7 +183,10 @@ final class MoveSearch {
             || from.copies.stream().allMatch(other -> other.bytes() < TINY * copy.bytes()));
   }
 
-  /** Brings copies to the class of disk that their volume asks for. They are spread evenly over those disks. */
+  /**
+   * Brings copies to the class of disk that their volume asks for. They are spread evenly over
+   * those disks.
+   */
   void followClasses() {
     search(
         Goal.CLASS,
@@ -244,7 +272,10 @@ final class MoveSearch {
     return to.fill(copy.bytes()) > from.fill(mayRunFull ? -copy.bytes() : -copy.bytes() / 4);
   }
 
-  /** Whether a disk has twice the load of one that is less than half busy. An even load never has that. */
+  /**
+   * Whether a disk has twice the load of one that is less than half busy. An even load never has
+   * that.
+   */
   boolean hasColderDisk(Disk hot) {
     return layout.disks.stream()
         .anyMatch(
@@ -335,7 +366,8 @@ final class MoveSearch {
   }
 
   /**
-   * A replica goes to another server if a disk there is nearly as good; see {@link PlannedLayout#batch}.
+   * A replica goes to another server if a disk there is nearly as good; see {@link
+   * PlannedLayout#batch}.
    */
   private Optional<Choice<Copy, Disk>> choose(
       Disk from, List<Disk> destinations, ToDoubleFunction<Disk> badness, Gain<Copy, Disk> gain) {

@@ -5,11 +5,11 @@ import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.Speed;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.ServerRanking;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-/** The planner's working model of the disks and their replicas, as they will be after the moves planned so far in this run. Used by one thread. */
+/**
+ * The planner's working model of the disks and their replicas, as they will be after the moves
+ * planned so far in this run. Used by one thread.
+ */
 final class PlannedLayout {
 
   /** The assumed accesses per second of a disk that no probe has measured. */
@@ -148,7 +151,11 @@ final class PlannedLayout {
       boolean isSystemDisk = hasAddedDisks && report.part().disk() == 0 && report.usedBytes() == 0;
       disk.isSlow = slow.contains(report.part()) || slow.contains(DiskOrServer.of(disk.server()));
       disk.takesCopies =
-          report.takesCopies() && !disk.isSlow && !isSystemDisk && site != null && !site.isDraining();
+          report.takesCopies()
+              && !disk.isSlow
+              && !isSystemDisk
+              && site != null
+              && !site.isDraining();
       double ofClass =
           usual.computeIfAbsent(report.diskClass(), name -> usualSpeed(name, all, slow));
       // A single probe is rough, and may be from before the disk has changed.
@@ -205,7 +212,10 @@ final class PlannedLayout {
         && !shifted.contains(new Place(Partition.of(copy.load()), from.server()));
   }
 
-  /** Whether a disk can take a replica. Data that have yet to leave the disk don't count as free space. */
+  /**
+   * Whether a disk can take a replica. Data that have yet to leave the disk don't count as free
+   * space.
+   */
   boolean suits(Copy copy, Disk from, Disk to, SpaceAdmission terms) {
     List<ServerId> replicas = copy.load().replicas();
     return to.takesCopies
@@ -220,7 +230,8 @@ final class PlannedLayout {
   }
 
   private boolean allowsZones(Copy copy, Disk from, Disk to) {
-    return ranking.allowsMove(from.server(), to.server(), copy.size(), copy.others(from), !isFullyReplicated);
+    return ranking.allowsMove(
+        from.server(), to.server(), copy.size(), copy.others(from), !isFullyReplicated);
   }
 
   boolean keepsZones(Copy copy, Disk from, Disk to) {
@@ -235,7 +246,11 @@ final class PlannedLayout {
     return from.server().equals(to.server()) ? withinServers : betweenServers;
   }
 
-  /** The moves to begin now. A replica that moves within its server falls out of sync for a moment, whereas one for another server is built first. So moves within a server wait until no others are left. */
+  /**
+   * The moves to begin now. A replica that moves within its server falls out of sync for a moment,
+   * whereas one for another server is built first. So moves within a server wait until no others
+   * are left.
+   */
   List<ReplicaMove> batch() {
     return shifts.stream()
         .filter(

@@ -7,7 +7,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry in the data planner's log: an action that it took or advised, the reason, and the hosts' performance before and after.
+ * An entry in the data planner's log: an action that it took or advised, the reason, and the hosts'
+ * performance before and after.
  *
  * @param advice whether the mode kept the planner from taking the step
  * @param volume the volume whose performance is given; empty for all volumes
@@ -53,7 +54,8 @@ public record PlannerDecision(
       if (iops == 0) {
         return new HostPerformance(0, waiting == 0 ? 0 : (double) DataPlanner.INTERVAL.toMillis());
       }
-      return new HostPerformance(Math.max(1, Math.round(iops)), Math.round(1e4 * waiting / iops) / 10.0);
+      return new HostPerformance(
+          Math.max(1, Math.round(iops)), Math.round(1e4 * waiting / iops) / 10.0);
     }
 
     public String inWords() {

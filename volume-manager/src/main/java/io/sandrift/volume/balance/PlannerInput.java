@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The state of the cluster that one run of the data planner works from: the servers' reports, the absent servers, and the moves in progress.
+ * The state of the cluster that one run of the data planner works from: the servers' reports, the
+ * absent servers, and the moves in progress.
  *
  * @param sites the running servers
  * @param absent the servers that hold copies and don't report, or are in maintenance

@@ -8,7 +8,10 @@ import java.util.List;
 /** The inputs of one run of the data planner, and the decisions that are collected during it. */
 final class PlannerRun {
 
-  /** How long a problem must last before the planner acts, and how long an action gets to show its effect. */
+  /**
+   * How long a problem must last before the planner acts, and how long an action gets to show its
+   * effect.
+   */
   static final double SETTLE_SECONDS = 10;
 
   final BalanceMode mode;

@@ -5,7 +5,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Remembers the planner's recent replica moves, so that no goal undoes what another has done. Only a disk that is slow or full may give replicas away regardless. Times are in seconds. Used by one thread. */
+/**
+ * Remembers the planner's recent replica moves, so that no goal undoes what another has done. Only
+ * a disk that is slow or full may give replicas away regardless. Times are in seconds. Used by one
+ * thread.
+ */
 final class RecentReplicaMoves {
 
   private static final double HOUR = 3600;

@@ -2,7 +2,10 @@ package io.sandrift.volume.balance;
 
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
 
-/** A move of a replica to another disk, as decided by the data planner. For {@link Goal#LEAD}, only the primary role moves. */
+/**
+ * A move of a replica to another disk, as decided by the data planner. For {@link Goal#LEAD}, only
+ * the primary role moves.
+ */
 public record ReplicaMove(CopyLoad copy, DiskOrServer from, DiskOrServer to, Goal goal) {
 
   public enum Goal {

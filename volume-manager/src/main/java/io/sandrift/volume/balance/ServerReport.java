@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's report to the data planner on its disks, its links and the volumes in use. Its lists are bounded, whatever the number of volumes and servers. Rates are per second; an <i>access</i> is a read or write of up to 64 KiB at a disk.
+ * One server's report to the data planner on its disks, its links and the volumes in use. Its lists
+ * are bounded, whatever the number of volumes and servers. Rates are per second; an <i>access</i>
+ * is a read or write of up to 64 KiB at a disk.
  *
  * @param latePeers the servers that answer it much later than the others do
  * @param link the last probe of its link to the other servers, in bytes; 0 if the server stalled

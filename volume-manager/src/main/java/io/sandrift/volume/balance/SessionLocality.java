@@ -14,7 +14,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks on which server each volume's sessions stay, and decides when its primaries are to be gathered on that server, or striped again. Sessions move within seconds, and data at most once a day, so neither chases the other. Times are in seconds. Used by one thread.
+ * Tracks on which server each volume's sessions stay, and decides when its primaries are to be
+ * gathered on that server, or striped again. Sessions move within seconds, and data at most once a
+ * day, so neither chases the other. Times are in seconds. Used by one thread.
  *
  * <p>See docs/decisions/0019-home-servers.md.
  */

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Detects slow disks and servers ("parts"), and decides which of them are avoided. Used by one thread.
+ * Detects slow disks and servers ("parts"), and decides which of them are avoided. Used by one
+ * thread.
  *
  * <pre>
  *  normal ──hosts wait 10 s, a test agrees──▶ avoided ──they still wait, a second test──▶ pressing
@@ -25,7 +26,10 @@ import java.util.stream.IntStream;
  *     └──a later test finds it well, or hosts ask no more than it can do
  * </pre>
  *
- * <p>Waits alone can't tell a slow part from a busy one: a disk with a quota of IOPS answers at once until it reaches the quota. So a suspect and some others of its kind are each kept busy for a moment by a probe. A busy part then does as much as the others, and a slow one less than a third.
+ * <p>Waits alone can't tell a slow part from a busy one: a disk with a quota of IOPS answers at
+ * once until it reaches the quota. So a suspect and some others of its kind are each kept busy for
+ * a moment by a probe. A busy part then does as much as the others, and a slow one less than a
+ * third.
  *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */
@@ -41,10 +45,16 @@ final class SlowPartDetector {
   private static final int FIRST_HOLD_SECONDS = 60;
   private static final int MAX_HOLD_SECONDS = 7200;
 
-  /** A part is tried again after this many hold periods in which no host waited, if it can handle its share of the load. */
+  /**
+   * A part is tried again after this many hold periods in which no host waited, if it can handle
+   * its share of the load.
+   */
   private static final int QUIET_HOLDS = 2;
 
-  /** A server's share is only estimated, so it is tried again after this many hold periods in any case. */
+  /**
+   * A server's share is only estimated, so it is tried again after this many hold periods in any
+   * case.
+   */
   private static final int QUIET_HOLDS_OF_A_SERVER = 5;
 
   /** A disk that is this much slower than its kind is failing, however little hosts ask. */
@@ -95,7 +105,8 @@ final class SlowPartDetector {
     tests.clear();
     pressing.clear();
     List<SpeedReading> readings = SpeedReading.allOf(run.survey);
-    Set<DiskOrServer> reported = readings.stream().map(SpeedReading::part).collect(Collectors.toSet());
+    Set<DiskOrServer> reported =
+        readings.stream().map(SpeedReading::part).collect(Collectors.toSet());
     Predicate<DiskOrServer> exists =
         part -> reported.contains(part) || run.survey.absent().contains(part.server());
     histories.keySet().removeIf(exists.negate());
@@ -169,8 +180,7 @@ final class SlowPartDetector {
     DiskOrServer part = reading.part();
     History history = history(part);
     boolean isRelapse = run.now - history.returnedAt < RELAPSE_SECONDS;
-    int hold =
-        isRelapse ? Math.min(MAX_HOLD_SECONDS, 2 * history.holdSeconds) : FIRST_HOLD_SECONDS;
+    int hold = isRelapse ? Math.min(MAX_HOLD_SECONDS, 2 * history.holdSeconds) : FIRST_HOLD_SECONDS;
     String reason =
         "requests waited %d ms for it when it turned slow, and %s"
             .formatted(Math.round(reading.waitMillis()), reading.comparedWith(usual));
@@ -183,7 +193,8 @@ final class SlowPartDetector {
   }
 
   /** Tests cost the healthy parts time, so those are seldom tested without a sign of change. */
-  private void retest(SlowPart known, SpeedReading reading, List<SpeedReading> kind, PlannerRun run) {
+  private void retest(
+      SlowPart known, SpeedReading reading, List<SpeedReading> kind, PlannerRun run) {
     History history = history(known.part());
     if (Double.isNaN(history.slowAt)) {
       history.slowFrom(run.now); // an earlier master has marked it slow
@@ -262,8 +273,10 @@ final class SlowPartDetector {
   }
 
   /** What hosts ask of each of the others, in the unit of the part's speed. */
-  private static double usualLoad(DiskOrServer part, List<SpeedReading> others, PlannerInput survey) {
-    Set<DiskOrServer> compared = others.stream().map(SpeedReading::part).collect(Collectors.toSet());
+  private static double usualLoad(
+      DiskOrServer part, List<SpeedReading> others, PlannerInput survey) {
+    Set<DiskOrServer> compared =
+        others.stream().map(SpeedReading::part).collect(Collectors.toSet());
     double heat =
         survey.disks().stream()
             .filter(
@@ -328,7 +341,8 @@ final class SlowPartDetector {
         : upperMedian(others, other -> other.age() <= seconds ? other.provenRate() : 0);
   }
 
-  private static double upperMedian(List<SpeedReading> parts, ToDoubleFunction<SpeedReading> figure) {
+  private static double upperMedian(
+      List<SpeedReading> parts, ToDoubleFunction<SpeedReading> figure) {
     return parts.stream().mapToDouble(figure).sorted().toArray()[parts.size() / 2];
   }
 }

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The measured waits and speed of one disk or server, in a common form, so that the planner can detect slow ones of both kinds by the same rules.
+ * The measured waits and speed of one disk or server, in a common form, so that the planner can
+ * detect slow ones of both kinds by the same rules.
  *
  * @param kind only parts of one kind are compared
  * @param waitMillis how long hosts wait for it; 0 if that is no trouble
@@ -27,7 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param speed a disk's rate counts only the kind of work that held its probe back
  */
 record SpeedReading(
-    DiskOrServer part, String kind, double waitMillis, double cost, double work, @Nullable Speed speed) {
+    DiskOrServer part,
+    String kind,
+    double waitMillis,
+    double cost,
+    double work,
+    @Nullable Speed speed) {
 
   private static final double LONG_WAIT_MILLIS = 10;
   private static final double MOSTLY_BUSY = 0.5;
@@ -45,7 +51,8 @@ record SpeedReading(
             .collect(
                 Collectors.groupingBy(
                     LatePeer::server, Collectors.summarizingDouble(LatePeer::millis)));
-    // Servers that start, or have other work, may answer late. That matters only while hosts do I/O.
+    // Servers that start, or have other work, may answer late. That matters only while hosts do
+    // I/O.
     boolean hostsWork =
         survey.volumes().stream().anyMatch(each -> each.iops() + each.waiting() > 0);
     List<DiskLoad> probed = survey.disks().stream().filter(SpeedReading::isProbedLately).toList();

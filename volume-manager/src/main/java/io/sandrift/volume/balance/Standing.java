@@ -3,7 +3,10 @@ package io.sandrift.volume.balance;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** How the replicas on a disk or server are used, depending on whether the planner has found it slow. */
+/**
+ * How the replicas on a disk or server are used, depending on whether the planner has found it
+ * slow.
+ */
 public enum Standing {
   NORMAL,
   /** They get every write, but lead and answer reads only where no other copy can. */

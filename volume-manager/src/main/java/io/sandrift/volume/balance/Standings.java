@@ -4,7 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.Set;
 
-/** Tells whether a replica is used normally, avoided or set aside, because its disk or server is slow. Answers from memory. Thread-safe. */
+/**
+ * Tells whether a replica is used normally, avoided or set aside, because its disk or server is
+ * slow. Answers from memory. Thread-safe.
+ */
 public interface Standings {
 
   Standings NORMAL = (lineage, partition, server) -> Standing.NORMAL;

@@ -1,6 +1,9 @@
 package io.sandrift.volume.balance;
 
-/** Measures how long a problem, such as an overload, has lasted. A reading without the problem reduces the duration, but doesn't reset it. */
+/**
+ * Measures how long a problem, such as an overload, has lasted. A reading without the problem
+ * reduces the duration, but doesn't reset it.
+ */
 final class TroubleDuration {
 
   /** After a pause of the planner, one reading must not count for all of it. */

@@ -1,13 +1,13 @@
 package io.sandrift.volume.balance;
 
-import io.sandrift.volume.balance.PlannerDecision.ActionKind;
 import io.sandrift.volume.balance.PlannedLayout.Copy;
 import io.sandrift.volume.balance.PlannedLayout.Disk;
 import io.sandrift.volume.balance.PlannedLayout.Partition;
+import io.sandrift.volume.balance.PlannerDecision.ActionKind;
+import io.sandrift.volume.balance.ReplicaMove.Goal;
 import io.sandrift.volume.balance.ServerReport.InZone;
 import io.sandrift.volume.balance.ServerReport.Mount;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
-import io.sandrift.volume.balance.ReplicaMove.Goal;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +18,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Moves a lineage's primary roles to its replicas in the zone where all its sessions are, so that reads stay within that zone. That copies no data, so it needn't wait for moves or repairs. Times are in seconds. Used by one thread. */
+/**
+ * Moves a lineage's primary roles to its replicas in the zone where all its sessions are, so that
+ * reads stay within that zone. That copies no data, so it needn't wait for moves or repairs. Times
+ * are in seconds. Used by one thread.
+ */
 final class ZoneAffinity {
 
   private static final double MIN_STAY_SECONDS = 60;
@@ -132,7 +136,10 @@ final class ZoneAffinity {
     return shifts;
   }
 
-  /** Plans the handovers. Where a partition has several replicas in the zone, the roles are spread evenly over them. */
+  /**
+   * Plans the handovers. Where a partition has several replicas in the zone, the roles are spread
+   * evenly over them.
+   */
   private static List<ReplicaMove> search(
       VolumeId lineage, String zone, PlannedLayout layout, Set<Partition> taken) {
     List<ReplicaMove> shifts = new ArrayList<>();
@@ -151,7 +158,8 @@ final class ZoneAffinity {
                   to -> {
                     given.merge(to, 1, Integer::sum);
                     shifts.add(
-                        new ReplicaMove(copy.load(), from.report.part(), to.report.part(), Goal.LEAD));
+                        new ReplicaMove(
+                            copy.load(), from.report.part(), to.report.part(), Goal.LEAD));
                   });
         }
       }
@@ -160,7 +168,8 @@ final class ZoneAffinity {
   }
 
   /** Logs the decision, and returns the moves if the mode allows them. */
-  private static List<ReplicaMove> logAndFilter(Stay stay, List<ReplicaMove> shifts, PlannerRun run) {
+  private static List<ReplicaMove> logAndFilter(
+      Stay stay, List<ReplicaMove> shifts, PlannerRun run) {
     stay.searched(run.now);
     if (shifts.isEmpty()) {
       return shifts;

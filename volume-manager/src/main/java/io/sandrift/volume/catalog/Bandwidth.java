@@ -4,7 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses a bandwidth as users type it, such as {@code 100MiB/s}, {@code 100MiB}, {@code 1Gbit/s} or {@code 800Mbps}.
+ * Parses a bandwidth as users type it, such as {@code 100MiB/s}, {@code 100MiB}, {@code 1Gbit/s} or
+ * {@code 800Mbps}.
  */
 public final class Bandwidth {
 

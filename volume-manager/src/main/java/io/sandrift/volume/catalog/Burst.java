@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A burst allowance: by what factor, and for how long, a volume may exceed its IOPS and bandwidth limits after it has stayed below them. Users write it as {@code 2x:60s}.
+ * A burst allowance: by what factor, and for how long, a volume may exceed its IOPS and bandwidth
+ * limits after it has stayed below them. Users write it as {@code 2x:60s}.
  *
  * @param factor 1 for no burst
  */

@@ -94,7 +94,9 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
         + NAMES[unit];
   }
 
-  /** Formats this size as a rate that a user has set. Whole megabytes stay decimal: {@code 200MB/s}. */
+  /**
+   * Formats this size as a rate that a user has set. Whole megabytes stay decimal: {@code 200MB/s}.
+   */
   public String perSecond() {
     boolean isDecimal = bytes % 1_000_000 == 0 && bytes % (1 << 20) != 0;
     return (isDecimal ? bytes / 1_000_000 + "MB" : toString()) + "/s";

@@ -29,7 +29,8 @@ public enum CacheMode {
   }
 
   /**
-   * @param isFlushing false for a host that never flushes, because it assumes that every acknowledged write is durable
+   * @param isFlushing false for a host that never flushes, because it assumes that every
+   *     acknowledged write is durable
    */
   public boolean writesThrough(boolean isFlushing) {
     return this == WRITE_THROUGH || (this == AUTO && !isFlushing);

@@ -3,9 +3,12 @@ package io.sandrift.volume.catalog;
 import java.io.IOException;
 
 /**
- * Thrown when the volume catalog in ZooKeeper can't be read or changed. The message says why, and what to do.
+ * Thrown when the volume catalog in ZooKeeper can't be read or changed. The message says why, and
+ * what to do.
  *
- * <p>The subclasses distinguish an outage ({@link UnavailableException}), an unreadable record ({@link DamagedCatalogException}) and a refused request ({@link CatalogRefusedException}). Background work that retries later in all three cases catches this type.
+ * <p>The subclasses distinguish an outage ({@link UnavailableException}), an unreadable record
+ * ({@link DamagedCatalogException}) and a refused request ({@link CatalogRefusedException}).
+ * Background work that retries later in all three cases catches this type.
  */
 public abstract sealed class CatalogException extends RuntimeException
     permits UnavailableException, DamagedCatalogException, CatalogRefusedException {
@@ -19,7 +22,8 @@ public abstract sealed class CatalogException extends RuntimeException
   }
 
   /**
-   * Wraps the failure of a {@code ZnodeTable}, whose cause is an IOException if a znode is unreadable.
+   * Wraps the failure of a {@code ZnodeTable}, whose cause is an IOException if a znode is
+   * unreadable.
    */
   public static CatalogException ofTable(String message, Exception cause) {
     return cause instanceof IOException

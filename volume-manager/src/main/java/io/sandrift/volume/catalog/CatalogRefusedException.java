@@ -1,8 +1,6 @@
 package io.sandrift.volume.catalog;
 
-/**
- * Thrown when the volume catalog is reachable, but its current state forbids the request.
- */
+/** Thrown when the volume catalog is reachable, but its current state forbids the request. */
 public final class CatalogRefusedException extends CatalogException {
 
   public CatalogRefusedException(String message) {

@@ -4,7 +4,8 @@ import java.util.List;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 
 /**
- * Supplies additional znodes, such as an access list, that are created in the same transaction as their volume.
+ * Supplies additional znodes, such as an access list, that are created in the same transaction as
+ * their volume.
  */
 @FunctionalInterface
 public interface CompanionZnodes {

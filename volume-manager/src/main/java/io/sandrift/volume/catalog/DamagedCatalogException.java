@@ -1,7 +1,8 @@
 package io.sandrift.volume.catalog;
 
 /**
- * Thrown when a record in the volume catalog is missing, corrupt, or of a newer format. Retrying doesn't help.
+ * Thrown when a record in the volume catalog is missing, corrupt, or of a newer format. Retrying
+ * doesn't help.
  */
 public non-sealed class DamagedCatalogException extends CatalogException {
 

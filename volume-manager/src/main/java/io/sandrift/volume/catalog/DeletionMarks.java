@@ -26,9 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and garbage-collects the tombstones (deletion marks) that deleted volumes leave in ZooKeeper.
+ * Reads and garbage-collects the tombstones (deletion marks) that deleted volumes leave in
+ * ZooKeeper.
  *
- * <p>A server may free a volume's data only if it finds the volume's mark. Absence from the catalog is not enough, since the catalog may be outdated or belong to another cluster. So a mark stays for as long as some server may not have read it:
+ * <p>A server may free a volume's data only if it finds the volume's mark. Absence from the catalog
+ * is not enough, since the catalog may be outdated or belong to another cluster. So a mark stays
+ * for as long as some server may not have read it:
  *
  * <pre>
  *   1. a volume is deleted ─▶ /sandrift/deleted/&lt;volume id&gt;, which lists the servers that held its partitions
@@ -37,9 +40,14 @@ import org.slf4j.LoggerFactory;
  *   4. the ids of the latest removed marks are kept, for disks that are restored from an image ─▶ /sandrift/freed
  * </pre>
  *
- * <p>A mark waits indefinitely for an offline server that held partitions of the volume when it was deleted. Any other offline server may still have orphaned data of the volume, from a move that was interrupted when the server stopped; the mark waits {@link #ORPHAN_RETENTION} for such a server. So the number of marks is bounded by the volumes that have data on offline servers, plus the volumes deleted within that time.
+ * <p>A mark waits indefinitely for an offline server that held partitions of the volume when it was
+ * deleted. Any other offline server may still have orphaned data of the volume, from a move that
+ * was interrupted when the server stopped; the mark waits {@link #ORPHAN_RETENTION} for such a
+ * server. So the number of marks is bounded by the volumes that have data on offline servers, plus
+ * the volumes deleted within that time.
  *
- * <p>{@link #sweep} and {@link #clearCache} must be called by one thread, the other methods by any. All block on ZooKeeper.
+ * <p>{@link #sweep} and {@link #clearCache} must be called by one thread, the other methods by any.
+ * All block on ZooKeeper.
  */
 public final class DeletionMarks {
 
@@ -95,7 +103,9 @@ public final class DeletionMarks {
   }
 
   /**
-   * Recreates the marks of those lineages that are known to be deleted, because their data have reappeared on a server. This is safe with an outdated ZooKeeper, which can only know fewer deletions, never more.
+   * Recreates the marks of those lineages that are known to be deleted, because their data have
+   * reappeared on a server. This is safe with an outdated ZooKeeper, which can only know fewer
+   * deletions, never more.
    */
   public void renew(Set<VolumeId> lineages, ServerId holder) {
     Set<String> freed = freedIds();
@@ -198,7 +208,8 @@ public final class DeletionMarks {
           List<Server> servers = servers(present, hasLeft);
           List<String> over =
               marks.entrySet().stream()
-                  // Keep a new mark for one more sweep, so that a server which processes the volume's creation late still finds it.
+                  // Keep a new mark for one more sweep, so that a server which processes the
+                  // volume's creation late still finds it.
                   .filter(mark -> seenBefore.contains(mark.getKey()))
                   .filter(
                       mark -> servers.stream().noneMatch(server -> needs(server, mark.getValue())))

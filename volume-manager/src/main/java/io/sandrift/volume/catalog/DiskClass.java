@@ -5,7 +5,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Defines and validates the names of disk classes: {@code nvme}, {@code ssd}, {@code hdd}, or a name that an administrator chooses. A volume can be pinned to the disks of one class.
+ * Defines and validates the names of disk classes: {@code nvme}, {@code ssd}, {@code hdd}, or a
+ * name that an administrator chooses. A volume can be pinned to the disks of one class.
  */
 public final class DiskClass {
   public static final String NVME = "nvme";
@@ -35,7 +36,9 @@ public final class DiskClass {
   }
 
   /**
-   * Chooses the class of an NVMe disk; this is done once per disk. Earlier versions classed such disks as {@code ssd}, and volumes and scripts may rely on that. So a disk with data stays {@code ssd}, and so does a new disk in a cluster that uses {@code ssd} but not {@code nvme}.
+   * Chooses the class of an NVMe disk; this is done once per disk. Earlier versions classed such
+   * disks as {@code ssd}, and volumes and scripts may rely on that. So a disk with data stays
+   * {@code ssd}, and so does a new disk in a cluster that uses {@code ssd} but not {@code nvme}.
    *
    * @param inUse the classes that volumes are pinned to, or that disks were given
    */

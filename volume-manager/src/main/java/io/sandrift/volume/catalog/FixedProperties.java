@@ -1,7 +1,8 @@
 package io.sandrift.volume.catalog;
 
 /**
- * The properties of a volume that are chosen at its creation: its layout, which never changes, and its service class. {@link VolumeProperties} explains how to add a property.
+ * The properties of a volume that are chosen at its creation: its layout, which never changes, and
+ * its service class. {@link VolumeProperties} explains how to add a property.
  */
 public record FixedProperties(
     @Described(
@@ -12,7 +13,8 @@ public record FixedProperties(
         int blockBytes,
     @Described(
             title = "Stripe unit",
-            words = "Contiguous bytes that are stored in one partition, a power of two from 64KiB to 16MiB",
+            words =
+                "Contiguous bytes that are stored in one partition, a power of two from 64KiB to 16MiB",
             byDefault = "1MiB",
             min = 1 << 16,
             max = 1 << 24)
@@ -39,7 +41,10 @@ public record FixedProperties(
   /** By default, a full partition is no larger than this. */
   public static final long USUAL_PARTITION_BYTES = 128L << 30;
 
-  /** Returns the partition count that keeps each partition within the given size, as far as possible; at least 64. */
+  /**
+   * Returns the partition count that keeps each partition within the given size, as far as
+   * possible; at least 64.
+   */
   public static int partitionsFor(long sizeBytes, long partitionBytes) {
     int partitions = 64;
     while (partitions < MAX_PARTITIONS && sizeBytes / partitions > partitionBytes) {

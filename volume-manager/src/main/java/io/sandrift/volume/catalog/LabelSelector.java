@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A filter that selects volumes or snapshots by their labels. Its conditions are separated by commas, and all must hold:
+ * A filter that selects volumes or snapshots by their labels. Its conditions are separated by
+ * commas, and all must hold:
  *
  * <pre>
  *   tier=gold     has that value          tier     has the label

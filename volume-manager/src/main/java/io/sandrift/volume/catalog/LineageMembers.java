@@ -13,11 +13,15 @@ import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Reads which volumes belong to a lineage (a volume with its snapshots and clones), and builds the ZooKeeper operations that add and remove volumes. This list is the only part of a lineage's znode that the catalog understands:
+ * Reads which volumes belong to a lineage (a volume with its snapshots and clones), and builds the
+ * ZooKeeper operations that add and remove volumes. This list is the only part of a lineage's znode
+ * that the catalog understands:
  *
  * <pre>{"format":1,"volumes":[{"id":"…","name":"db"},{"id":"…"}], …}</pre>
  *
- * <p>The field {@code name} holds the volume's {@linkplain Volume#key key}, and is removed when the volume is purged. Readers of the lineage then treat the volume's branch and snapshots as deleted. Blocks on ZooKeeper.
+ * <p>The field {@code name} holds the volume's {@linkplain Volume#key key}, and is removed when the
+ * volume is purged. Readers of the lineage then treat the volume's branch and snapshots as deleted.
+ * Blocks on ZooKeeper.
  */
 public final class LineageMembers {
 
@@ -88,8 +92,8 @@ public final class LineageMembers {
    * Returns the operations that accompany a clone's new branch. They create the clone's record, and
    * copy its parent's pointer to the partition map.
    */
-  public static List<CuratorOp> joinOperations(CuratorFramework zookeeper, Volume clone, Volume parent)
-      throws Exception {
+  public static List<CuratorOp> joinOperations(
+      CuratorFramework zookeeper, Volume clone, Volume parent) throws Exception {
     String path = ZooKeeperVolumeCatalog.path(clone.key());
     String parentPath = ZooKeeperVolumeCatalog.path(parent.key());
     String pointer = "/" + ZooKeeperVolumeCatalog.PARTITIONS;

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The combined placement requirements of a lineage (a volume with its snapshots and clones), whose volumes share one set of partitions. Code that places, copies or moves partitions works with this record, not with the individual volumes.
+ * The combined placement requirements of a lineage (a volume with its snapshots and clones), whose
+ * volumes share one set of partitions. Code that places, copies or moves partitions works with this
+ * record, not with the individual volumes.
  *
  * @param name the oldest volume's name, for messages
  * @param key the oldest volume's key; a new partition map is stored beneath that volume's znode

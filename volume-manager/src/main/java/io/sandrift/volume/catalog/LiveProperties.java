@@ -3,7 +3,8 @@ package io.sandrift.volume.catalog;
 import java.util.Locale;
 
 /**
- * The properties of a volume that may change while it is in use. {@link VolumeProperties} explains how to add a property.
+ * The properties of a volume that may change while it is in use. {@link VolumeProperties} explains
+ * how to add a property.
  *
  * @param sizeBytes a multiple of the volume's {@code blockBytes}; it never shrinks
  */

@@ -16,9 +16,11 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A secondary index in ZooKeeper that finds a volume by its name or its iSCSI target, and keeps both unique. Blocks on ZooKeeper.
+ * A secondary index in ZooKeeper that finds a volume by its name or its iSCSI target, and keeps
+ * both unique. Blocks on ZooKeeper.
  *
- * <p>A volume's record never moves, since reservations and open partition maps depend on its path. So a name or a target that differs from the record's key has an entry that points to the record:
+ * <p>A volume's record never moves, since reservations and open partition maps depend on its path.
+ * So a name or a target that differs from the record's key has an entry that points to the record:
  *
  * <pre>
  *   /sandrift/volumes/db            the record of a volume that was renamed to db-old
@@ -98,7 +100,8 @@ public final class NameIndex {
    * @param before null for a creation
    * @param after null for a deletion
    */
-  List<CuratorOp> changeOperations(@Nullable Volume before, @Nullable Volume after) throws Exception {
+  List<CuratorOp> changeOperations(@Nullable Volume before, @Nullable Volume after)
+      throws Exception {
     List<CuratorOp> operations = new ArrayList<>();
     for (Claim claim : Claim.values()) {
       if (before != null && after != null && claim.of(before).equals(claim.of(after))) {

@@ -1,7 +1,8 @@
 package io.sandrift.volume.catalog;
 
 /**
- * The argument of a resize: either the size to grow to, {@code 20GiB}, or the amount to grow by, {@code +5GiB}.
+ * The argument of a resize: either the size to grow to, {@code 20GiB}, or the amount to grow by,
+ * {@code +5GiB}.
  */
 public record NewSize(ByteSize size, boolean isAdded) {
 

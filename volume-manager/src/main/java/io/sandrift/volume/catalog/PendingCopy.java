@@ -1,7 +1,8 @@
 package io.sandrift.volume.catalog;
 
 /**
- * The progress of the background copy that fills an independent (full) clone from a snapshot. The clone has no iSCSI target until the copy is complete.
+ * The progress of the background copy that fills an independent (full) clone from a snapshot. The
+ * clone has no iSCSI target until the copy is complete.
  *
  * @param lineage the lineage of the source snapshot
  * @param point the source snapshot's number

@@ -1,8 +1,6 @@
 package io.sandrift.volume.catalog;
 
-/**
- * A volume catalog that can create additional znodes in the same transaction as a new volume.
- */
+/** A volume catalog that can create additional znodes in the same transaction as a new volume. */
 public interface TransactionalCatalog extends VolumeCatalog {
 
   /** Creates a volume with its records, or returns the existing volume and makes none. */

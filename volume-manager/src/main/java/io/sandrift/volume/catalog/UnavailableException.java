@@ -1,7 +1,8 @@
 package io.sandrift.volume.catalog;
 
 /**
- * Thrown when ZooKeeper, a server or a volume is temporarily unreachable. The request may be retried.
+ * Thrown when ZooKeeper, a server or a volume is temporarily unreachable. The request may be
+ * retried.
  */
 public non-sealed class UnavailableException extends CatalogException {
 

@@ -1,7 +1,8 @@
 package io.sandrift.volume.catalog;
 
 /**
- * Thrown when one volume's record is corrupt, or has a format that is too new for this version. Other volumes are not affected.
+ * Thrown when one volume's record is corrupt, or has a format that is too new for this version.
+ * Other volumes are not affected.
  */
 public final class UnreadableVolumeException extends DamagedCatalogException {
 

@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The cluster-wide catalog of volumes, which creates, finds, changes, deletes and watches their records. Safe to call from any thread. Every call but {@link #watch} may wait for ZooKeeper, and throws {@link CatalogException} when it doesn't answer.
+ * The cluster-wide catalog of volumes, which creates, finds, changes, deletes and watches their
+ * records. Safe to call from any thread. Every call but {@link #watch} may wait for ZooKeeper, and
+ * throws {@link CatalogException} when it doesn't answer.
  */
 public interface VolumeCatalog {
 
@@ -60,7 +62,10 @@ public interface VolumeCatalog {
    */
   Optional<Volume> change(VolumeName name, JsonNode changes);
 
-  /** Changes the volume that the caller has read, and never another volume that has since taken its name. */
+  /**
+   * Changes the volume that the caller has read, and never another volume that has since taken its
+   * name.
+   */
   default Optional<Volume> change(Volume seen, JsonNode changes) {
     return find(seen.name())
         .filter(now -> now.id().equals(seen.id()))
@@ -73,9 +78,9 @@ public interface VolumeCatalog {
   }
 
   /**
-   * Deletes a volume and all its znodes, bypassing the trash. Each server frees the volume's extents
-   * when it learns of the deletion. The volume's snapshots are deleted too; clones stay, and so do
-   * the data that they show.
+   * Deletes a volume and all its znodes, bypassing the trash. Each server frees the volume's
+   * extents when it learns of the deletion. The volume's snapshots are deleted too; clones stay,
+   * and so do the data that they show.
    *
    * @return the deleted volume; empty if there was none of that name
    * @throws VolumeRefusedException if it is protected

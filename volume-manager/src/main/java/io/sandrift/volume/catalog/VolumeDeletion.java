@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds and commits the ZooKeeper transaction that permanently deletes a volume. Znodes that a lineage's volumes share are deleted with its
- * last volume. Used once; blocks on ZooKeeper.
+ * Builds and commits the ZooKeeper transaction that permanently deletes a volume. Znodes that a
+ * lineage's volumes share are deleted with its last volume. Used once; blocks on ZooKeeper.
  */
 final class VolumeDeletion {
 
@@ -58,7 +58,8 @@ final class VolumeDeletion {
     if (isLast) {
       if (map.isPresent()) {
         // Delete the map whatever its version, since replicas may change it all the time. A
-        // server that is being added right now is treated like any server that may have orphaned data.
+        // server that is being added right now is treated like any server that may have orphaned
+        // data.
         operations.add(zookeeper.transactionOp().delete().forPath(map.get().getPath()));
       }
       mark(volume.lineage());

@@ -10,7 +10,8 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 
 /**
- * Encodes a {@link Volume} as the JSON in its znode, and decodes it. The record's version is not in the JSON; it is the znode's version.
+ * Encodes a {@link Volume} as the JSON in its znode, and decodes it. The record's version is not in
+ * the JSON; it is the znode's version.
  */
 final class VolumeJson {
 

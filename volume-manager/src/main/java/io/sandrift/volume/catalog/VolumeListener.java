@@ -3,7 +3,8 @@ package io.sandrift.volume.catalog;
 import java.util.Set;
 
 /**
- * Receives notifications of created, changed and deleted volumes. It is called for one change at a time, on the catalog's watch thread, and must not block for long.
+ * Receives notifications of created, changed and deleted volumes. It is called for one change at a
+ * time, on the catalog's watch thread, and must not block for long.
  */
 public interface VolumeListener {
 

@@ -10,9 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Lists all properties of a volume, and converts them to and from JSON. ZooKeeper, the admin API and the command line all use this one JSON form.
+ * Lists all properties of a volume, and converts them to and from JSON. ZooKeeper, the admin API
+ * and the command line all use this one JSON form.
  *
- * <p>To add a property, add a component to {@link FixedProperties} or {@link LiveProperties}, and annotate it with {@link Described}. Everything else is derived from that: its JSON field, the options of {@code sandrift volume create} and {@code set}, the rows of {@code show}, and the OpenAPI document.
+ * <p>To add a property, add a component to {@link FixedProperties} or {@link LiveProperties}, and
+ * annotate it with {@link Described}. Everything else is derived from that: its JSON field, the
+ * options of {@code sandrift volume create} and {@code set}, the rows of {@code show}, and the
+ * OpenAPI document.
  */
 public final class VolumeProperties {
 

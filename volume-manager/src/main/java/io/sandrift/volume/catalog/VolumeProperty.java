@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One property of a volume, such as its size or replica count. It knows the property's JSON field and description, and parses, validates and formats its values.
+ * One property of a volume, such as its size or replica count. It knows the property's JSON field
+ * and description, and parses, validates and formats its values.
  */
 public final class VolumeProperty {
 

@@ -1,7 +1,8 @@
 package io.sandrift.volume.catalog;
 
 /**
- * Thrown when a volume's state forbids a change, for example because it is protected or deleted. The message says what to do.
+ * Thrown when a volume's state forbids a change, for example because it is protected or deleted.
+ * The message says what to do.
  */
 public final class VolumeRefusedException extends RuntimeException {
   public enum Reason {

@@ -5,8 +5,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a volume's record that is not a requested property: its key, target, origin, protection, and the state of a deletion or copy. A volume that was never renamed or
- * deleted, and whose name was free, has its name as its key and as its target.
+ * The part of a volume's record that is not a requested property: its key, target, origin,
+ * protection, and the state of a deletion or copy. A volume that was never renamed or deleted, and
+ * whose name was free, has its name as its key and as its target.
  *
  * @param key names its znode, for as long as it exists
  * @param target the last part of its target's iSCSI name; a rename doesn't change it

@@ -16,14 +16,19 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renames, protects, trashes, restores and purges volumes. Each operation is one compare-and-set transaction on the volume that the caller has read, and never affects another volume that has since taken its name. No operation moves the record, so everything that is stored under the volume's id or key stays valid.
+ * Renames, protects, trashes, restores and purges volumes. Each operation is one compare-and-set
+ * transaction on the volume that the caller has read, and never affects another volume that has
+ * since taken its name. No operation moves the record, so everything that is stored under the
+ * volume's id or key stays valid.
  *
  * <pre>
  *   live ── trash ─▶ in the trash ── purge ─▶ gone
  *     ◀── restore ──    └─ release ─▶ only its snapshots are left ── purge ─▶ gone
  * </pre>
  *
- * <p>Older servers can't read the records that this class writes; the caller checks that there are no such servers. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusedException} or {@link CatalogException}.
+ * <p>Older servers can't read the records that this class writes; the caller checks that there are
+ * no such servers. Safe for all threads; blocks on ZooKeeper, and throws {@link
+ * VolumeRefusedException} or {@link CatalogException}.
  *
  * <p>See docs/decisions/0016-a-volumes-record-never-moves.md.
  */
@@ -109,7 +114,8 @@ public final class VolumeTransitions {
   }
 
   /**
-   * Takes a volume out of the trash. Under its former name it gets its former target; under a new name it gets that name's target. If that target is taken, it keeps its substitute target.
+   * Takes a volume out of the trash. Under its former name it gets its former target; under a new
+   * name it gets that name's target. If that target is taken, it keeps its substitute target.
    */
   public Volume restore(Volume seen, VolumeName name) {
     name.requireUnreserved();
@@ -238,11 +244,15 @@ public final class VolumeTransitions {
         .filter(other -> !other.id().equals(asking.id()))
         .isPresent()) {
       throw new VolumeRefusedException(
-          VolumeRefusedException.Reason.NAME_TAKEN, "there is a volume '" + name + "' already; " + advice);
+          VolumeRefusedException.Reason.NAME_TAKEN,
+          "there is a volume '" + name + "' already; " + advice);
     }
   }
 
-  /** Also called for a restore, since a lagging server may have written reservations after the deletion. */
+  /**
+   * Also called for a restore, since a lagging server may have written reservations after the
+   * deletion.
+   */
   private void dropReservations(Volume volume, List<CuratorOp> operations) throws Exception {
     String record = ZooKeeperVolumeCatalog.path(volume.key());
     for (String child : Znodes.children(zookeeper, record)) {
@@ -275,7 +285,8 @@ public final class VolumeTransitions {
   }
 
   private static VolumeRefusedException gone(Volume seen) {
-    return new VolumeRefusedException(VolumeRefusedException.Reason.GONE, "there is no volume '" + seen.name() + "'");
+    return new VolumeRefusedException(
+        VolumeRefusedException.Reason.GONE, "there is no volume '" + seen.name() + "'");
   }
 
   private static VolumeRefusedException leftTheTrash(Volume seen) {

@@ -13,8 +13,8 @@ public final class Watches {
    * Removes a watch once ZooKeeper answers. Doesn't block.
    *
    * <p>It must not be removed locally. If such a request loses its connection, ZooKeeper 3.9's
-   * client mistakes the removal's event for the disconnection event, and notifies no other watcher of the disconnection. All
-   * of them would then miss the changes until the reconnection.
+   * client mistakes the removal's event for the disconnection event, and notifies no other watcher
+   * of the disconnection. All of them would then miss the changes until the reconnection.
    */
   public static void remove(ZooKeeper session, String path, Watcher watcher, WatcherType type) {
     session.removeWatches(

@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the volume catalog in ZooKeeper: a znode {@code /sandrift/volumes/<key>} for each volume, changed only
- * by compare-and-set on its version. A volume is deleted together with its partition map and its
- * persistent reservations, in one transaction. That transaction leaves a deletion mark for the
- * servers that have the volume's data; see {@link DeletionMarks}.
+ * Stores the volume catalog in ZooKeeper: a znode {@code /sandrift/volumes/<key>} for each volume,
+ * changed only by compare-and-set on its version. A volume is deleted together with its partition
+ * map and its persistent reservations, in one transaction. That transaction leaves a deletion mark
+ * for the servers that have the volume's data; see {@link DeletionMarks}.
  */
 public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoCloseable {
 
@@ -345,7 +345,8 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
   }
 
   /**
-   * Runs the notification only for a volume's own znode, since the cache also holds the root and the volumes' children. A failure is logged, so that one bad record doesn't stop the watch.
+   * Runs the notification only for a volume's own znode, since the cache also holds the root and
+   * the volumes' children. A failure is logged, so that one bad record doesn't stop the watch.
    */
   private static void ifVolume(ChildData node, Runnable notification) {
     String path = node.getPath();

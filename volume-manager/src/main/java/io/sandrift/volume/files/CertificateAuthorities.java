@@ -21,7 +21,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Reads the certificates of certificate authorities, and builds TLS contexts that trust only those. The certificates may be in DER, or in PEM with any other text around them.
+ * Reads the certificates of certificate authorities, and builds TLS contexts that trust only those.
+ * The certificates may be in DER, or in PEM with any other text around them.
  */
 public final class CertificateAuthorities {
 

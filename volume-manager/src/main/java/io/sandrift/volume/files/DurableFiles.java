@@ -15,7 +15,10 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces and renames small files atomically, and syncs them and their directories so that they survive a power cut. */
+/**
+ * Replaces and renames small files atomically, and syncs them and their directories so that they
+ * survive a power cut.
+ */
 public final class DurableFiles {
 
   private DurableFiles() {}

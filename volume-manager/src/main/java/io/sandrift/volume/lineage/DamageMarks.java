@@ -13,8 +13,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Stores which volumes and snapshots may have lost data: each lineage's {@link LineageDamage}, in {@code /sandrift/damage/<lineage id>}. This is a separate znode, because older servers drop unknown fields when they rewrite a lineage's znode. Safe for all
- * threads; all but {@link #cached} block on ZooKeeper, and throw {@link CatalogException}.
+ * Stores which volumes and snapshots may have lost data: each lineage's {@link LineageDamage}, in
+ * {@code /sandrift/damage/<lineage id>}. This is a separate znode, because older servers drop
+ * unknown fields when they rewrite a lineage's znode. Safe for all threads; all but {@link #cached}
+ * block on ZooKeeper, and throw {@link CatalogException}.
  */
 public final class DamageMarks implements AutoCloseable {
   private static final int FORMAT = 1;

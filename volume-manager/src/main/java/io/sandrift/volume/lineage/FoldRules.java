@@ -12,15 +12,21 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides which obsolete branches of a lineage's snapshot tree can be merged (<em>folded</em>) into their parents, and computes the resulting lineage. No I/O.
+ * Decides which obsolete branches of a lineage's snapshot tree can be merged (<em>folded</em>) into
+ * their parents, and computes the resulting lineage. No I/O.
  *
- * <p>Each rollback and each clone adds a branch, which stays after its volume and its snapshots are gone, because later branches read through it. Such a branch can be folded into its parent if exactly the same volumes and snapshots read both:
+ * <p>Each rollback and each clone adds a branch, which stays after its volume and its snapshots are
+ * gone, because later branches read through it. Such a branch can be folded into its parent if
+ * exactly the same volumes and snapshots read both:
  *
  * <pre>
  *   A ── p ── B ── q ── C        becomes        A ── p ── C
  * </pre>
  *
- * <p>Here neither A nor B is the current state of a volume, p and q are deleted (nameless) snapshots, q is B's only point, and p is A's last point and the origin of nothing but B. Each store moves B's layers to A on its own. B may be removed from the lineage only when all stores have done so.
+ * <p>Here neither A nor B is the current state of a volume, p and q are deleted (nameless)
+ * snapshots, q is B's only point, and p is A's last point and the origin of nothing but B. Each
+ * store moves B's layers to A on its own. B may be removed from the lineage only when all stores
+ * have done so.
  *
  * <p>See docs/decisions/0012-snapshots.md.
  */
@@ -29,7 +35,10 @@ public final class FoldRules {
   /** How many foldable branches are kept, in case a data directory is restored from a backup. */
   private static final int KEPT_FOR_RESTORES = 16;
 
-  /** A branch that lived for less than this time is unlikely to be in any backup of a data directory. */
+  /**
+   * A branch that lived for less than this time is unlikely to be in any backup of a data
+   * directory.
+   */
   private static final Duration SHORT_LIFE = Duration.ofHours(1);
 
   private FoldRules() {}
@@ -113,9 +122,9 @@ public final class FoldRules {
   }
 
   /**
-   * Returns a test of whether a branch, given by its number, is no longer in the lineage and may have been folded. Its
-   * layers in an old store are then needed, but no longer read. A branch that was simply deleted
-   * from the same place looks alike.
+   * Returns a test of whether a branch, given by its number, is no longer in the lineage and may
+   * have been folded. Its layers in an old store are then needed, but no longer read. A branch that
+   * was simply deleted from the same place looks alike.
    */
   public static LongPredicate mayHaveBeenFolded(Lineage lineage) {
     Set<Long> present = lineage.branches().stream().map(Branch::number).collect(Collectors.toSet());

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The snapshot tree of a volume: the volume, its snapshots and their linked clones. All of them share one partition map, and their data are kept together in each store. Immutable.
+ * The snapshot tree of a volume: the volume, its snapshots and their linked clones. All of them
+ * share one partition map, and their data are kept together in each store. Immutable.
  *
  * @param id the id of its first volume, which may have been deleted
  * @param version of its znode; -1 while it has none
@@ -18,7 +19,12 @@ import java.util.stream.Collectors;
  * @param points by number
  */
 public record Lineage(
-    VolumeId id, int version, long number, long made, List<Branch> branches, List<SnapshotPoint> points) {
+    VolumeId id,
+    int version,
+    long number,
+    long made,
+    List<Branch> branches,
+    List<SnapshotPoint> points) {
 
   public Lineage {
     branches = List.copyOf(branches);
@@ -26,7 +32,8 @@ public record Lineage(
   }
 
   /** Creates a lineage whose numbers have no gaps. */
-  public Lineage(VolumeId id, int version, long number, List<Branch> branches, List<SnapshotPoint> points) {
+  public Lineage(
+      VolumeId id, int version, long number, List<Branch> branches, List<SnapshotPoint> points) {
     this(id, version, number, number + 1, branches, points);
   }
 
@@ -47,7 +54,8 @@ public record Lineage(
   /** A volume's snapshots that are ready, the oldest first. */
   public List<SnapshotPoint> snapshotsOf(VolumeId volume) {
     return points.stream()
-        .filter(point -> point.state() == SnapshotPoint.State.READY && point.volume().equals(volume))
+        .filter(
+            point -> point.state() == SnapshotPoint.State.READY && point.volume().equals(volume))
         .toList();
   }
 
@@ -72,7 +80,8 @@ public record Lineage(
    * @param cutUpTo points with higher numbers that are still being taken don't affect writes yet
    */
   public Map<Long, View> views(long cutUpTo) {
-    Map<Long, List<SnapshotPoint>> byBranch = points.stream().collect(Collectors.groupingBy(SnapshotPoint::branch));
+    Map<Long, List<SnapshotPoint>> byBranch =
+        points.stream().collect(Collectors.groupingBy(SnapshotPoint::branch));
     Map<Long, View> origins = new HashMap<>();
     Map<Long, View> views = new HashMap<>();
     for (Branch branch : branches) {

@@ -17,8 +17,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A saved copy of a lineage's metadata and its volumes' records, with everything that is needed to restore them in
- * ZooKeeper. Immutable.
+ * A saved copy of a lineage's metadata and its volumes' records, with everything that is needed to
+ * restore them in ZooKeeper. Immutable.
  */
 public final class LineageCopy {
   private final StoredLineage stored;

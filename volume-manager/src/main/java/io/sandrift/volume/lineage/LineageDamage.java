@@ -10,7 +10,9 @@ import java.util.stream.Collectors;
 /**
  * Records which volumes and snapshots of a lineage may have lost data. Immutable; no I/O.
  *
- * <p>Each volume or snapshot inherits the state of what it was made from, unless a {@link Change} lies between them. So snapshots, clones and rollbacks inherit the damage mark, even if an older release makes them.
+ * <p>Each volume or snapshot inherits the state of what it was made from, unless a {@link Change}
+ * lies between them. So snapshots, clones and rollbacks inherit the damage mark, even if an older
+ * release makes them.
  *
  * @param changes the oldest first
  */
@@ -86,8 +88,8 @@ public record LineageDamage(List<Change> changes) {
   }
 
   /**
-   * Returns the same states, expressed so that they are valid both before and after a fold. Forgets the branches that
-   * left the lineage earlier.
+   * Returns the same states, expressed so that they are valid both before and after a fold. Forgets
+   * the branches that left the lineage earlier.
    */
   LineageDamage preservedAcrossFold(Lineage before, Lineage after) {
     Set<Long> present = before.branches().stream().map(Branch::number).collect(Collectors.toSet());

@@ -1,6 +1,8 @@
 package io.sandrift.volume.lineage;
 
-/** Thrown when a requested snapshot, clone or rollback is not possible. The message says what to do. */
+/**
+ * Thrown when a requested snapshot, clone or rollback is not possible. The message says what to do.
+ */
 public final class LineageException extends RuntimeException {
 
   public enum Reason {

@@ -24,14 +24,17 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The state transitions of a lineage: taking, deleting and publishing snapshots, cloning, and rolling back. Each method returns the changed lineage, or throws {@link LineageException}. A snapshot passes through these states:
+ * The state transitions of a lineage: taking, deleting and publishing snapshots, cloning, and
+ * rolling back. Each method returns the changed lineage, or throws {@link LineageException}. A
+ * snapshot passes through these states:
  *
  * <pre>
  *   begin ─▶ TAKING ─ finish ─▶ READY ─ delete ─▶ NAMELESS ─ no branch needs it ─▶ gone
  *              └─ abandon ─▶ gone
  * </pre>
  *
- * <p>A number is never reused, since stores may still have layers of a point or a branch that is gone.
+ * <p>A number is never reused, since stores may still have layers of a point or a branch that is
+ * gone.
  *
  * <p>See docs/decisions/0012-snapshots.md.
  */
@@ -40,7 +43,10 @@ public final class LineageRules {
   /** The limit for one volume. */
   public static final int MAX_SNAPSHOTS = 512;
 
-  /** The maximum number of points and branches in one lineage. With the longest names they still fit into a znode. */
+  /**
+   * The maximum number of points and branches in one lineage. With the longest names they still fit
+   * into a znode.
+   */
   static final int MAX_ENTRIES = 4096;
 
   private LineageRules() {}
@@ -62,7 +68,8 @@ public final class LineageRules {
         lineage.points().stream()
             .filter(
                 point ->
-                    point.volume().equals(volume.id()) && point.state() != SnapshotPoint.State.NAMELESS)
+                    point.volume().equals(volume.id())
+                        && point.state() != SnapshotPoint.State.NAMELESS)
             .toList();
     if (own.stream().anyMatch(point -> point.name().equals(name))) {
       throw new LineageException(
@@ -116,7 +123,9 @@ public final class LineageRules {
   /** Abandons the matching points, but only those that are still being taken. */
   static Lineage abandon(Lineage lineage, Predicate<SnapshotPoint> which) {
     return replace(
-        lineage, which.and(point -> point.state() == SnapshotPoint.State.TAKING), SnapshotPoint::nameless);
+        lineage,
+        which.and(point -> point.state() == SnapshotPoint.State.TAKING),
+        SnapshotPoint::nameless);
   }
 
   static Lineage delete(Lineage lineage, Volume volume, String name) {
@@ -220,7 +229,9 @@ public final class LineageRules {
   /** Removes deleted volumes from the lineage, together with their snapshots. */
   static Lineage without(Lineage lineage, Set<VolumeId> deleted) {
     return replace(
-        endBranches(lineage, deleted), point -> deleted.contains(point.volume()), SnapshotPoint::nameless);
+        endBranches(lineage, deleted),
+        point -> deleted.contains(point.volume()),
+        SnapshotPoint::nameless);
   }
 
   static SnapshotPoint snapshot(Lineage lineage, Volume volume, String name) {
@@ -235,7 +246,9 @@ public final class LineageRules {
   }
 
   /**
-   * Returns the next number, which is at least the current time in seconds. This avoids reusing a number after ZooKeeper was restored from an older copy, while stores and backups have newer numbers.
+   * Returns the next number, which is at least the current time in seconds. This avoids reusing a
+   * number after ZooKeeper was restored from an older copy, while stores and backups have newer
+   * numbers.
    */
   private static long nextNumber(Lineage lineage, Instant now) {
     return Math.max(lineage.number() + 1, now.getEpochSecond());

@@ -18,8 +18,8 @@ import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * One attempt to change several lineages atomically in ZooKeeper, by compare-and-set. For one thread; blocks on
- * ZooKeeper.
+ * One attempt to change several lineages atomically in ZooKeeper, by compare-and-set. For one
+ * thread; blocks on ZooKeeper.
  */
 final class LineageTransaction {
 

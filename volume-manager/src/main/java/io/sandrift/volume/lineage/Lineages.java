@@ -1,10 +1,10 @@
 package io.sandrift.volume.lineage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.PendingCopy;
-import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -32,9 +32,14 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes, deletes and publishes snapshots, and makes clones and rollbacks, by changing the lineages in ZooKeeper. Each lineage (a volume with its snapshots and clones) has a znode {@code /sandrift/lineages/<id>}. Every change is one transaction, and none touches volume data. A <em>cut</em> is the step in which one or more snapshots are taken at the same instant.
+ * Takes, deletes and publishes snapshots, and makes clones and rollbacks, by changing the lineages
+ * in ZooKeeper. Each lineage (a volume with its snapshots and clones) has a znode {@code
+ * /sandrift/lineages/<id>}. Every change is one transaction, and none touches volume data. A
+ * <em>cut</em> is the step in which one or more snapshots are taken at the same instant.
  *
- * <p>Safe for all threads. Calls block on ZooKeeper unless they say otherwise. They throw {@link LineageException} for a request that isn't possible, and {@code CatalogException} when ZooKeeper doesn't answer.
+ * <p>Safe for all threads. Calls block on ZooKeeper unless they say otherwise. They throw {@link
+ * LineageException} for a request that isn't possible, and {@code CatalogException} when ZooKeeper
+ * doesn't answer.
  *
  * <p>See docs/decisions/0012-snapshots.md.
  */
@@ -100,7 +105,8 @@ public final class Lineages {
   }
 
   /**
-   * Begins a cut by adding its snapshots as being taken, all or none. A lineage has one cut at a time.
+   * Begins a cut by adding its snapshots as being taken, all or none. A lineage has one cut at a
+   * time.
    *
    * @param schedule the schedule that requests the snapshots; empty if a user does
    * @param guard throws to refuse a volume; runs again if its lineage changes before the commit
@@ -188,7 +194,8 @@ public final class Lineages {
   private Labels label(LineageTransaction transaction, SnapshotName name, JsonNode changes)
       throws Exception {
     Volume volume = volumeOf(name);
-    SnapshotPoint snapshot = LineageRules.snapshot(transaction.get(volume.lineage()), volume, name.name());
+    SnapshotPoint snapshot =
+        LineageRules.snapshot(transaction.get(volume.lineage()), volume, name.name());
     return labels.change(transaction, volume, snapshot, changes);
   }
 
@@ -277,7 +284,10 @@ public final class Lineages {
         });
   }
 
-  /** The branches to fold now. When a limit is reached, the caller folds all foldable branches instead. */
+  /**
+   * The branches to fold now. When a limit is reached, the caller folds all foldable branches
+   * instead.
+   */
   public Set<Long> dueForFolding(Lineage lineage) {
     return FoldRules.foldableNow(lineage, now());
   }

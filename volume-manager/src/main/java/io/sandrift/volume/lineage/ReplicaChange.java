@@ -4,7 +4,9 @@ import io.sandrift.volume.catalog.LiveProperties;
 import java.util.function.BooleanSupplier;
 
 /**
- * A requested change of a volume's replica count or min-in-sync, and the check of whether it is allowed. A volume shares its replicas with its linked clones and its origin, so the change affects all of them.
+ * A requested change of a volume's replica count or min-in-sync, and the check of whether it is
+ * allowed. A volume shares its replicas with its linked clones and its origin, so the change
+ * affects all of them.
  */
 public record ReplicaChange(int replicasBefore, int minInSyncBefore, int replicas, int minInSync) {
 
@@ -12,7 +14,10 @@ public record ReplicaChange(int replicasBefore, int minInSyncBefore, int replica
     ALLOWED,
     /** It would change volumes that aren't the caller's to change. */
     REACHES_OTHERS,
-    /** Fewer replicas for a scratch clone would weaken its origin; the change must be requested for the oldest volume. */
+    /**
+     * Fewer replicas for a scratch clone would weaken its origin; the change must be requested for
+     * the oldest volume.
+     */
     WEAKENS_ORIGIN
   }
 

@@ -17,9 +17,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Stores the labels of snapshots in ZooKeeper. Each labelled snapshot has a znode {@code labels-<number>} beneath its
- * volume's, since the lineage's znode is too small for them. Safe for all threads; blocks on
- * ZooKeeper.
+ * Stores the labels of snapshots in ZooKeeper. Each labelled snapshot has a znode {@code
+ * labels-<number>} beneath its volume's, since the lineage's znode is too small for them. Safe for
+ * all threads; blocks on ZooKeeper.
  */
 public final class SnapshotLabels {
   private static final int FORMAT = 1;
@@ -45,7 +45,8 @@ public final class SnapshotLabels {
   }
 
   /** Adds a change of a snapshot's labels to the transaction; see {@link Labels#with}. */
-  Labels change(LineageTransaction transaction, Volume volume, SnapshotPoint snapshot, JsonNode changes)
+  Labels change(
+      LineageTransaction transaction, Volume volume, SnapshotPoint snapshot, JsonNode changes)
       throws Exception {
     String path = path(volume, snapshot);
     Optional<ChildData> znode = Znodes.find(zookeeper, path);

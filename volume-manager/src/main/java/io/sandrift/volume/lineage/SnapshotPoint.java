@@ -4,7 +4,8 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.time.Instant;
 
 /**
- * A point in time in a volume's history: a snapshot, or a deleted snapshot that is still the origin of another branch.
+ * A point in time in a volume's history: a snapshot, or a deleted snapshot that is still the origin
+ * of another branch.
  *
  * @param volume the volume that the snapshot belongs to, even after rollbacks
  * @param schedule the schedule that took the snapshot, and will delete it; empty if a user took it
@@ -29,7 +30,8 @@ public record SnapshotPoint(
   }
 
   SnapshotPoint nameless() {
-    return new SnapshotPoint(number, branch, volume, "", taken, sizeBytes, State.NAMELESS, false, "", 0);
+    return new SnapshotPoint(
+        number, branch, volume, "", taken, sizeBytes, State.NAMELESS, false, "", 0);
   }
 
   public enum State {

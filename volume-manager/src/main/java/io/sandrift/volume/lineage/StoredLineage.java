@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * The JSON encoding of a lineage in its znode. Volumes are listed once, as {@link LineageMembers} describes, and branches and points refer to them by their index in that list:
+ * The JSON encoding of a lineage in its znode. Volumes are listed once, as {@link LineageMembers}
+ * describes, and branches and points refer to them by their index in that list:
  *
  * <pre>
  *   a branch  [number, origin, volume or -1]

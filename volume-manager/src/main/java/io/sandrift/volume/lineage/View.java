@@ -3,14 +3,15 @@ package io.sandrift.volume.lineage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines which copy-on-write layers make up the contents of a volume or a snapshot. A store needs nothing else to read or write it.
+ * Defines which copy-on-write layers make up the contents of a volume or a snapshot. A store needs
+ * nothing else to read or write it.
  *
- * <p>A store keeps a stripe unit's changes in <em>layers</em>; each layer has a branch and a number. A
- * block is read from the newest layer of {@code branch} that has the block and a number below
- * {@code to}. If there is no such layer, the block is read from the parent view, or else it is
- * zeros. A block is written to the layer that it is read from, if that layer belongs to the branch
- * and its number is at least {@code from}. Otherwise it is written to the layer numbered {@code
- * from}.
+ * <p>A store keeps a stripe unit's changes in <em>layers</em>; each layer has a branch and a
+ * number. A block is read from the newest layer of {@code branch} that has the block and a number
+ * below {@code to}. If there is no such layer, the block is read from the parent view, or else it
+ * is zeros. A block is written to the layer that it is read from, if that layer belongs to the
+ * branch and its number is at least {@code from}. Otherwise it is written to the layer numbered
+ * {@code from}.
  *
  * @param from the number of the branch's newest point, or the branch's own number; equal to {@code
  *     to} in the view of a point, which can't be written

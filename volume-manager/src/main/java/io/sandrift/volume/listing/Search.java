@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A text filter for lists: it matches an element if each of the search's words occurs in one of its fields, ignoring case.
+ * A text filter for lists: it matches an element if each of the search's words occurs in one of its
+ * fields, ignoring case.
  */
 public final class Search {
   private final List<String> words;

@@ -1,6 +1,4 @@
-/**
- * Searching, sorting and pagination of long lists. No I/O; called on any thread.
- */
+/** Searching, sorting and pagination of long lists. No I/O; called on any thread. */
 @NullMarked
 package io.sandrift.volume.listing;
 

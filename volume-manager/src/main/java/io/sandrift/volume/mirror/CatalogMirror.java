@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * A server's in-memory cache of all volumes, partition maps and lineages. It lags a little behind ZooKeeper,
- * unless {@link #catchUp} was just called, and keeps answering while ZooKeeper is unavailable.
+ * A server's in-memory cache of all volumes, partition maps and lineages. It lags a little behind
+ * ZooKeeper, unless {@link #catchUp} was just called, and keeps answering while ZooKeeper is
+ * unavailable.
  *
  * <p>Safe for all threads. Only {@link #start} and {@link #catchUp} block. Listeners are called on
  * the thread {@code catalog} once the copy has the change, and must not block.

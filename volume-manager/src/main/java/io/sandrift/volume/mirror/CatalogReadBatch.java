@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The results of one batch of ZooKeeper reads, which are applied atomically to the server's in-memory copy of the catalog.
+ * The results of one batch of ZooKeeper reads, which are applied atomically to the server's
+ * in-memory copy of the catalog.
  */
 final class CatalogReadBatch {
   final List<Volume> volumes = new ArrayList<>();

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads changed volumes, partition maps and lineages from ZooKeeper into the {@link CatalogMirror}. A volume's map and lineage are read after its record, so they are
- * never older than the record.
+ * Reads changed volumes, partition maps and lineages from ZooKeeper into the {@link CatalogMirror}.
+ * A volume's map and lineage are read after its record, so they are never older than the record.
  */
 final class CatalogReader implements ZnodeWatch.Reader {
   static final List<String> ROOTS = List.of(VOLUMES, MAPS, LINEAGES);
@@ -119,7 +119,8 @@ final class CatalogReader implements ZnodeWatch.Reader {
     return batch;
   }
 
-  private void finish(CatalogReadBatch batch, Collection<Volume> withChangedMap, Set<VolumeId> lineages) {
+  private void finish(
+      CatalogReadBatch batch, Collection<Volume> withChangedMap, Set<VolumeId> lineages) {
     batch.maps.addAll(maps.read(withChangedMap).values());
     Znodes.forEach(
         zookeeper,

@@ -21,8 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory data of the {@link CatalogMirror}: volumes, partition maps and lineages, with their indexes. A map or record that becomes unreadable stays as it was last
- * read. Safe for all threads; no I/O.
+ * The in-memory data of the {@link CatalogMirror}: volumes, partition maps and lineages, with their
+ * indexes. A map or record that becomes unreadable stays as it was last read. Safe for all threads;
+ * no I/O.
  */
 final class MirrorContents {
   /** The changes that a batch has made. */

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies the listeners of the {@link CatalogMirror} of its changes. A listener that throws doesn't affect other listeners. Used on the thread {@code catalog}.
+ * Notifies the listeners of the {@link CatalogMirror} of its changes. A listener that throws
+ * doesn't affect other listeners. Used on the thread {@code catalog}.
  */
 final class MirrorListeners {
   private static final Logger log = LoggerFactory.getLogger(MirrorListeners.class);

@@ -1,8 +1,8 @@
 package io.sandrift.volume.mirror;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.CompanionZnodes;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.TransactionalCatalog;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A volume catalog that serves listings and watches from the in-memory {@link CatalogMirror}, and sends all other calls to ZooKeeper.
+ * A volume catalog that serves listings and watches from the in-memory {@link CatalogMirror}, and
+ * sends all other calls to ZooKeeper.
  */
 public final class MirroredCatalog implements TransactionalCatalog {
   private final TransactionalCatalog stored;

@@ -27,28 +27,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches subtrees of ZooKeeper, and passes the changed paths in batches to a {@link Reader}, by default on the thread {@code catalog}. Safe for all threads.
+ * Watches subtrees of ZooKeeper, and passes the changed paths in batches to a {@link Reader}, by
+ * default on the thread {@code catalog}. Safe for all threads.
  *
- * <p>ZooKeeper sends a client the events of all earlier changes before it answers a {@link QuorumSync}. So after a sync, only the paths named in events need to be read, however large the subtrees are. Events are lost while the connection is down; then everything is read again.
+ * <p>ZooKeeper sends a client the events of all earlier changes before it answers a {@link
+ * QuorumSync}. So after a sync, only the paths named in events need to be read, however large the
+ * subtrees are. Events are lost while the connection is down; then everything is read again.
  */
 public final class ZnodeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ZnodeWatch.class);
 
-  /** The first load is retried, so that a start survives a ZooKeeper leader election, which drops all connections. */
+  /**
+   * The first load is retried, so that a start survives a ZooKeeper leader election, which drops
+   * all connections.
+   */
   private static final int LOAD_ATTEMPTS = 5;
 
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RETRY_AFTER = Duration.ofMillis(250);
   private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Reads znodes on the watch's thread, and throws {@link CatalogException} if ZooKeeper doesn't answer. */
+  /**
+   * Reads znodes on the watch's thread, and throws {@link CatalogException} if ZooKeeper doesn't
+   * answer.
+   */
   public interface Reader {
     void readAll();
 
     /** Reads znodes that were created, changed or deleted. */
     void read(Collection<String> paths);
 
-    /** Whether changes of this znode's data come in bursts, so that their reads are rate-limited (paced). On any thread. */
+    /**
+     * Whether changes of this znode's data come in bursts, so that their reads are rate-limited
+     * (paced). On any thread.
+     */
     boolean isPaced(String path);
 
     /** The time between two requests for paced znodes. On any thread. */
@@ -117,7 +129,8 @@ public final class ZnodeWatch implements AutoCloseable {
   }
 
   /**
-   * Catches up with all znodes that aren't paced, and with one that is. Doesn't block, and has no timeout.
+   * Catches up with all znodes that aren't paced, and with one that is. Doesn't block, and has no
+   * timeout.
    */
   public CompletableFuture<Void> catchUpWith(String pacedPath) {
     try {

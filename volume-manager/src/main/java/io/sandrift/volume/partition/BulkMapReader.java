@@ -24,7 +24,8 @@ public final class BulkMapReader {
   /**
    * @param onUnreadable called with the path of each map that is damaged, or has a newer format
    */
-  public BulkMapReader(CuratorFramework zookeeper, BiConsumer<String, CatalogException> onUnreadable) {
+  public BulkMapReader(
+      CuratorFramework zookeeper, BiConsumer<String, CatalogException> onUnreadable) {
     this.zookeeper = zookeeper;
     this.onUnreadable = onUnreadable;
   }

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Migrates partition maps from their old location, beneath the volume's znode, to znodes of their own that are named by id. Each map takes one
- * transaction, so the migration may be interrupted anywhere, and several servers may run it at
- * once. For one thread; blocks on ZooKeeper.
+ * Migrates partition maps from their old location, beneath the volume's znode, to znodes of their
+ * own that are named by id. Each map takes one transaction, so the migration may be interrupted
+ * anywhere, and several servers may run it at once. For one thread; blocks on ZooKeeper.
  */
 public final class MapMigration {
 

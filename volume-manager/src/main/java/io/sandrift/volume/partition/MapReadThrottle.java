@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Rate-limits a server's reads of partition maps after their ZooKeeper watches have fired. No I/O; safe for all threads.
+ * Rate-limits a server's reads of partition maps after their ZooKeeper watches have fired. No I/O;
+ * safe for all threads.
  *
  * <p>The loss of a server changes hundreds of maps. If all servers read them at once, the takeovers
  * would wait behind those reads. So a few maps are read at once, and further maps at a steady rate.
@@ -32,7 +33,9 @@ final class MapReadThrottle {
   private final RandomGenerator random;
   private final Set<ServerId> seen = new HashSet<>();
 
-  /** The time slot of the last read. If it lies in the past, the difference is the unused credit. */
+  /**
+   * The time slot of the last read. If it lies in the past, the difference is the unused credit.
+   */
   private long lastSlotNanos;
 
   private int servers = 1;

@@ -4,9 +4,7 @@ import io.sandrift.volume.catalog.CatalogException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/**
- * Decodes and edits the raw bytes of a partition map's znode, without accessing ZooKeeper.
- */
+/** Decodes and edits the raw bytes of a partition map's znode, without accessing ZooKeeper. */
 public final class MapRecords {
   private MapRecords() {}
 

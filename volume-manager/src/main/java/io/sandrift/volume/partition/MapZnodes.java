@@ -24,8 +24,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes one volume's partition map in ZooKeeper, in either of its two locations (see the package's documentation). Safe for all threads;
- * never blocks.
+ * Reads and writes one volume's partition map in ZooKeeper, in either of its two locations (see the
+ * package's documentation). Safe for all threads; never blocks.
  *
  * <p>Each request is sent once, by ZooKeeper's own client, and ends with the connection at the
  * latest. Curator would keep a request for minutes, and send it when it is no longer wanted.

@@ -7,9 +7,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Creates and recognizes the placeholder server id that represents a lost disk in partition maps, after a server's data directory was replaced by an older one.
+ * Creates and recognizes the placeholder server id that represents a lost disk in partition maps,
+ * after a server's data directory was replaced by an older one.
  *
- * <p>An in-sync set can't be empty, so the placeholder takes the server's place where the lost directory had the only replica in sync. It never answers, and so the partition waits for {@code sandrift volume recover}.
+ * <p>An in-sync set can't be empty, so the placeholder takes the server's place where the lost
+ * directory had the only replica in sync. It never answers, and so the partition waits for {@code
+ * sandrift volume recover}.
  */
 public final class MissingDisk {
   private static final String PREFIX = "newer-disk-of-";

@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A compact in-memory form of a partition map. Every server keeps the maps of all volumes, and in this form one takes about 400 bytes for 64
- * partitions on three servers. Equal entries are stored once. Immutable.
+ * A compact in-memory form of a partition map. Every server keeps the maps of all volumes, and in
+ * this form one takes about 400 bytes for 64 partitions on three servers. Equal entries are stored
+ * once. Immutable.
  */
 public final class PackedMap {
   private final VolumeId volume;
@@ -33,8 +34,8 @@ public final class PackedMap {
   private final long[] epochs;
 
   /**
-   * For each distinct entry its replicas and its in-sync set, each as a length and indexes of servers; then
-   * 1 if it is blank.
+   * For each distinct entry its replicas and its in-sync set, each as a length and indexes of
+   * servers; then 1 if it is blank.
    */
   private final char[] lists;
 

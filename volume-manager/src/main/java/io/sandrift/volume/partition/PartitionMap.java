@@ -9,7 +9,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The partition map of one volume: for each partition, the servers that hold it, and which of them are in sync. Immutable.
+ * The partition map of one volume: for each partition, the servers that hold it, and which of them
+ * are in sync. Immutable.
  *
  * @param volume whose map it is
  * @param version 0 when it is placed; each write of changed entries adds one

@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an up-to-date copy of one volume's partition map from ZooKeeper. It watches for changes, and reads the map when a caller knows
- * that there must be a change. It never goes back to an older map. While many maps change it may be
- * ten seconds behind ({@link MapReadThrottle}); a caller that can't wait calls {@link #refresh} or {@link
- * #expectChange}. Safe for all threads; never blocks.
+ * Keeps an up-to-date copy of one volume's partition map from ZooKeeper. It watches for changes,
+ * and reads the map when a caller knows that there must be a change. It never goes back to an older
+ * map. While many maps change it may be ten seconds behind ({@link MapReadThrottle}); a caller that
+ * can't wait calls {@link #refresh} or {@link #expectChange}. Safe for all threads; never blocks.
  *
  * <p>The watch is a one-time watch that is set again after it fires. ZooKeeper drops such a watch
  * with the volume's znodes. A persistent watch, as in {@code CuratorCache}, would stay on the

@@ -21,8 +21,10 @@ import java.util.Optional;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Encodes a {@link PartitionMap} as JSON, and decodes it. Servers are named once, in a list, and entries refer to them by index: {@code [epoch, [replicas], [in sync]]}, followed by {@code true} if blank. So the largest
- * map, 1024 partitions, stays two orders of magnitude below ZooKeeper's limit for a znode.
+ * Encodes a {@link PartitionMap} as JSON, and decodes it. Servers are named once, in a list, and
+ * entries refer to them by index: {@code [epoch, [replicas], [in sync]]}, followed by {@code true}
+ * if blank. So the largest map, 1024 partitions, stays two orders of magnitude below ZooKeeper's
+ * limit for a znode.
  */
 final class PartitionMapJson {
 

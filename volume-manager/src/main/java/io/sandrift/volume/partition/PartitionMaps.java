@@ -33,8 +33,9 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Reads, creates and replaces the volumes' partition maps in ZooKeeper, in either of their two locations (see the package's documentation). Maps change only by compare-and-set. Safe
- * to call from any thread; blocks on ZooKeeper.
+ * Reads, creates and replaces the volumes' partition maps in ZooKeeper, in either of their two
+ * locations (see the package's documentation). Maps change only by compare-and-set. Safe to call
+ * from any thread; blocks on ZooKeeper.
  */
 public final class PartitionMaps {
 
@@ -232,9 +233,11 @@ public final class PartitionMaps {
   }
 
   /**
-   * Removes a server from the replica lists of the given partitions, wherever it isn't in sync. Their primaries then place replacement replicas at once.
+   * Removes a server from the replica lists of the given partitions, wherever it isn't in sync.
+   * Their primaries then place replacement replicas at once.
    *
-   * @param partitions the entries on which the caller based its safety check; an entry that has changed since is left alone
+   * @param partitions the entries on which the caller based its safety check; an entry that has
+   *     changed since is left alone
    */
   public void resign(LineageSpec volume, ServerId server, Map<Integer, PartitionState> partitions) {
     for (int attempt = 0; attempt < RESIGN_ATTEMPTS; attempt++) {

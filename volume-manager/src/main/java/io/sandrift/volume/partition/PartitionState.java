@@ -6,20 +6,27 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The replication state of one partition: its epoch, its replicas and its in-sync set, whose first server is the primary. It is one entry of a {@link PartitionMap}.
+ * The replication state of one partition: its epoch, its replicas and its in-sync set, whose first
+ * server is the primary. It is one entry of a {@link PartitionMap}.
  *
  * <p>See docs/decisions/0011-replicated-partitions.md.
  *
- * @param epoch 1 or more; each change of this entry adds at least one, and the replicas refuse a request that carries an older epoch. Each billion in it counts one of the {@linkplain #losses() losses}
- * @param replicas the servers that are assigned to hold the partition's data, at least one, in order of preference, without duplicates
- * @param inSync the in-sync set: the replicas that hold every acknowledged write, at least one. It has an order of its own; the first is the primary
- * @param isBlank whether the partition has never had a primary. Nothing was written or read yet, so an empty disk is in sync. Only a replicated partition can be blank
+ * @param epoch 1 or more; each change of this entry adds at least one, and the replicas refuse a
+ *     request that carries an older epoch. Each billion in it counts one of the {@linkplain
+ *     #losses() losses}
+ * @param replicas the servers that are assigned to hold the partition's data, at least one, in
+ *     order of preference, without duplicates
+ * @param inSync the in-sync set: the replicas that hold every acknowledged write, at least one. It
+ *     has an order of its own; the first is the primary
+ * @param isBlank whether the partition has never had a primary. Nothing was written or read yet, so
+ *     an empty disk is in sync. Only a replicated partition can be blank
  */
 public record PartitionState(
     long epoch, List<ServerId> replicas, List<ServerId> inSync, boolean isBlank) {
 
   /**
-   * A loss of writes adds this to the epoch. This way, every version and format that stores epochs also preserves the number of losses.
+   * A loss of writes adds this to the epoch. This way, every version and format that stores epochs
+   * also preserves the number of losses.
    */
   private static final long LOSS = 1_000_000_000;
 
@@ -52,7 +59,10 @@ public record PartitionState(
     this(epoch, replicas, inSync, false);
   }
 
-  /** Checks for duplicates without a hash set: the lists are short, and every map that is read has hundreds. */
+  /**
+   * Checks for duplicates without a hash set: the lists are short, and every map that is read has
+   * hundreds.
+   */
   private static boolean hasDuplicates(List<ServerId> servers) {
     for (int i = 1; i < servers.size(); i++) {
       if (servers.indexOf(servers.get(i)) < i) {
@@ -102,7 +112,10 @@ public record PartitionState(
     return new PartitionState(epoch + 1 + LOSS, replicas, set);
   }
 
-  /** The next entry, with an in-sync set that may lack the writes of commands that are still in flight. */
+  /**
+   * The next entry, with an in-sync set that may lack the writes of commands that are still in
+   * flight.
+   */
   public PartitionState afterGap(List<ServerId> set) {
     return new PartitionState(epoch + 1 + GAP, replicas, set);
   }
@@ -147,8 +160,8 @@ public record PartitionState(
   }
 
   /**
-   * The next entry, without a replica whose data are permanently lost. It is this entry if that replica
-   * is in sync, or if the partition is blank and so takes no space.
+   * The next entry, without a replica whose data are permanently lost. It is this entry if that
+   * replica is in sync, or if the partition is blank and so takes no space.
    */
   public PartitionState resignedBy(ServerId server) {
     return isBehind(server) && !isBlank

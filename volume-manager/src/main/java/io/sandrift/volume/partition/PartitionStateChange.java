@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param outcome done once the change has succeeded, failed or timed out
  */
-record PartitionStateChange(int partition, PartitionState to, CompletableFuture<PartitionMap> outcome) {
+record PartitionStateChange(
+    int partition, PartitionState to, CompletableFuture<PartitionMap> outcome) {
 
   /** Whether the new entry is a valid successor of the partition's entry in this list. */
   boolean fits(List<PartitionState> entries) {

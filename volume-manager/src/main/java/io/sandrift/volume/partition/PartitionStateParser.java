@@ -13,7 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the entries of one partition map for {@link PartitionMapJson}. A starting server reads all maps, so equal entries are deduplicated while they are parsed, and each distinct entry is built only once.
+ * Parses the entries of one partition map for {@link PartitionMapJson}. A starting server reads all
+ * maps, so equal entries are deduplicated while they are parsed, and each distinct entry is built
+ * only once.
  */
 final class PartitionStateParser {
 

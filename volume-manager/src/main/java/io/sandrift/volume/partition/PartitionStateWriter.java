@@ -20,9 +20,12 @@ import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes changes of single partitions' entries to the partition maps in ZooKeeper, in batches and by compare-and-set. Each server has one instance. Safe for all threads; doesn't block.
+ * Writes changes of single partitions' entries to the partition maps in ZooKeeper, in batches and
+ * by compare-and-set. Each server has one instance. Safe for all threads; doesn't block.
  *
- * <p>A volume has at most one write in flight, which carries all changes that waited for it. Volumes are served in the order in which they were queued, except that volumes with a failover go first, because their partitions have no primary.
+ * <p>A volume has at most one write in flight, which carries all changes that waited for it.
+ * Volumes are served in the order in which they were queued, except that volumes with a failover go
+ * first, because their partitions have no primary.
  */
 public final class PartitionStateWriter {
 
@@ -36,7 +39,8 @@ public final class PartitionStateWriter {
 
   // Guarded by this. The lock is never held while a follower is notified or a future is
   // completed.
-  private final Map<PartitionMapFollower, List<PartitionStateChange>> waiting = new LinkedHashMap<>();
+  private final Map<PartitionMapFollower, List<PartitionStateChange>> waiting =
+      new LinkedHashMap<>();
   private final Set<PartitionMapFollower> withTakeover = new LinkedHashSet<>();
   private final Set<PartitionMapFollower> writing = new HashSet<>();
   private boolean isDispatching;
@@ -44,7 +48,8 @@ public final class PartitionStateWriter {
   /**
    * @param zookeeper the client that the followers use
    * @param callers the thread that asks for changes. A write begins after the work that is queued
-   *     there, so that a volume's partitions share it: each write causes a notification to every server
+   *     there, so that a volume's partitions share it: each write causes a notification to every
+   *     server
    */
   public PartitionStateWriter(CuratorFramework zookeeper, Executor callers) {
     this.zookeeper = zookeeper;
@@ -63,7 +68,8 @@ public final class PartitionStateWriter {
     if (zookeeper.getState() == CuratorFrameworkState.STOPPED) {
       return CompletableFuture.failedFuture(new UnavailableException("this server is stopping"));
     }
-    PartitionStateChange change = new PartitionStateChange(partition, to, new CompletableFuture<>());
+    PartitionStateChange change =
+        new PartitionStateChange(partition, to, new CompletableFuture<>());
     enqueue(follower, change);
     try {
       callers.execute(this::dispatch);
@@ -77,14 +83,15 @@ public final class PartitionStateWriter {
     if (change.isTakeoverIn(volume.current())) {
       withTakeover.add(volume);
     }
-    List<PartitionStateChange> changes = waiting.computeIfAbsent(volume, first -> new ArrayList<>());
+    List<PartitionStateChange> changes =
+        waiting.computeIfAbsent(volume, first -> new ArrayList<>());
     changes.removeIf(PartitionStateChange::isDone);
     changes.add(change);
   }
 
   /**
-   * Starts as many batches as the limit allows. A single loop does this, so batches that fail at once
-   * don't recurse.
+   * Starts as many batches as the limit allows. A single loop does this, so batches that fail at
+   * once don't recurse.
    */
   private void dispatch() {
     synchronized (this) {

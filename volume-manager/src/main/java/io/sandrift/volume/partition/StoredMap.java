@@ -3,7 +3,8 @@ package io.sandrift.volume.partition;
 import java.util.List;
 
 /**
- * A partition map together with its location in ZooKeeper. The package's documentation describes the two locations.
+ * A partition map together with its location in ZooKeeper. The package's documentation describes
+ * the two locations.
  *
  * @param isById whether the map has a znode of its own; otherwise it lies beneath its volume's name
  * @param firstVersion the map's version when that znode was made, whose own version began at 0

@@ -1,5 +1,6 @@
 /**
- * Partition maps, which say which servers hold each partition of a volume, and their storage in ZooKeeper. A map is in one of two locations:
+ * Partition maps, which say which servers hold each partition of a volume, and their storage in
+ * ZooKeeper. A map is in one of two locations:
  *
  * <pre>
  *                                        as placed           migrated
@@ -12,9 +13,9 @@
  * version numbers continue. The pointer makes an older server refuse the volume. Without the
  * pointer, that server would find no map and place the volume again.
  *
- * <p>A server reads a map when it publishes the volume. Repartitioning and the replicas change it. Maps
- * are immutable values; {@code PartitionMaps} blocks on ZooKeeper, so it must never run on an event
- * loop.
+ * <p>A server reads a map when it publishes the volume. Repartitioning and the replicas change it.
+ * Maps are immutable values; {@code PartitionMaps} blocks on ZooKeeper, so it must never run on an
+ * event loop.
  */
 @NullMarked
 package io.sandrift.volume.partition;

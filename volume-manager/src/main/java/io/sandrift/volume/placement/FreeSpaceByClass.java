@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The free bytes of some servers in each class of disk, from which the class for a new volume is chosen. Does no I/O. */
+/**
+ * The free bytes of some servers in each class of disk, from which the class for a new volume is
+ * chosen. Does no I/O.
+ */
 public record FreeSpaceByClass(Map<ServerId, Map<String, Long>> byServer) {
   public static final FreeSpaceByClass UNKNOWN = new FreeSpaceByClass(Map.of());
 

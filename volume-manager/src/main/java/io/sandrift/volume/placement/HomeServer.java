@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The rules for a volume's home server, which is the preferred primary of more than three quarters of its partitions. Only the partition map records it, and a failover or a drain doesn't change it. Does no I/O.
+ * The rules for a volume's home server, which is the preferred primary of more than three quarters
+ * of its partitions. Only the partition map records it, and a failover or a drain doesn't change
+ * it. Does no I/O.
  *
  * <p>See docs/decisions/0019-home-servers.md.
  */

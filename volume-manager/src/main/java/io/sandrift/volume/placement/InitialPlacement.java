@@ -14,11 +14,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Chooses the servers for all replicas of a new volume. It does no I/O, and gives the same result for the same volume and servers.
+ * Chooses the servers for all replicas of a new volume. It does no I/O, and gives the same result
+ * for the same volume and servers.
  *
- * <p>A volume is <i>narrow</i>: it uses six servers for each TiB or part of one, however large the cluster is. So a lost server is in few maps, and a login reaches few servers. Each volume picks its own servers at random by weight, which keeps the cluster even. It takes further servers only to keep a partition's replicas on different servers and in different zones.
+ * <p>A volume is <i>narrow</i>: it uses six servers for each TiB or part of one, however large the
+ * cluster is. So a lost server is in few maps, and a login reaches few servers. Each volume picks
+ * its own servers at random by weight, which keeps the cluster even. It takes further servers only
+ * to keep a partition's replicas on different servers and in different zones.
  *
- * <p>In a larger cluster its servers form groups, such as three pairs, and a partition stays within one group. A lost server then has one successor in each map, and no two servers compete to change that map.
+ * <p>In a larger cluster its servers form groups, such as three pairs, and a partition stays within
+ * one group. A lost server then has one successor in each map, and no two servers compete to change
+ * that map.
  */
 public final class InitialPlacement {
 
@@ -61,7 +67,10 @@ public final class InitialPlacement {
    * @param sites the servers to choose from, at least one
    */
   public static List<PartitionState> of(
-      LineageSpec volume, int copies, Map<ServerId, PlacementTopology.Site> sites, ClusterSpace space) {
+      LineageSpec volume,
+      int copies,
+      Map<ServerId, PlacementTopology.Site> sites,
+      ClusterSpace space) {
     return new InitialPlacement(volume, sites, space, true).place(Math.min(copies, sites.size()));
   }
 
@@ -71,7 +80,10 @@ public final class InitialPlacement {
    * drawn server has no space for its share.
    */
   public static List<PartitionState> byFreeSpace(
-      LineageSpec volume, int copies, Map<ServerId, PlacementTopology.Site> sites, ClusterSpace space) {
+      LineageSpec volume,
+      int copies,
+      Map<ServerId, PlacementTopology.Site> sites,
+      ClusterSpace space) {
     int placed = Math.min(copies, sites.size());
     if (sites.size() > FEW_SERVERS) {
       List<PartitionState> narrow = of(volume, copies, sites, space);
@@ -89,7 +101,8 @@ public final class InitialPlacement {
       int copies,
       Map<ServerId, PlacementTopology.Site> sites,
       ClusterSpace space) {
-    InitialPlacement placement = new InitialPlacement(volume, sites, space, sites.size() > FEW_SERVERS);
+    InitialPlacement placement =
+        new InitialPlacement(volume, sites, space, sites.size() > FEW_SERVERS);
     int placed = Math.min(copies, sites.size());
     if (placed > 1) {
       Map<ServerId, Double> others = new HashMap<>(placement.drawn);
@@ -101,7 +114,9 @@ public final class InitialPlacement {
 
   /** Whether each server, whose weight is its free bytes, has space for its full copies. */
   static boolean fits(
-      List<PartitionState> entries, LineageSpec volume, Map<ServerId, PlacementTopology.Site> sites) {
+      List<PartitionState> entries,
+      LineageSpec volume,
+      Map<ServerId, PlacementTopology.Site> sites) {
     double partitionBytes = (double) volume.sizeBytes() / volume.partitions();
     Map<ServerId, Double> bytes = new HashMap<>();
     entries.forEach(

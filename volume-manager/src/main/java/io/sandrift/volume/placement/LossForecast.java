@@ -3,12 +3,12 @@ package io.sandrift.volume.placement;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.space.SpaceAdmission;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.ServerRanking;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Predicts what would happen if servers or a disk were lost permanently: which volumes would stop, wait or stay degraded, and how much data would be copied. It simulates the rebuild of every partition with the real {@link ReplicaPolicy}. Does no I/O. */
+/**
+ * Predicts what would happen if servers or a disk were lost permanently: which volumes would stop,
+ * wait or stay degraded, and how much data would be copied. It simulates the rebuild of every
+ * partition with the real {@link ReplicaPolicy}. Does no I/O.
+ */
 public final class LossForecast {
 
   /**
@@ -115,7 +119,8 @@ public final class LossForecast {
             .filter(partition -> !volume.map.entry(partition).inSync().equals(List.of(server)))
             .map(partition -> volume.spec.copyOf(volume.bytes.get(partition)))
             .reduce(CopySize.EMPTY, CopySize::plus);
-    if (space.servers().containsKey(server) && ranking.admits(server, lost, SpaceAdmission.REBUILD)) {
+    if (space.servers().containsKey(server)
+        && ranking.admits(server, lost, SpaceAdmission.REBUILD)) {
       arrive(new Arrival(server, new CopySize(lost.bytes(), 0)), arrivals);
       return true;
     }
@@ -142,7 +147,8 @@ public final class LossForecast {
     entries.set(partition, entry);
     while (entry.inSync().size() < wanted) {
       ReplicaShares shares =
-          new ReplicaShares(new PartitionMap(volume.map.volume(), 0, entries), wanted, servers, space);
+          new ReplicaShares(
+              new PartitionMap(volume.map.volume(), 0, entries), wanted, servers, space);
       PartitionPlacementState situation =
           new PartitionPlacementState(
               partition, entry, wanted, Set.of(), false, List.of(), Set.of(), Set.of(), copy);

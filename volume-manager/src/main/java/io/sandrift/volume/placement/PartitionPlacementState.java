@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a partition's primary knows about the partition when {@link ReplicaPolicy} decides the next placement step.
+ * What a partition's primary knows about the partition when {@link ReplicaPolicy} decides the next
+ * placement step.
  *
  * @param wanted how many replicas its volume asks for
  * @param overdue replicas that have been out of sync for too long, without catching up

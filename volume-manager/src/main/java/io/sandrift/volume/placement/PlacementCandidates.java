@@ -5,10 +5,10 @@ import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.partition.PartitionState;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.ServerRanking;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The servers on which a new volume may be placed, with their weights and free space; there is at least one. It narrows them down, and places the volume's partitions on them. Does no I/O.
+ * The servers on which a new volume may be placed, with their weights and free space; there is at
+ * least one. It narrows them down, and places the volume's partitions on them. Does no I/O.
  *
  * @param areFreeBytes false if the weights are the servers' settings
  */
@@ -54,7 +55,8 @@ public record PlacementCandidates(
 
   /**
    * Leaves out nearly full servers, unless that would cost a copy. Leaves out slow ones, and those
-   * without the volume's class of disk, unless that would cost a zone too, or the others lack free space.
+   * without the volume's class of disk, unless that would cost a zone too, or the others lack free
+   * space.
    */
   public List<PartitionState> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
     Predicate<Set<ServerId>> areEnough =
@@ -81,7 +83,8 @@ public record PlacementCandidates(
     ClusterSpace expected = servers.expecting(volume.sizeBytes() * copies);
     ServerRanking ranking = new ServerRanking(expected, server -> "");
     Set<ServerId> withFreeSpace = new HashSet<>(chosen.keySet());
-    withFreeSpace.removeIf(server -> !ranking.admits(server, CopySize.EMPTY, SpaceAdmission.REBUILD));
+    withFreeSpace.removeIf(
+        server -> !ranking.admits(server, CopySize.EMPTY, SpaceAdmission.REBUILD));
     if (withFreeSpace.size() >= copies) {
       chosen.keySet().retainAll(withFreeSpace);
     }
@@ -124,7 +127,8 @@ public record PlacementCandidates(
   private boolean canHold(ServerId home, LineageSpec volume, String diskClass) {
     return !diskClass.equals(DiskClass.HDD)
         && !slow.contains(home)
-        && HomeServer.hasFreeSpace(space.freeIn(diskClass).getOrDefault(home, 0L), volume.sizeBytes());
+        && HomeServer.hasFreeSpace(
+            space.freeIn(diskClass).getOrDefault(home, 0L), volume.sizeBytes());
   }
 
   /** Draws by weight among the servers that have enough free space. */

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The next action that a partition's primary takes to bring the partition's replicas to where they belong, as decided by {@link ReplicaPolicy}. */
+/**
+ * The next action that a partition's primary takes to bring the partition's replicas to where they
+ * belong, as decided by {@link ReplicaPolicy}.
+ */
 public sealed interface PlacementStep {
 
   /** Do nothing until the entry, the servers or the requested placement change. */
@@ -24,7 +27,8 @@ public sealed interface PlacementStep {
   /**
    * Makes a new replica.
    *
-   * @param candidates at least one, the best first; the first candidate with enough free space gets the replica
+   * @param candidates at least one, the best first; the first candidate with enough free space gets
+   *     the replica
    * @param place the new replica's index among the replicas; the replica at that index goes to the
    *     tail
    */

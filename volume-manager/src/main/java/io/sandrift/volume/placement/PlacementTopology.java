@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The cluster's servers as replica placement sees them: which are running, absent or draining, and their zones and weights.
+ * The cluster's servers as replica placement sees them: which are running, absent or draining, and
+ * their zones and weights.
  *
  * @param present the servers that are registered now
  * @param away the servers that hold replicas and aren't registered
@@ -94,7 +95,10 @@ public record PlacementTopology(
     return new PlacementTopology(running, missed, draining, removed, rebuilt);
   }
 
-  /** The topology after all absent servers have been removed, in which only the given servers take replicas. */
+  /**
+   * The topology after all absent servers have been removed, in which only the given servers take
+   * replicas.
+   */
   PlacementTopology afterRemovals(Set<ServerId> takers) {
     Set<ServerId> others = all();
     others.removeIf(server -> takers.contains(server) && isAvailable(server));

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Assigns a volume's partitions to servers by weighted rendezvous hashing, constrained to even shares. The number of a volume's partitions that a server
- * gets is its share by weight, rounded down or up; over many volumes the mean is exactly the share.
- * Scores decide which partitions it gets. They depend only on the volume, the partition, the server
- * and a weight.
+ * Assigns a volume's partitions to servers by weighted rendezvous hashing, constrained to even
+ * shares. The number of a volume's partitions that a server gets is its share by weight, rounded
+ * down or up; over many volumes the mean is exactly the share. Scores decide which partitions it
+ * gets. They depend only on the volume, the partition, the server and a weight.
  *
  * <p>The score for a weight w is -w / ln(h), where h is a hash as a number between 0 and 1. With
  * this score, the chance to win is exactly proportional to w. Chance alone would put all partitions

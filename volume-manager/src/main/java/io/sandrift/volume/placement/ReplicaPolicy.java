@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the next step that brings a partition's replicas to where they belong, such as rebuilding a lost replica, following a plan, or handing over the primary role.
+ * Decides the next step that brings a partition's replicas to where they belong, such as rebuilding
+ * a lost replica, following a plan, or handing over the primary role.
  *
  * <p>The first {@code wanted} replicas are the <i>target</i>, the others the <i>tail</i>. A new
  * replica takes the place of the old replica, which goes to the tail. The tail is dropped once all
@@ -44,7 +45,11 @@ public final class ReplicaPolicy {
 
   private final List<ServerId> target;
 
-  private ReplicaPolicy(PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, ServerRanking ranking) {
+  private ReplicaPolicy(
+      PartitionPlacementState situation,
+      PlacementTopology servers,
+      ReplicaShares shares,
+      ServerRanking ranking) {
     this.situation = situation;
     this.entry = situation.entry();
     this.servers = servers;
@@ -57,7 +62,10 @@ public final class ReplicaPolicy {
 
   /** Returns the primary's next action. */
   public static PlacementStep next(
-      PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, ServerRanking ranking) {
+      PartitionPlacementState situation,
+      PlacementTopology servers,
+      ReplicaShares shares,
+      ServerRanking ranking) {
     ReplicaPolicy policy = new ReplicaPolicy(situation, servers, shares, ranking);
     return policy
         .arrange()
@@ -70,7 +78,10 @@ public final class ReplicaPolicy {
 
   /** Returns the replica that the primary makes next for one that is missing. */
   static Optional<PlacementStep.Build> repair(
-      PartitionPlacementState situation, PlacementTopology servers, ReplicaShares shares, ServerRanking ranking) {
+      PartitionPlacementState situation,
+      PlacementTopology servers,
+      ReplicaShares shares,
+      ServerRanking ranking) {
     return new ReplicaPolicy(situation, servers, shares, ranking).repair();
   }
 
@@ -253,7 +264,8 @@ public final class ReplicaPolicy {
   }
 
   /**
-   * A replica whose server has gone doesn't count, because it is about to be taken out of the in-sync set.
+   * A replica whose server has gone doesn't count, because it is about to be taken out of the
+   * in-sync set.
    */
   private boolean isInSync(ServerId server) {
     return entry.inSync().contains(server) && servers.isPresent(server);

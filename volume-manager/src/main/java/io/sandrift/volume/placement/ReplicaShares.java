@@ -2,8 +2,8 @@ package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Ranks the servers that could take one more replica of a volume, so that each gets close to its fair share of the volume. A {@linkplain InitialPlacement narrow} volume stays narrow: it is shared among six servers, and the others rank last. */
+/**
+ * Ranks the servers that could take one more replica of a volume, so that each gets close to its
+ * fair share of the volume. A {@linkplain InitialPlacement narrow} volume stays narrow: it is
+ * shared among six servers, and the others rank last.
+ */
 public final class ReplicaShares {
 
   /** The fraction of its share that a server counts as lacking even when it has its full share. */
@@ -26,7 +30,8 @@ public final class ReplicaShares {
   /**
    * @param wanted how many replicas each partition is to have
    */
-  public ReplicaShares(PartitionMap map, int wanted, PlacementTopology servers, ClusterSpace space) {
+  public ReplicaShares(
+      PartitionMap map, int wanted, PlacementTopology servers, ClusterSpace space) {
     this.volume = map.volume();
     Map<ServerId, Integer> held = new HashMap<>();
     for (PartitionState entry : map.entries()) {

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses the HTTP proxy for a URL from the environment variables HTTPS_PROXY, HTTP_PROXY and NO_PROXY, which Java itself ignores.
+ * Chooses the HTTP proxy for a URL from the environment variables HTTPS_PROXY, HTTP_PROXY and
+ * NO_PROXY, which Java itself ignores.
  */
 public final class Proxies {
 

@@ -2,7 +2,10 @@ package io.sandrift.volume.redundancy;
 
 import java.util.Locale;
 
-/** The state of one server's replica of a partition, such as in sync or stale. The constants are ordered from best to worst. */
+/**
+ * The state of one server's replica of a partition, such as in sync or stale. The constants are
+ * ordered from best to worst.
+ */
 public enum CopyState {
   /** The copy has every acknowledged write. */
   IN_SYNC,

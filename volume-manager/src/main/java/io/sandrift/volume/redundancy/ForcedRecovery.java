@@ -2,8 +2,8 @@ package io.sandrift.volume.redundancy;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,8 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plans a forced recovery ({@code sandrift volume recover}) of the partitions that can't get a primary, and checks whether it is allowed. The chosen server's copy of each such partition becomes the only copy, which may lose data. A
- * partition is skipped if another running server has a better copy.
+ * Plans a forced recovery ({@code sandrift volume recover}) of the partitions that can't get a
+ * primary, and checks whether it is allowed. The chosen server's copy of each such partition
+ * becomes the only copy, which may lose data. A partition is skipped if another running server has
+ * a better copy.
  *
  * @param steps one for each partition that can't get a primary
  */
@@ -73,12 +75,17 @@ public record ForcedRecovery(ServerId from, List<Step> steps) {
 
   /** Whether snapshots may lose data too. An unsure copy has all that was flushed. */
   public boolean losesFlushedData() {
-    return recoveredPartitions().stream().anyMatch(partition -> partition.at(from) != CopyState.UNSURE);
+    return recoveredPartitions().stream()
+        .anyMatch(partition -> partition.at(from) != CopyState.UNSURE);
   }
 
-  /** The unreachable in-sync servers, which must be switched off. They might still be serving, since an in-sync set of one server has no lease that could expire. */
+  /**
+   * The unreachable in-sync servers, which must be switched off. They might still be serving, since
+   * an in-sync set of one server has no lease that could expire.
+   */
   public Set<ServerId> mustBeOff() {
-    return MissingDisk.without(Redundancy.servers(recoveredPartitions(), PartitionHealth::absentMembers));
+    return MissingDisk.without(
+        Redundancy.servers(recoveredPartitions(), PartitionHealth::absentMembers));
   }
 
   /** The absent and failed servers whose copies are abandoned, whether in sync or stale. */
@@ -163,7 +170,9 @@ public record ForcedRecovery(ServerId from, List<Step> steps) {
     return UUID.nameUUIDFromBytes(facts.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** The map after the recovery; empty if one of its partitions has changed since it was planned. */
+  /**
+   * The map after the recovery; empty if one of its partitions has changed since it was planned.
+   */
   public Optional<PartitionMap> appliedTo(PartitionMap map) {
     List<PartitionState> entries = new ArrayList<>(map.entries());
     for (PartitionHealth partition : recoveredPartitions()) {

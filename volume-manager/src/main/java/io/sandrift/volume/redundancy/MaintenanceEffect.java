@@ -6,13 +6,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether a volume's missing replicas are the expected effect of a planned server maintenance, or a real problem. No I/O.
+ * Decides whether a volume's missing replicas are the expected effect of a planned server
+ * maintenance, or a real problem. No I/O.
  *
  * @param servers the servers that are in maintenance
  */
 public record MaintenanceEffect(Set<ServerId> servers) {
 
-  /** Whether the volume serves reads and writes, and lacks copies only at servers in maintenance. */
+  /**
+   * Whether the volume serves reads and writes, and lacks copies only at servers in maintenance.
+   */
   public boolean explains(Redundancy volume) {
     return !servers.isEmpty()
         && (volume.state() == Redundancy.State.DEGRADED

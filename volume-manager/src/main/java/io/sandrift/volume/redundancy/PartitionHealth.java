@@ -8,13 +8,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Derives the state of each replica of one partition from the partition's map entry and the servers' reports.
+ * Derives the state of each replica of one partition from the partition's map entry and the
+ * servers' reports.
  *
  * @param reports the reports of all servers that answered
  */
-public record PartitionHealth(int number, PartitionState entry, Map<ServerId, VolumeReplicaReport> reports) {
+public record PartitionHealth(
+    int number, PartitionState entry, Map<ServerId, VolumeReplicaReport> reports) {
 
-  /** Whether some server is acting as the partition's primary. That server may know a newer entry. */
+  /**
+   * Whether some server is acting as the partition's primary. That server may know a newer entry.
+   */
   public boolean hasPrimary() {
     if (entry.isBlank() && isUsable(entry.primary())) {
       return true; // it becomes the primary as soon as the volume is used
@@ -25,11 +29,15 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
     }
     return (answers(entry.primary()) && reported(entry.primary()).isEmpty())
         || entry.replicas().stream()
-            .anyMatch(server -> reported(server).filter(VolumeReplicaReport.Replica::leading).isPresent());
+            .anyMatch(
+                server ->
+                    reported(server).filter(VolumeReplicaReport.Replica::leading).isPresent());
   }
 
   /**
-   * Whether the partition has a primary, or will get one without an administrator. A replica that may have lost unflushed writes becomes the primary only once it has reached all others of the in-sync set.
+   * Whether the partition has a primary, or will get one without an administrator. A replica that
+   * may have lost unflushed writes becomes the primary only once it has reached all others of the
+   * in-sync set.
    */
   public boolean canHavePrimary() {
     return hasPrimary()
@@ -42,10 +50,15 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
    * unless the primary reports that its own works.
    */
   public boolean survivesLossOf(ServerId server) {
-    return !entry.inSync().contains(server) && hasPrimary() && at(entry.primary()) == CopyState.IN_SYNC;
+    return !entry.inSync().contains(server)
+        && hasPrimary()
+        && at(entry.primary()) == CopyState.IN_SYNC;
   }
 
-  /** Whether a replica is being moved, and none of the in-sync set has failed, so that the primary role is handed over within moments. */
+  /**
+   * Whether a replica is being moved, and none of the in-sync set has failed, so that the primary
+   * role is handed over within moments.
+   */
   boolean isHandingOver(int wanted) {
     return entry.replicas().size() > wanted && copies() == entry.inSync().size();
   }
@@ -59,7 +72,8 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
     }
     boolean isMember = entry.inSync().contains(server);
     if (isMember && (hasPrimary() || entry.isBlank())) {
-      // Trust the map: an active primary removes every other replica from the in-sync set if it is out of sync, and reports lag a little.
+      // Trust the map: an active primary removes every other replica from the in-sync set if it is
+      // out of sync, and reports lag a little.
       return CopyState.IN_SYNC;
     }
     Optional<VolumeReplicaReport.Replica> reported = reported(server);
@@ -70,7 +84,9 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
     if (!isMember) {
       return CopyState.STALE;
     }
-    return reported.filter(VolumeReplicaReport.Replica::unsure).isPresent() ? CopyState.UNSURE : CopyState.IN_SYNC;
+    return reported.filter(VolumeReplicaReport.Replica::unsure).isPresent()
+        ? CopyState.UNSURE
+        : CopyState.IN_SYNC;
   }
 
   /** The replicas in that state. */
@@ -109,7 +125,8 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
 
   /** The slow replicas that get no writes until they are replaced. */
   public List<ServerId> excludedAsSlow() {
-    Set<String> named = reported(entry.primary()).map(VolumeReplicaReport.Replica::aside).orElse(Set.of());
+    Set<String> named =
+        reported(entry.primary()).map(VolumeReplicaReport.Replica::aside).orElse(Set.of());
     return entry.replicas().stream()
         .filter(server -> named.contains(server.value()) && !entry.inSync().contains(server))
         .toList();
@@ -121,11 +138,17 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
         .filter(server -> !excludedAsSlow().contains(server))
         .filter(server -> isUsable(server) && !entry.inSync().contains(server) && hasPrimary())
         .filter(
-            server -> !reports.getOrDefault(entry.primary(), VolumeReplicaReport.NOTHING).findsNoSpaceAt(server))
+            server ->
+                !reports
+                    .getOrDefault(entry.primary(), VolumeReplicaReport.NOTHING)
+                    .findsNoSpaceAt(server))
         .toList();
   }
 
-  /** The replicas that lack data which a running server has. For servers that don't answer, the map decides. */
+  /**
+   * The replicas that lack data which a running server has. For servers that don't answer, the map
+   * decides.
+   */
   List<ServerId> behind(Set<ServerId> running) {
     if (!canHavePrimary()
         && entry.inSync().stream().noneMatch(each -> running.contains(each) && !answers(each))) {
@@ -137,11 +160,15 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
         .toList();
   }
 
-  /** The bytes still to be copied to reach this many replicas; the size of a replica whose resync hasn't begun is estimated. */
+  /**
+   * The bytes still to be copied to reach this many replicas; the size of a replica whose resync
+   * hasn't begun is estimated.
+   */
   long bytesToCopy(int wanted) {
     int notBegun = Math.max(0, Math.min(wanted, reports.size()) - copies() - joining().size());
     return reported(entry.primary()).map(VolumeReplicaReport.Replica::bytesToCopy).orElse(0L)
-        + notBegun * reports.getOrDefault(entry.primary(), VolumeReplicaReport.NOTHING).partitionBytes();
+        + notBegun
+            * reports.getOrDefault(entry.primary(), VolumeReplicaReport.NOTHING).partitionBytes();
   }
 
   /** The size of the volume's partitions, by the server whose copies are largest. */
@@ -159,7 +186,8 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
   }
 
   private boolean hasFailed(ServerId server) {
-    return reports.getOrDefault(server, VolumeReplicaReport.NOTHING).fault() != null || lacksADisk(server);
+    return reports.getOrDefault(server, VolumeReplicaReport.NOTHING).fault() != null
+        || lacksADisk(server);
   }
 
   private boolean lacksADisk(ServerId server) {
@@ -172,7 +200,8 @@ public record PartitionHealth(int number, PartitionState entry, Map<ServerId, Vo
 
   private Optional<VolumeReplicaReport.Replica> reported(ServerId server) {
     return entry.isReplicated()
-        ? Optional.ofNullable(reports.getOrDefault(server, VolumeReplicaReport.NOTHING).replicas().get(number))
+        ? Optional.ofNullable(
+            reports.getOrDefault(server, VolumeReplicaReport.NOTHING).replicas().get(number))
         : Optional.empty();
   }
 }

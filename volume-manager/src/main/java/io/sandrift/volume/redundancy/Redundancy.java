@@ -24,7 +24,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replication health of one volume at one moment: how many replicas are in sync, what is being rebuilt, and what one more failure would mean. A volume is as healthy as its weakest partition.
+ * The replication health of one volume at one moment: how many replicas are in sync, what is being
+ * rebuilt, and what one more failure would mean. A volume is as healthy as its weakest partition.
  * Immutable, and small enough to be kept for every volume.
  */
 public final class Redundancy {
@@ -87,7 +88,10 @@ public final class Redundancy {
   private final PackedMap map;
   private final boolean isClosed;
 
-  /** Whether some server reports on single partitions. If none does, partitions with equal entries have the same state. */
+  /**
+   * Whether some server reports on single partitions. If none does, partitions with equal entries
+   * have the same state.
+   */
   private final boolean hasDetails;
 
   private final List<ServerId> away;
@@ -146,7 +150,10 @@ public final class Redundancy {
         && this.zones.equals(zones);
   }
 
-  /** One representative for each group of partitions that have the same state. Their numbers need not be partition numbers. */
+  /**
+   * One representative for each group of partitions that have the same state. Their numbers need
+   * not be partition numbers.
+   */
   private List<PartitionHealth> cases() {
     return hasDetails ? partitions() : numbered(map.distinctEntries());
   }

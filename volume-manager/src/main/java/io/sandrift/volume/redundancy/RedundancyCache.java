@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Computes volumes' redundancy, and caches each result for as long as its inputs are unchanged. So a check of all volumes visits the partitions of only the volumes that have changed. Safe for all
+ * Computes volumes' redundancy, and caches each result for as long as its inputs are unchanged. So
+ * a check of all volumes visits the partitions of only the volumes that have changed. Safe for all
  * threads.
  */
 public final class RedundancyCache {
@@ -87,7 +88,8 @@ public final class RedundancyCache {
      *     login
      */
     public Redundancy of(Volume volume, PackedMap map, boolean isClosed) {
-      Map<ServerId, VolumeReplicaReport> reports = reported.getOrDefault(volume.lineage(), common.quiet());
+      Map<ServerId, VolumeReplicaReport> reports =
+          reported.getOrDefault(volume.lineage(), common.quiet());
       Redundancy result = known.get(volume.id());
       if (result == null || !result.isFrom(volume, map, reports, common.zones(), isClosed)) {
         result = new Redundancy(volume, map, reports, common.zones(), isClosed);

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the status messages and advice about a volume's replicas that the commands and the dashboard show.
+ * Builds the status messages and advice about a volume's replicas that the commands and the
+ * dashboard show.
  */
 public final class RedundancyMessages {
 
@@ -190,7 +191,8 @@ public final class RedundancyMessages {
       return start + ", or add a server";
     }
     ServerId first = away.iterator().next();
-    List<VolumeName> lost = new ServerRemovalMessages(first, rebuilds.unreachable).unreachableVolumes();
+    List<VolumeName> lost =
+        new ServerRemovalMessages(first, rebuilds.unreachable).unreachableVolumes();
     String remove =
         "'sandrift server remove %s'".formatted(first)
             + (lost.isEmpty() ? "" : ", once you have recovered or deleted " + Words.listed(lost));
@@ -221,7 +223,10 @@ public final class RedundancyMessages {
   private static String noSpace(Set<ServerId> full) {
     return full.isEmpty()
         ? ""
-        : "; " + Words.listed(full) + (full.size() == 1 ? " has" : " have") + " no free space for them";
+        : "; "
+            + Words.listed(full)
+            + (full.size() == 1 ? " has" : " have")
+            + " no free space for them";
   }
 
   /** Why these servers' copies don't count. */

@@ -3,7 +3,8 @@ package io.sandrift.volume.redundancy;
 import java.util.Optional;
 
 /**
- * Checks a volume's replica count against the number of servers in the cluster, and chooses the default count.
+ * Checks a volume's replica count against the number of servers in the cluster, and chooses the
+ * default count.
  *
  * @param servers the cluster's number of servers, including servers that are down for now
  */

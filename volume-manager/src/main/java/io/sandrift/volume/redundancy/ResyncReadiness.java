@@ -8,9 +8,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which servers report "not ready" to an orchestrator because their replicas are out of sync. This keeps the orchestrator from stopping another server, which may hold the only current replicas.
+ * Decides which servers report "not ready" to an orchestrator because their replicas are out of
+ * sync. This keeps the orchestrator from stopping another server, which may hold the only current
+ * replicas.
  *
- * <p>Logins reach only ready servers. So if all servers are behind, the first by id stays ready; the others still hold the orchestrator back. A replica that waits for a stopped server doesn't count, or a cluster that starts one server after another would never come up.
+ * <p>Logins reach only ready servers. So if all servers are behind, the first by id stays ready;
+ * the others still hold the orchestrator back. A replica that waits for a stopped server doesn't
+ * count, or a cluster that starts one server after another would never come up.
  */
 public final class ResyncReadiness {
 

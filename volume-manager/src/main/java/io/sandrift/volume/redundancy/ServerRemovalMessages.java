@@ -11,7 +11,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Builds the messages that explain why a server's replicas can't be rebuilt elsewhere when it is removed, and what to do about that.
+ * Builds the messages that explain why a server's replicas can't be rebuilt elsewhere when it is
+ * removed, and what to do about that.
  */
 public final class ServerRemovalMessages {
 

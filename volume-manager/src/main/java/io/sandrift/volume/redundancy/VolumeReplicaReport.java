@@ -1,8 +1,8 @@
 package io.sandrift.volume.redundancy;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,13 +11,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's report on its replicas of one volume, from which the volume's {@link Redundancy} is computed. It lists only the replicas whose state can't be inferred from the partition map.
+ * One server's report on its replicas of one volume, from which the volume's {@link Redundancy} is
+ * computed. It lists only the replicas whose state can't be inferred from the partition map.
  *
  * @param replicas by partition number
  * @param partitionBytes the mean size of the server's replicas
  * @param bytesPerSecond the rate at which the server sends data to this volume's resyncing replicas
  * @param fault why none of the server's replicas can be used; null if they can
- * @param withoutRoom reported by a primary: the servers that lack the free space for missing replicas
+ * @param withoutRoom reported by a primary: the servers that lack the free space for missing
+ *     replicas
  * @param lost the partitions whose replica is, or may be, on a disk that can't be used now
  * @param absent the server's disks that are missing
  */
@@ -70,7 +72,8 @@ public record VolumeReplicaReport(
   }
 
   public VolumeReplicaReport with(AbsentDisks disks) {
-    return new VolumeReplicaReport(replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, lost, disks);
+    return new VolumeReplicaReport(
+        replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, lost, disks);
   }
 
   public VolumeReplicaReport(
@@ -81,7 +84,8 @@ public record VolumeReplicaReport(
     this(replicas, partitionBytes, bytesPerSecond, fault, Set.of());
   }
 
-  public VolumeReplicaReport(Map<Integer, Replica> replicas, long partitionBytes, long bytesPerSecond) {
+  public VolumeReplicaReport(
+      Map<Integer, Replica> replicas, long partitionBytes, long bytesPerSecond) {
     this(replicas, partitionBytes, bytesPerSecond, null);
   }
 
@@ -99,7 +103,8 @@ public record VolumeReplicaReport(
             telling.put(partition, replica);
           }
         });
-    return new VolumeReplicaReport(telling, partitionBytes, bytesPerSecond, fault, withoutRoom, lost, absent);
+    return new VolumeReplicaReport(
+        telling, partitionBytes, bytesPerSecond, fault, withoutRoom, lost, absent);
   }
 
   boolean findsNoSpaceAt(ServerId server) {
@@ -108,7 +113,8 @@ public record VolumeReplicaReport(
 
   /** The same, of a server with that fault. */
   public VolumeReplicaReport with(Fault found) {
-    return new VolumeReplicaReport(replicas, partitionBytes, bytesPerSecond, found, withoutRoom, lost, absent);
+    return new VolumeReplicaReport(
+        replicas, partitionBytes, bytesPerSecond, found, withoutRoom, lost, absent);
   }
 
   /**

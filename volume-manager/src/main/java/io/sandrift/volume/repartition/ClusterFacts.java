@@ -35,7 +35,8 @@ public record ClusterFacts(List<ServerFacts> servers, List<VolumeFacts> volumes)
       Fullness fullness =
           new Fullness(server.capacityBytes(), server.capacityBytes() - server.freeBytes());
       space.put(
-          server.id(), new ClusterSpace.Server(fullness, provisioned.getOrDefault(server.id(), 0L)));
+          server.id(),
+          new ClusterSpace.Server(fullness, provisioned.getOrDefault(server.id(), 0L)));
     }
     return new ClusterSpace(space, provisioned.values().stream().mapToLong(Long::longValue).sum());
   }

@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The greedy algorithm behind all data balancing: the worst holder gives away the replica whose move gains most, until no holder can gain. A holder is a disk, or a server in a plan that an administrator asks for. */
+/**
+ * The greedy algorithm behind all data balancing: the worst holder gives away the replica whose
+ * move gains most, until no holder can gain. A holder is a disk, or a server in a plan that an
+ * administrator asks for.
+ */
 public final class GreedySearch {
 
   /** What a move gains; 0 or less if it isn't to be made. */

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A repartition plan: the list of replicas to move between servers, with the expected effect on each server.
+ * A repartition plan: the list of replicas to move between servers, with the expected effect on
+ * each server.
  *
  * @param purpose describes the request in words
  * @param moves in the order in which they are made; the moves of one partition have no server in

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  */
 final class PlanDraft {
 
-  /** Identifies a copy by its position in the {@link ClusterFacts}; copy 0 is the preferred primary's. */
+  /**
+   * Identifies a copy by its position in the {@link ClusterFacts}; copy 0 is the preferred
+   * primary's.
+   */
   record Place(int volume, int partition, int copy) {}
 
   private final ClusterFacts cluster;
@@ -213,7 +216,8 @@ final class PlanDraft {
    * beginning.
    */
   boolean fits(Place place, ServerId server) {
-    return origin(place).equals(server) || (isFree(place, server) && bytes(place) <= freeSpace(server));
+    return origin(place).equals(server)
+        || (isFree(place, server) && bytes(place) <= freeSpace(server));
   }
 
   /** Whether the server has no copy of that partition, neither before the plan nor after. */
@@ -223,8 +227,8 @@ final class PlanDraft {
 
   /**
    * Whether an optional move of the copy is allowed: the copy fits without purging the trash and
-   * keeps its class of disk, {@link ServerRanking#allowsMove} agrees, and the copy isn't still being
-   * built.
+   * keeps its class of disk, {@link ServerRanking#allowsMove} agrees, and the copy isn't still
+   * being built.
    */
   boolean suits(Place place, ServerId server) {
     return fits(place, server)

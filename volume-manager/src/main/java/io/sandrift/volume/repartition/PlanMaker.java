@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Computes a repartition plan: the replica moves that add or remove servers, or that rebalance capacity or load.
+ * Computes a repartition plan: the replica moves that add or remove servers, or that rebalance
+ * capacity or load.
  *
  * <p>No plan with the same goal can move fewer bytes than these. For a leaving server: all of its
  * bytes. For a joining server: its share of each volume's bytes, less the bytes that it has

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a repartition plan from JSON, token by token. The sender controls its length, so all elements are counted, equal names are stored once, and unknown fields are skipped. */
+/**
+ * Parses a repartition plan from JSON, token by token. The sender controls its length, so all
+ * elements are counted, equal names are stored once, and unknown fields are skipped.
+ */
 final class PlanReader {
 
   /** More moves than fit into ZooKeeper, where a running plan is kept. */

@@ -22,7 +22,10 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes {@link PlanRecord}s and {@link MoveReport}s as compressed JSON for their znodes, and decodes them. */
+/**
+ * Encodes {@link PlanRecord}s and {@link MoveReport}s as compressed JSON for their znodes, and
+ * decodes them.
+ */
 final class PlanRecordJson {
 
   /** ZooKeeper's default limit for one znode's data (jute.maxbuffer). */

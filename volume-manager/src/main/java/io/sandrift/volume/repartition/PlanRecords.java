@@ -26,9 +26,10 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the running and finished repartition plans in ZooKeeper, as {@code /sandrift/repartition/<id>}, with an ephemeral report beneath for
- * each server that makes moves. A volume has one plan at a time. A record holds only the goal; the
- * partition maps show the progress.
+ * Stores the running and finished repartition plans in ZooKeeper, as {@code
+ * /sandrift/repartition/<id>}, with an ephemeral report beneath for each server that makes moves. A
+ * volume has one plan at a time. A record holds only the goal; the partition maps show the
+ * progress.
  *
  * <p>Safe for all threads; blocks on ZooKeeper.
  */

@@ -14,7 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What an administrator wants a repartition plan to achieve: servers to add or remove, and what to rebalance.
+ * What an administrator wants a repartition plan to achieve: servers to add or remove, and what to
+ * rebalance.
  *
  * @param add servers that are to get their share
  * @param remove servers that are to be emptied

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Adds to a draft repartition plan the moves for the two goals of {@code --rebalance}: even use of capacity, and even load. */
+/**
+ * Adds to a draft repartition plan the moves for the two goals of {@code --rebalance}: even use of
+ * capacity, and even load.
+ */
 final class RebalanceGoals {
 
   /** Pressure below which requests don't wait. */
@@ -141,9 +144,7 @@ final class RebalanceGoals {
     double gain =
         Math.min(load(step.hot, from) - load(step.cold, from), pressures.of(from) - there);
     long bytes = draft.bytes(step.hot) + (step.cold == null ? 0 : draft.bytes(step.cold));
-    return gain >= MIN_GAIN && gain * HORIZON_SECONDS > COPYING * bytes / bytesPerSecond
-        ? gain
-        : 0;
+    return gain >= MIN_GAIN && gain * HORIZON_SECONDS > COPYING * bytes / bytesPerSecond ? gain : 0;
   }
 
   private double load(@Nullable Place copy, ServerId at) {

@@ -4,8 +4,8 @@ import io.sandrift.volume.text.Durations;
 import java.time.Duration;
 
 /**
- * The interval at which a schedule takes snapshots, such as {@code 1h}. It is also the schedule's name. {@link TimeOfDay}
- * says when its periods begin.
+ * The interval at which a schedule takes snapshots, such as {@code 1h}. It is also the schedule's
+ * name. {@link TimeOfDay} says when its periods begin.
  */
 public record Interval(long minutes) {
 

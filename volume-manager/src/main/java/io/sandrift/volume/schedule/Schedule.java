@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One snapshot schedule of a volume: its interval, its retention, and the result of its last run. It calls for one snapshot in each period, as early as possible. A missed period is never made up for.
+ * One snapshot schedule of a volume: its interval, its retention, and the result of its last run.
+ * It calls for one snapshot in each period, as early as possible. A missed period is never made up
+ * for.
  *
  * @param keep how many of its snapshots are kept
  * @param next when it runs again

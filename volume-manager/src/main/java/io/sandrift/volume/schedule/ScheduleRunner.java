@@ -8,8 +8,8 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the snapshot schedules: takes the snapshots that are due, and deletes those that have expired. Safe for all threads.
+ * Runs the snapshot schedules: takes the snapshots that are due, and deletes those that have
+ * expired. Safe for all threads.
  *
  * <p>The runner keeps no state. Any server may continue where another has died, and two may run at
  * once: both give a snapshot the same name, and the lineage accepts each name only once.
@@ -106,7 +107,8 @@ public final class ScheduleRunner {
   private Schedule run(Volume volume, Schedule schedule) {
     Instant begun = clock.instant();
     try {
-      // Prune before taking, too: a lowered keep may be needed to stay within the limit of snapshots.
+      // Prune before taking, too: a lowered keep may be needed to stay within the limit of
+      // snapshots.
       prune(volume, schedule.every());
       if (lineages.read(volume.lineage()).snapshotsOf(volume.id()).stream()
           .noneMatch(snapshot -> schedule.hasTakenEarlier(snapshot, begun))) {

@@ -17,8 +17,9 @@ import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Stores the snapshot schedules of all volumes in {@code /sandrift/schedules/<volume id>}, changes them by compare-and-set, and caches them in memory. Safe for all threads; calls block on ZooKeeper unless they
- * say otherwise, and throw {@link CatalogException} when it doesn't answer.
+ * Stores the snapshot schedules of all volumes in {@code /sandrift/schedules/<volume id>}, changes
+ * them by compare-and-set, and caches them in memory. Safe for all threads; calls block on
+ * ZooKeeper unless they say otherwise, and throw {@link CatalogException} when it doesn't answer.
  */
 public final class Schedules implements AutoCloseable {
   private static final String ROOT = ZooKeeperVolumeCatalog.SCHEDULES;
@@ -36,7 +37,9 @@ public final class Schedules implements AutoCloseable {
             zookeeper,
             ROOT,
             new ZnodeTable.Format<>(
-                VolumeSchedulesJson::encode, VolumeSchedulesJson::decode, CatalogException::ofTable));
+                VolumeSchedulesJson::encode,
+                VolumeSchedulesJson::decode,
+                CatalogException::ofTable));
   }
 
   /** Begins to keep the copy in memory. Doesn't block. */

@@ -16,7 +16,8 @@ import java.time.format.ResolverStyle;
 import java.util.Locale;
 
 /**
- * The time of day and the time zone to which the periods of a snapshot or backup schedule are aligned. Weeks begin on Monday.
+ * The time of day and the time zone to which the periods of a snapshot or backup schedule are
+ * aligned. Weeks begin on Monday.
  *
  * <p>Intervals over an hour follow the zone's clock. In Berlin, a day that begins at 02:30 begins
  * at 03:30 when that hour is skipped, and at the first 02:30 when it is repeated. Shorter intervals

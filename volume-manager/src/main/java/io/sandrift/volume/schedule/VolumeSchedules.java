@@ -21,8 +21,8 @@ public record VolumeSchedules(
   static final int MAX_SCHEDULES = 8;
 
   /**
-   * Stays below the limit of snapshots, to allow for the snapshot that is taken before the oldest is deleted, and for some manual
-   * snapshots.
+   * Stays below the limit of snapshots, to allow for the snapshot that is taken before the oldest
+   * is deleted, and for some manual snapshots.
    */
   static final int MAX_KEPT = LineageRules.MAX_SNAPSHOTS - 12;
 

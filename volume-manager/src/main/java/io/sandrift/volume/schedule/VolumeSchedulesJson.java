@@ -13,7 +13,8 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a volume's snapshot schedules ({@link VolumeSchedules}) as the JSON in their znode, and decodes them.
+ * Encodes a volume's snapshot schedules ({@link VolumeSchedules}) as the JSON in their znode, and
+ * decodes them.
  */
 final class VolumeSchedulesJson {
 

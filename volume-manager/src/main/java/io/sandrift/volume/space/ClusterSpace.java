@@ -6,9 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The capacity, used space and provisioned space of the servers that may receive replicas. A server that isn't listed is assumed to have free space, and refuses a replica itself if it has none. Immutable.
+ * The capacity, used space and provisioned space of the servers that may receive replicas. A server
+ * that isn't listed is assumed to have free space, and refuses a replica itself if it has none.
+ * Immutable.
  *
- * @param promisedBytes the provisioned space: what all replicas of all volumes take once they are full
+ * @param promisedBytes the provisioned space: what all replicas of all volumes take once they are
+ *     full
  */
 public record ClusterSpace(Map<ServerId, Server> servers, long promisedBytes) {
   public static final ClusterSpace UNKNOWN = new ClusterSpace(Map.of(), 0);
@@ -17,7 +20,8 @@ public record ClusterSpace(Map<ServerId, Server> servers, long promisedBytes) {
   private static final double EVEN = 1.1;
 
   /**
-   * @param promisedBytes the provisioned space: what its replicas take once they are full, including those that are being moved to it
+   * @param promisedBytes the provisioned space: what its replicas take once they are full,
+   *     including those that are being moved to it
    */
   public record Server(Fullness fullness, long promisedBytes) {
     public Server plus(CopySize copy) {

@@ -1,7 +1,9 @@
 package io.sandrift.volume.space;
 
 /**
- * The space usage of one disk or of several together, and the fill thresholds that all replica moves and warnings share. Volumes in the trash count as free space. A capacity of 0 is never full, and has no free space either. Immutable.
+ * The space usage of one disk or of several together, and the fill thresholds that all replica
+ * moves and warnings share. Volumes in the trash count as free space. A capacity of 0 is never
+ * full, and has no free space either. Immutable.
  *
  * @param storedBytes all that volumes take, those in the trash too
  * @param trashBytes what the trash takes of that; above 0 if a purge could take anything from here
@@ -11,9 +13,15 @@ public record Fullness(long capacityBytes, long storedBytes, long trashBytes) {
 
   /** The fill thresholds, and what happens above each. docs/tasks/disks.md has the same table. */
   public enum Level {
-    /** A warning opens. Replicas move from the disk to emptier ones, and none moves to it for performance. */
+    /**
+     * A warning opens. Replicas move from the disk to emptier ones, and none moves to it for
+     * performance.
+     */
     FILLING(85),
-    /** The disk gets no replicas by routine moves or rebuilds. The trash is purged, and the status names the server. */
+    /**
+     * The disk gets no replicas by routine moves or rebuilds. The trash is purged, and the status
+     * names the server.
+     */
     NEARLY_FULL(90),
     /** Snapshots are refused. */
     SCARCE(95),

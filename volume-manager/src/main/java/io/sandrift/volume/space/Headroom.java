@@ -11,11 +11,14 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Estimates the usable free capacity of the cluster: how much hosts can still write to volumes with a given replica count before a server is 90 % full. No I/O.
+ * Estimates the usable free capacity of the cluster: how much hosts can still write to volumes with
+ * a given replica count before a server is 90 % full. No I/O.
  *
  * @param bytes with the replicas in different zones, if there are enough zones
  * @param anyZoneBytes with the replicas on different servers
- * @param safeBytes how much can be written until the largest server's replicas could no longer be rebuilt after its loss; negative beyond that, and empty unless there are more servers than replicas
+ * @param safeBytes how much can be written until the largest server's replicas could no longer be
+ *     rebuilt after its loss; negative beyond that, and empty unless there are more servers than
+ *     replicas
  */
 public record Headroom(int copies, long bytes, long anyZoneBytes, OptionalLong safeBytes) {
 
@@ -52,8 +55,9 @@ public record Headroom(int copies, long bytes, long anyZoneBytes, OptionalLong s
   }
 
   /**
-   * Returns the maximum of new data that fit into some places (servers or zones) beside the existing data. No place takes two copies of a
-   * block, so for each k, the copies that the k largest places can't take must fit into the rest.
+   * Returns the maximum of new data that fit into some places (servers or zones) beside the
+   * existing data. No place takes two copies of a block, so for each k, the copies that the k
+   * largest places can't take must fit into the rest.
    */
   private static long maxBytes(int copies, Collection<Long> sizes, Map<Integer, Long> data) {
     List<Long> places = sizes.stream().sorted(Comparator.reverseOrder()).toList();

@@ -11,21 +11,31 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Ranks the servers that could receive a replica, by free space, zone and the caller's preference. New volumes, rebuilds and removals use {@link #rank}. Moves for balance or performance choose by their gain among the moves that this class {@linkplain #allowsMove allows}, so that none undoes the work of another. The criteria, in order:
+ * Ranks the servers that could receive a replica, by free space, zone and the caller's preference.
+ * New volumes, rebuilds and removals use {@link #rank}. Moves for balance or performance choose by
+ * their gain among the moves that this class {@linkplain #allowsMove allows}, so that none undoes
+ * the work of another. The criteria, in order:
  *
  * <ol>
- *   <li>The server stays under 90 % full. The replica's {@link SpaceAdmission} says whether it may exceed that.
- *   <li>The replica is in another zone than the partition's other replicas, if a server there has {@linkplain #isRoomy ample space}.
+ *   <li>The server stays under 90 % full. The replica's {@link SpaceAdmission} says whether it may
+ *       exceed that.
+ *   <li>The replica is in another zone than the partition's other replicas, if a server there has
+ *       {@linkplain #isRoomy ample space}.
  *   <li>The caller's preference: the class of disk, and the speed.
  *   <li>The server has ample space.
  *   <li>An even distribution.
  * </ol>
  *
- * <p>A replica moves into a separate zone only while the server there stays under 85 %, and leaves it only above 90 %, so no replica moves back and forth. The only mutable state is the replicas that are {@linkplain #add added}; used by one thread.
+ * <p>A replica moves into a separate zone only while the server there stays under 85 %, and leaves
+ * it only above 90 %, so no replica moves back and forth. The only mutable state is the replicas
+ * that are {@linkplain #add added}; used by one thread.
  */
 public final class ServerRanking {
 
-  /** An overprovisioned server has ample space only while its ratio of provisioned space is at most this multiple of the cluster's. */
+  /**
+   * An overprovisioned server has ample space only while its ratio of provisioned space is at most
+   * this multiple of the cluster's.
+   */
   private static final int MAX_PROVISIONING_FACTOR = 2;
 
   private final Map<ServerId, ClusterSpace.Server> servers;
@@ -43,7 +53,8 @@ public final class ServerRanking {
     this.maxProvisionedRatio =
         Math.max(
             Level.NEARLY_FULL.share(),
-            MAX_PROVISIONING_FACTOR * (space.promisedBytes() / Math.max(1, space.capacities().getSum())));
+            MAX_PROVISIONING_FACTOR
+                * (space.promisedBytes() / Math.max(1, space.capacities().getSum())));
   }
 
   /**
@@ -88,7 +99,9 @@ public final class ServerRanking {
   }
 
   /**
-   * Whether a server stays under 85 % with a copy, and has space for the growth of thin volumes. For example, if a cluster has provisioned 100 % of its space, a small server takes copies until it has provisioned 200 % of its own.
+   * Whether a server stays under 85 % with a copy, and has space for the growth of thin volumes.
+   * For example, if a cluster has provisioned 100 % of its space, a small server takes copies until
+   * it has provisioned 200 % of its own.
    */
   public boolean isRoomy(ServerId id, CopySize copy) {
     ClusterSpace.Server server = servers.get(id);
@@ -104,9 +117,11 @@ public final class ServerRanking {
   }
 
   /**
-   * Whether a copy may move for space, speed or evenness. The move must not reduce the partition's number of zones, unless the copy leaves a server above 90 % for one with ample space.
+   * Whether a copy may move for space, speed or evenness. The move must not reduce the partition's
+   * number of zones, unless the copy leaves a server above 90 % for one with ample space.
    *
-   * @param lacksCopies whether missing copies wait for free space: then that exception covers any server without ample space
+   * @param lacksCopies whether missing copies wait for free space: then that exception covers any
+   *     server without ample space
    */
   public boolean allowsMove(
       ServerId from,

@@ -4,16 +4,24 @@ import io.sandrift.volume.space.Fullness.Level;
 import java.util.List;
 
 /**
- * Decides whether a disk may receive a replica, by its free space and its disk class. Each constant is a reason for moving a replica; the more urgent the reason, the fuller the disk may become. All code that moves replicas checks the disk here, and the server with {@link ServerRanking}. No I/O.
+ * Decides whether a disk may receive a replica, by its free space and its disk class. Each constant
+ * is a reason for moving a replica; the more urgent the reason, the fuller the disk may become. All
+ * code that moves replicas checks the disk here, and the server with {@link ServerRanking}. No I/O.
  */
 public enum SpaceAdmission {
-  /** A move for performance or to the right disk class. It never takes a disk above the level {@code FILLING}. */
+  /**
+   * A move for performance or to the right disk class. It never takes a disk above the level {@code
+   * FILLING}.
+   */
   BALANCE(Level.FILLING),
 
   /** A move to an emptier disk. */
   RELIEF(Level.NEARLY_FULL),
 
-  /** The rebuild of a missing replica. For this reason and the next, a replica may leave its disk class, or use the space of the trash. */
+  /**
+   * The rebuild of a missing replica. For this reason and the next, a replica may leave its disk
+   * class, or use the space of the trash.
+   */
   REBUILD(Level.NEARLY_FULL),
 
   /**
@@ -28,7 +36,9 @@ public enum SpaceAdmission {
     this.maxLevel = maxLevel;
   }
 
-  /** Returns the rule for moves that free space on a disk, which depends on how full that disk is. */
+  /**
+   * Returns the rule for moves that free space on a disk, which depends on how full that disk is.
+   */
   public static SpaceAdmission forFreeingSpace(Fullness source) {
     return source.isAbove(Level.FULL) ? NEED : RELIEF;
   }
@@ -37,7 +47,8 @@ public enum SpaceAdmission {
   public long availableBytes(Fullness disk) {
     long availableBytes = disk.bytesBelow(maxLevel);
     boolean sparesTrash = !isNeeded() && disk.trashBytes() > 0;
-    return Math.max(0, sparesTrash ? Math.min(availableBytes, disk.bytesBeforePurge()) : availableBytes);
+    return Math.max(
+        0, sparesTrash ? Math.min(availableBytes, disk.bytesBeforePurge()) : availableBytes);
   }
 
   /** The bytes that may still arrive at all these disks together. */

@@ -1,8 +1,8 @@
 package io.sandrift.volume.stripe;
 
 /**
- * Maps a volume's byte offsets to stripe units and partitions. Stripe unit {@code u} holds the bytes from {@code u * unitBytes} on, and belongs to
- * partition {@code u mod partitions}.
+ * Maps a volume's byte offsets to stripe units and partitions. Stripe unit {@code u} holds the
+ * bytes from {@code u * unitBytes} on, and belongs to partition {@code u mod partitions}.
  *
  * @param unitBytes a stripe unit's length: a power of two from {@value #MIN_UNIT_BYTES} to {@value
  *     #MAX_UNIT_BYTES}

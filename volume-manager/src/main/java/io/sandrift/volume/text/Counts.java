@@ -4,7 +4,9 @@ import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses whole numbers as users type them: {@code 5000}, {@code 5,000}, {@code 5k}, {@code 1.5M}. */
+/**
+ * Parses whole numbers as users type them: {@code 5000}, {@code 5,000}, {@code 5k}, {@code 1.5M}.
+ */
 public final class Counts {
 
   private static final int MAX_CHARACTERS = 40;

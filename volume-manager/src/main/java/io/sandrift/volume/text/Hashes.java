@@ -8,9 +8,7 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * Computes SHA-256 hashes and HMAC-SHA-256 codes.
- */
+/** Computes SHA-256 hashes and HMAC-SHA-256 codes. */
 public final class Hashes {
   private static final String HMAC = "HmacSHA256";
 

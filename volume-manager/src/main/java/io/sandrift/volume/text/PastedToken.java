@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Extracts an access token from text that a user has pasted. Terminals and mail programs wrap long lines, editors add a
- * byte-order mark, and JSON adds quotes.
+ * Extracts an access token from text that a user has pasted. Terminals and mail programs wrap long
+ * lines, editors add a byte-order mark, and JSON adds quotes.
  */
 public final class PastedToken {
 

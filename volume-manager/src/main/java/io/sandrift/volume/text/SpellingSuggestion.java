@@ -4,7 +4,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Finds the known word that is closest to a mistyped one, by edit distance, for a "did you mean" hint.
+ * Finds the known word that is closest to a mistyped one, by edit distance, for a "did you mean"
+ * hint.
  */
 public final class SpellingSuggestion {
 

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Parses points in time as users type them, such as {@code yesterday} or {@code 3 days ago}. A day without a time of day means its beginning, as in journalctl.
+ * Parses points in time as users type them, such as {@code yesterday} or {@code 3 days ago}. A day
+ * without a time of day means its beginning, as in journalctl.
  */
 public final class Times {
   /** For help and error messages. */
@@ -57,7 +58,11 @@ public final class Times {
       return ago(text).map(now::minus).orElseGet(() -> onTheCalendar(text, now)).toInstant();
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
-          "'" + ControlCharacters.escapeLine(shown) + "' is not a time; expected one such as " + EXAMPLES, e);
+          "'"
+              + ControlCharacters.escapeLine(shown)
+              + "' is not a time; expected one such as "
+              + EXAMPLES,
+          e);
     }
   }
 

@@ -253,7 +253,8 @@ class MinIopsControllerTest {
     Activity activity =
         new Activity(hasBacklog ? 1 : 1 - left / DISK_IOPS, 20, DISK_IOPS - left, DISK_IOPS - left);
     DiskLoad disk =
-        new DiskLoad(new DiskOrServer(SERVER, 1, "d1"), "ssd", true, true, 1, 0, 0, activity, null, copies);
+        new DiskLoad(
+            new DiskOrServer(SERVER, 1, "d1"), "ssd", true, true, 1, 0, 0, activity, null, copies);
     ServerReport report =
         new ServerReport(SERVER, List.of(disk), List.of(), null, loads, false, null);
     return new PlannerInput(List.of(report), Map.of(), Set.of(), false);

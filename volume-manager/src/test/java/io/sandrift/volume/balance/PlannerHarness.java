@@ -19,7 +19,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntToDoubleFunction;
 
-/** A test harness that runs the data planner on servers of one disk each, which report what the test specifies. Hosts wait for the first disk. Replica moves stay in progress until the test ends them. */
+/**
+ * A test harness that runs the data planner on servers of one disk each, which report what the test
+ * specifies. Hosts wait for the first disk. Replica moves stay in progress until the test ends
+ * them.
+ */
 final class PlannerHarness {
   static final long CAPACITY = 1000;
   static final VolumeId VOLUME = new VolumeId(new UUID(0, 1));

@@ -171,7 +171,9 @@ class SlowDiskReliefTest {
       cluster.run(2);
     }
 
-    assertThat(cluster.inFlight).extracting(ReplicaMove::to).containsExactly(cluster.disks.get(3).part);
+    assertThat(cluster.inFlight)
+        .extracting(ReplicaMove::to)
+        .containsExactly(cluster.disks.get(3).part);
   }
 
   @Test

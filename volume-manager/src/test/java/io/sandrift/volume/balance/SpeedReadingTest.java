@@ -117,7 +117,8 @@ class SpeedReadingTest {
   void aStallIsNotTakenForRest() {
     assertThat(PlannerDecision.HostPerformance.of(0, 8).inWords()).contains("stalled");
     assertThat(PlannerDecision.HostPerformance.of(0, 0).inWords()).contains("no requests");
-    assertThat(PlannerDecision.HostPerformance.of(0.4, 8).inWords()).isEqualTo("1 IOPS at 20000.0 ms");
+    assertThat(PlannerDecision.HostPerformance.of(0.4, 8).inWords())
+        .isEqualTo("1 IOPS at 20000.0 ms");
   }
 
   private static double waitForLateServer(double iops, double waiting) {
@@ -136,7 +137,9 @@ class SpeedReadingTest {
                         false,
                         null))
             .toList();
-    return SpeedReading.allOf(new PlannerInput(reports, Map.of(), Set.of(), false)).get(0).waitMillis();
+    return SpeedReading.allOf(new PlannerInput(reports, Map.of(), Set.of(), false))
+        .get(0)
+        .waitMillis();
   }
 
   @Test
@@ -149,7 +152,8 @@ class SpeedReadingTest {
   private static double waitForABusyDisk(boolean isDisturbed) {
     Activity busy = new Activity(1, 200, 5, 5);
     DiskLoad disk =
-        new DiskLoad(new DiskOrServer(A, 1, "d1"), "ssd", true, true, 9, 1, 0, busy, null, List.of());
+        new DiskLoad(
+            new DiskOrServer(A, 1, "d1"), "ssd", true, true, 9, 1, 0, busy, null, List.of());
     ServerReport report =
         new ServerReport(A, List.of(disk), List.of(), null, List.of(), false, null, isDisturbed);
     return SpeedReading.allOf(new PlannerInput(List.of(report), Map.of(), Set.of(), false))
@@ -171,7 +175,8 @@ class SpeedReadingTest {
     List<DiskLoad> disks =
         IntStream.range(0, 6).mapToObj(n -> n == 0 ? first : disk(n, others)).toList();
     ServerReport report = new ServerReport(A, disks, List.of(), null, List.of(), false, null);
-    return SpeedReading.allOf(new PlannerInput(List.of(report), Map.of(), Set.of(), false)).subList(1, 7);
+    return SpeedReading.allOf(new PlannerInput(List.of(report), Map.of(), Set.of(), false))
+        .subList(1, 7);
   }
 
   private static DiskLoad disk(int number, Work work) {

@@ -220,10 +220,12 @@ class ZoneAffinityTest {
   private void run(int seconds) {
     Map<ServerId, PlannerInput.Site> sites = new HashMap<>();
     ids("abcde").forEach(id -> sites.put(id, new PlannerInput.Site("host-" + id, 1, false)));
-    zones.forEach((zone, its) -> its.forEach(id -> sites.put(id, new PlannerInput.Site(zone, 1, false))));
+    zones.forEach(
+        (zone, its) -> its.forEach(id -> sites.put(id, new PlannerInput.Site(zone, 1, false))));
     for (int end = second + seconds; second < end; second += 2) {
       PlannerInput survey =
-          new PlannerInput(ids("abcde").stream().map(this::report).toList(), sites, Set.of(), isMoving);
+          new PlannerInput(
+              ids("abcde").stream().map(this::report).toList(), sites, Set.of(), isMoving);
       DataPlanner.Outcome outcome =
           planner.plan(mode, state, survey, Instant.EPOCH, Duration.ofSeconds(second));
       state = outcome.state();

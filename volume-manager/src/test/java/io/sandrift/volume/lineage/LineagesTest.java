@@ -27,7 +27,16 @@ class LineagesTest extends WithLineages {
     assertThat(lineage().points())
         .containsExactly(
             new SnapshotPoint(
-                1, 0, db.id(), "monday", now, 1 << 20, SnapshotPoint.State.TAKING, false, "1h", session()));
+                1,
+                0,
+                db.id(),
+                "monday",
+                now,
+                1 << 20,
+                SnapshotPoint.State.TAKING,
+                false,
+                "1h",
+                session()));
   }
 
   @Test

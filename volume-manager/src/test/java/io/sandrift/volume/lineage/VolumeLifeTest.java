@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.json.Json;
-import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.CompanionZnodes;
+import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -149,10 +149,12 @@ class VolumeLifeTest extends WithLineages {
   void aProtectedVolumeIsNeitherDeletedNorRolledBackByACallerThatSawItUnprotected() {
     take("db:monday");
     transitions.protect(db, true);
-    assertRefusal(VolumeRefusedException.Reason.PROTECTED, () -> transitions.trash(db, DAY, false, 0));
+    assertRefusal(
+        VolumeRefusedException.Reason.PROTECTED, () -> transitions.trash(db, DAY, false, 0));
     assertRefusal(VolumeRefusedException.Reason.PROTECTED, () -> transitions.purge(db, () -> {}));
     assertRefusal(VolumeRefusedException.Reason.PROTECTED, () -> catalog.delete(DB));
-    assertRefusal(VolumeRefusedException.Reason.PROTECTED, () -> lineages.rollback(MONDAY, any -> {}));
+    assertRefusal(
+        VolumeRefusedException.Reason.PROTECTED, () -> lineages.rollback(MONDAY, any -> {}));
   }
 
   @Test
@@ -198,7 +200,9 @@ class VolumeLifeTest extends WithLineages {
             .volume();
     assertThat(catalog.find(clone.name()).orElseThrow().status().origin()).isEqualTo("db");
     assertThat(lineage().branchOf(clone.id())).isPresent();
-    assertThat(lineage().points()).extracting(SnapshotPoint::state).containsExactly(SnapshotPoint.State.NAMELESS);
+    assertThat(lineage().points())
+        .extracting(SnapshotPoint::state)
+        .containsExactly(SnapshotPoint.State.NAMELESS);
   }
 
   @Test
@@ -231,6 +235,7 @@ class VolumeLifeTest extends WithLineages {
 
   private static void assertRefusal(VolumeRefusedException.Reason reason, Runnable change) {
     assertThatThrownBy(change::run)
-        .isInstanceOfSatisfying(VolumeRefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+        .isInstanceOfSatisfying(
+            VolumeRefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
   }
 }

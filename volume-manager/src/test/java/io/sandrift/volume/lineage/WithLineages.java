@@ -16,9 +16,7 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.BeforeEach;
 
-/**
- * A test fixture that provides a volume "db" that is ready for snapshots.
- */
+/** A test fixture that provides a volume "db" that is ready for snapshots. */
 abstract class WithLineages extends WithZooKeeper {
 
   static final SnapshotName MONDAY = SnapshotName.parse("db:monday");

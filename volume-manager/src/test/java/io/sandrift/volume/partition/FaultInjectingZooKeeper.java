@@ -15,7 +15,8 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * A ZooKeeper client for tests that injects a fault into its next transaction: a concurrent change comes first, or the response is lost.
+ * A ZooKeeper client for tests that injects a fault into its next transaction: a concurrent change
+ * comes first, or the response is lost.
  */
 public final class FaultInjectingZooKeeper implements AutoCloseable {
 

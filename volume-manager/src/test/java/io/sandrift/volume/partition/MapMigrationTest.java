@@ -39,7 +39,9 @@ class MapMigrationTest extends WithZooKeeper {
 
   @Test
   void untilItsMigrationAMapStaysInFormatOne() throws Exception {
-    new PartitionStateWriter(zookeeper, Runnable::run).change(followerOf(volume), 0, at(2, B)).get();
+    new PartitionStateWriter(zookeeper, Runnable::run)
+        .change(followerOf(volume), 0, at(2, B))
+        .get();
     assertThat(beneathName()).startsWith("{\"format\":1,").contains("entries");
     assertThat(migrated()).isEmpty();
   }
@@ -81,7 +83,9 @@ class MapMigrationTest extends WithZooKeeper {
   void theFirstReplicaMigratesTheMap() throws Exception {
     PartitionState grown = at(1, A).placedAt(List.of(A, B));
     PartitionMap written =
-        new PartitionStateWriter(zookeeper, Runnable::run).change(followerOf(volume), 0, grown).get();
+        new PartitionStateWriter(zookeeper, Runnable::run)
+            .change(followerOf(volume), 0, grown)
+            .get();
     assertThat(migrated()).containsExactly(volume.id());
     assertThat(mapOf(volume)).isEqualTo(written);
   }

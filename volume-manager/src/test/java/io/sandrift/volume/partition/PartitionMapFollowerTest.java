@@ -209,7 +209,8 @@ class PartitionMapFollowerTest {
       Volume gone = catalog.create(VolumeSpec.of(new VolumeName("gone-" + i), 1 << 20)).volume();
       PartitionMap map = maps.findOrPlace(LineageSpec.of(gone), () -> allAt(A));
       try (PartitionMapFollower follower =
-          new PartitionMapFollower(zookeeper, gone.name(), map, newer -> {}, new MapReadThrottle())) {
+          new PartitionMapFollower(
+              zookeeper, gone.name(), map, newer -> {}, new MapReadThrottle())) {
         follower.start();
         PartitionMap moved = map.moved(0, List.of(B), List.of(B));
         if (i % 2 == 0) {

@@ -111,7 +111,9 @@ class PartitionStateWriterTest extends WithZooKeeper {
   @Test
   void beyondTheLimitWritesWaitAndTakeoversGoFirst() throws Exception {
     List<Volume> others =
-        IntStream.rangeClosed(0, PartitionStateWriter.MAX_WRITES).mapToObj(i -> migrated("v" + i)).toList();
+        IntStream.rangeClosed(0, PartitionStateWriter.MAX_WRITES)
+            .mapToObj(i -> migrated("v" + i))
+            .toList();
     List<PartitionMapFollower> followers = others.stream().map(this::followerOf).toList();
     List<CompletableFuture<PartitionMap>> all = new ArrayList<>();
     try (AutoCloseable held = answersHeld()) {

@@ -123,7 +123,8 @@ class HomeServerTest {
             1,
             "",
             Locality.LOCAL);
-    return new PlacementCandidates(weights, true, Set.of(), new FreeSpaceByClass(free), ClusterSpace.UNKNOWN)
+    return new PlacementCandidates(
+            weights, true, Set.of(), new FreeSpaceByClass(free), ClusterSpace.UNKNOWN)
         .place(volume, 2, zones);
   }
 

@@ -9,8 +9,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
 import java.time.Instant;
 import java.util.HashMap;
@@ -48,13 +48,15 @@ class InitialPlacementTest {
         .hasSize(6);
     assertThat(
             copies(
-                InitialPlacement.of(volume(1, TIB + (1 << 20)), 2, equal(100), ClusterSpace.UNKNOWN)))
+                InitialPlacement.of(
+                    volume(1, TIB + (1 << 20)), 2, equal(100), ClusterSpace.UNKNOWN)))
         .hasSize(12);
   }
 
   @Test
   void copiesAreInDifferentZonesEvenIfOneZoneHasNearlyAllServers() {
-    Map<ServerId, PlacementTopology.Site> sites = sites(30, i -> new PlacementTopology.Site(i < 2 ? "x" : "y", 1));
+    Map<ServerId, PlacementTopology.Site> sites =
+        sites(30, i -> new PlacementTopology.Site(i < 2 ? "x" : "y", 1));
     for (int seed = 0; seed < 50; seed++) {
       List<PartitionState> entries =
           InitialPlacement.of(volume(seed, TIB), 2, sites, ClusterSpace.UNKNOWN);
@@ -69,7 +71,8 @@ class InitialPlacementTest {
 
   @Test
   void inALargeClusterEachServerHasOnePartnerInAnotherZone() {
-    Map<ServerId, PlacementTopology.Site> sites = sites(100, i -> new PlacementTopology.Site("rack-" + i % 10, 1));
+    Map<ServerId, PlacementTopology.Site> sites =
+        sites(100, i -> new PlacementTopology.Site("rack-" + i % 10, 1));
     for (int seed = 0; seed < 20; seed++) {
       List<PartitionState> entries =
           InitialPlacement.of(volume(seed, TIB), 2, sites, ClusterSpace.UNKNOWN);
@@ -85,12 +88,16 @@ class InitialPlacementTest {
     Map<ServerId, PlacementTopology.Site> sites = equal(100);
     LineageSpec volume = volume(1, TIB);
     PartitionMap map =
-        new PartitionMap(volume.id(), 0, InitialPlacement.of(volume, 2, sites, ClusterSpace.UNKNOWN));
+        new PartitionMap(
+            volume.id(), 0, InitialPlacement.of(volume, 2, sites, ClusterSpace.UNKNOWN));
     ServerId lost = map.entry(0).primary();
     sites.remove(lost);
     ReplicaShares shares =
         new ReplicaShares(
-            map, 2, new PlacementTopology(sites, Set.of(lost), Set.of(), Set.of()), ClusterSpace.UNKNOWN);
+            map,
+            2,
+            new PlacementTopology(sites, Set.of(lost), Set.of(), Set.of()),
+            ClusterSpace.UNKNOWN);
 
     Set<ServerId> chosen = new HashSet<>();
     for (int partition = 0; partition < map.size(); partition++) {
@@ -105,7 +112,8 @@ class InitialPlacementTest {
   @Test
   @Tag("long")
   void manyVolumesFillServersByWeight() {
-    Map<ServerId, PlacementTopology.Site> sites = sites(20, i -> new PlacementTopology.Site("", i < 10 ? 1 : 3));
+    Map<ServerId, PlacementTopology.Site> sites =
+        sites(20, i -> new PlacementTopology.Site("", i < 10 ? 1 : 3));
     Map<ServerId, Integer> all = new HashMap<>();
     for (int seed = 0; seed < 2000; seed++) {
       copies(InitialPlacement.of(volume(seed, TIB), 2, sites, ClusterSpace.UNKNOWN))
@@ -127,7 +135,8 @@ class InitialPlacementTest {
     return sites(count, i -> new PlacementTopology.Site("", 1));
   }
 
-  private static Map<ServerId, PlacementTopology.Site> sites(int count, IntFunction<PlacementTopology.Site> site) {
+  private static Map<ServerId, PlacementTopology.Site> sites(
+      int count, IntFunction<PlacementTopology.Site> site) {
     Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
     for (int i = 0; i < count; i++) {
       sites.put(server(i), site.apply(i));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
@@ -20,7 +20,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A simulated partition whose primary carries out each step that {@link ReplicaPolicy} decides. Servers and zones are named by letters. */
+/**
+ * A simulated partition whose primary carries out each step that {@link ReplicaPolicy} decides.
+ * Servers and zones are named by letters.
+ */
 final class ModelPartition {
 
   static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));

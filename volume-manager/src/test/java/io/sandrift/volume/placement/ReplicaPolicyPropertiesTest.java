@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,7 +90,8 @@ class ReplicaPolicyPropertiesTest {
           Map<ServerId, Double> weights = new HashMap<>();
           Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
           IntStream.range(0, 6).forEach(i -> weights.put(id('a' + i), 1.0 + i % 2));
-          weights.forEach((server, weight) -> sites.put(server, new PlacementTopology.Site("", weight)));
+          weights.forEach(
+              (server, weight) -> sites.put(server, new PlacementTopology.Site("", weight)));
           PlacementTopology servers = new PlacementTopology(sites, Set.of(), Set.of(), Set.of());
           VolumeId volume = new VolumeId(new UUID(seed, 0));
           List<ServerId> copies =
@@ -100,7 +101,8 @@ class ReplicaPolicyPropertiesTest {
                   volume, 0, copies.stream().map(List::of).map(PartitionState::first).toList());
           ReplicaShares shares = new ReplicaShares(map, 2, servers, ClusterSpace.UNKNOWN);
           for (int p = 0; p < map.size(); p++) {
-            PartitionPlacementState situation = new PartitionPlacementState(p, map.entry(p), 2, Set.of(), true, List.of());
+            PartitionPlacementState situation =
+                new PartitionPlacementState(p, map.entry(p), 2, Set.of(), true, List.of());
             copies.add(
                 ((PlacementStep.Build)
                         ReplicaPolicy.next(

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import java.util.List;
@@ -40,9 +40,11 @@ class SlowReplicasTest {
 
   private static PlacementStep next(PartitionState entry, Set<ServerId> slow) {
     PlacementTopology.Site site = new PlacementTopology.Site("", 1);
-    PlacementTopology servers = new PlacementTopology(Map.of(A, site, B, site), Set.of(), Set.of(), Set.of());
+    PlacementTopology servers =
+        new PlacementTopology(Map.of(A, site, B, site), Set.of(), Set.of(), Set.of());
     return ReplicaPolicy.next(
-        new PartitionPlacementState(0, entry, 2, Set.of(), true, List.of(), slow, Set.of(), CopySize.EMPTY),
+        new PartitionPlacementState(
+            0, entry, 2, Set.of(), true, List.of(), slow, Set.of(), CopySize.EMPTY),
         servers,
         new ReplicaShares(
             new PartitionMap(VolumeId.random(), 0, List.of(entry)),

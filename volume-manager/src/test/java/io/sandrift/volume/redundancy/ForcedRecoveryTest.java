@@ -17,7 +17,8 @@ class ForcedRecoveryTest {
   private static final Set<ServerId> A = Set.of(id("a"));
 
   /** The only copy in sync is away, and b has a stale one. */
-  private final RedundancyFixture scene = new RedundancyFixture(2, 1).partition("ab", "a").waiting("b", 4, false).away("a");
+  private final RedundancyFixture scene =
+      new RedundancyFixture(2, 1).partition("ab", "a").waiting("b", 4, false).away("a");
 
   @Test
   void onlyPartitionsThatNobodyCanLeadChange() {
@@ -29,12 +30,17 @@ class ForcedRecoveryTest {
 
   @Test
   void theAdviceSaysThatAnUnsureCopyContinuesByItself() {
-    RedundancyFixture cut = new RedundancyFixture(2, 1).partition("ab", "ab").waiting("b", 9, true).away("a");
+    RedundancyFixture cut =
+        new RedundancyFixture(2, 1).partition("ab", "ab").waiting("b", 9, true).away("a");
 
-    assertThat(RedundancyMessages.advice(cut.judged(), RedundancyFixture.NO_OTHER_TROUBLE).orElseThrow())
+    assertThat(
+            RedundancyMessages.advice(cut.judged(), RedundancyFixture.NO_OTHER_TROUBLE)
+                .orElseThrow())
         .startsWith("start a;")
         .contains("replication.unsure-wait");
-    assertThat(RedundancyMessages.advice(scene.judged(), RedundancyFixture.NO_OTHER_TROUBLE).orElseThrow())
+    assertThat(
+            RedundancyMessages.advice(scene.judged(), RedundancyFixture.NO_OTHER_TROUBLE)
+                .orElseThrow())
         .doesNotContain("replication.unsure-wait");
   }
 
@@ -83,7 +89,10 @@ class ForcedRecoveryTest {
 
   @Test
   void recoveryNamesAnAbsentDiskToWhichACopyMayHaveMoved() {
-    scene.says("b", VolumeReplicaReport.NOTHING.with(new VolumeReplicaReport.AbsentDisks(List.of("b:d2"), Set.of(0))));
+    scene.says(
+        "b",
+        VolumeReplicaReport.NOTHING.with(
+            new VolumeReplicaReport.AbsentDisks(List.of("b:d2"), Set.of(0))));
 
     assertThat(from("b").obstacle(A, Set.of()).orElseThrow()).contains("(b:d2)");
   }

@@ -13,7 +13,8 @@ class PartitionHealthTest {
 
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
-  private static final VolumeReplicaReport DISK_LOST = VolumeReplicaReport.NOTHING.withLost(Set.of(0));
+  private static final VolumeReplicaReport DISK_LOST =
+      VolumeReplicaReport.NOTHING.withLost(Set.of(0));
 
   @Test
   void aStaleCopyIsGivenUpWhileThePrimaryServes() {
@@ -24,13 +25,20 @@ class PartitionHealthTest {
   void aStaleCopyIsKeptWhileThePrimaryRunsWithoutItsDisk() {
     assertThat(survivesLossOfA(Map.of(A, DISK_LOST, B, DISK_LOST))).isFalse();
     assertThat(
-            survivesLossOfA(Map.of(A, DISK_LOST, B, VolumeReplicaReport.NOTHING.with(VolumeReplicaReport.Fault.DISK_FAILED))))
+            survivesLossOfA(
+                Map.of(
+                    A,
+                    DISK_LOST,
+                    B,
+                    VolumeReplicaReport.NOTHING.with(VolumeReplicaReport.Fault.DISK_FAILED))))
         .isFalse();
   }
 
   @Test
   void aStaleCopyIsKeptWhileThePrimaryIsEmptyOrSilent() {
-    VolumeReplicaReport empty = new VolumeReplicaReport(Map.of(0, new VolumeReplicaReport.Replica(false, 0, false, 0, Set.of())), 0, 0);
+    VolumeReplicaReport empty =
+        new VolumeReplicaReport(
+            Map.of(0, new VolumeReplicaReport.Replica(false, 0, false, 0, Set.of())), 0, 0);
 
     assertThat(survivesLossOfA(Map.of(A, DISK_LOST, B, empty))).isFalse();
     assertThat(survivesLossOfA(Map.of(A, DISK_LOST))).isFalse();

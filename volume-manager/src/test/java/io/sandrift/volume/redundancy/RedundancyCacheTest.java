@@ -54,7 +54,10 @@ class RedundancyCacheTest {
   @Test
   void aNewReportCounts() {
     answers.put(
-        id("c"), Map.of(volume.id().toString(), VolumeReplicaReport.NOTHING.with(VolumeReplicaReport.Fault.DISK_FAILED)));
+        id("c"),
+        Map.of(
+            volume.id().toString(),
+            VolumeReplicaReport.NOTHING.with(VolumeReplicaReport.Fault.DISK_FAILED)));
 
     assertThat(assess(map, false).state()).isEqualTo(State.DEGRADED);
   }
@@ -71,10 +74,17 @@ class RedundancyCacheTest {
 
   @Test
   void anAbridgedReportKeepsWhatTheMapDoesNotSay() {
-    VolumeReplicaReport.Replica following = new VolumeReplicaReport.Replica(false, 9, false, 0, Set.of());
+    VolumeReplicaReport.Replica following =
+        new VolumeReplicaReport.Replica(false, 9, false, 0, Set.of());
     VolumeReplicaReport report =
         new VolumeReplicaReport(
-            Map.of(0, following, 1, following, 2, new VolumeReplicaReport.Replica(false, 9, true, 0, Set.of())),
+            Map.of(
+                0,
+                following,
+                1,
+                following,
+                2,
+                new VolumeReplicaReport.Replica(false, 9, true, 0, Set.of())),
             0,
             0);
 

@@ -7,8 +7,8 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A test fixture that builds a volume's partition map and its servers' reports. Servers are named by one letter each; a, b and c answer unless the test says otherwise.
+ * A test fixture that builds a volume's partition map and its servers' reports. Servers are named
+ * by one letter each; a, b and c answer unless the test says otherwise.
  */
 final class RedundancyFixture {
   static final RedundancyMessages.Rebuilds NO_OTHER_TROUBLE =
@@ -39,7 +40,8 @@ final class RedundancyFixture {
                     .objectNode()
                     .put("replicas", replicas)
                     .put("minInSync", minInSync));
-    ids("abc").forEach(server -> reports.put(server, new VolumeReplicaReport(new HashMap<>(), 0, 0)));
+    ids("abc")
+        .forEach(server -> reports.put(server, new VolumeReplicaReport(new HashMap<>(), 0, 0)));
   }
 
   static ServerId id(String letter) {
@@ -71,7 +73,9 @@ final class RedundancyFixture {
       reports
           .get(server)
           .replicas()
-          .put(entries.size() - 1, new VolumeReplicaReport.Replica(false, lastInSync, isUnsure, 0, Set.of()));
+          .put(
+              entries.size() - 1,
+              new VolumeReplicaReport.Replica(false, lastInSync, isUnsure, 0, Set.of()));
     }
     return this;
   }

@@ -38,7 +38,11 @@ class RedundancyTest {
       State state,
       int copies,
       Loss next) {
-    assertThat(new RedundancyFixture(wanted, minInSync).partition(replicas, inSync).away(away).judged())
+    assertThat(
+            new RedundancyFixture(wanted, minInSync)
+                .partition(replicas, inSync)
+                .away(away)
+                .judged())
         .extracting(Redundancy::state, Redundancy::copies, Redundancy::nextLoss)
         .containsExactly(state, copies, next);
   }
@@ -52,7 +56,11 @@ class RedundancyTest {
   @CsvSource({"a, ''", "a, a", "ab, ab", "ba, ab"})
   void aSingleCopyThatMovesLacksNothing(String inSync, String notLeading) {
     assertThat(
-            new RedundancyFixture(1, 1).partition("ba", inSync).waiting(notLeading, 9, false).judged().state())
+            new RedundancyFixture(1, 1)
+                .partition("ba", inSync)
+                .waiting(notLeading, 9, false)
+                .judged()
+                .state())
         .isEqualTo(State.SINGLE_COPY);
   }
 
@@ -79,7 +87,9 @@ class RedundancyTest {
 
   @Test
   void aTakeoverCountsBeforeTheMapShowsIt() {
-    VolumeReplicaReport leads = new VolumeReplicaReport(Map.of(0, new VolumeReplicaReport.Replica(true, 10, false, 0, Set.of())), 0, 0);
+    VolumeReplicaReport leads =
+        new VolumeReplicaReport(
+            Map.of(0, new VolumeReplicaReport.Replica(true, 10, false, 0, Set.of())), 0, 0);
     assertThat(pair().away("a").says("b", leads).judged().isServed()).isTrue();
   }
 
@@ -87,16 +97,24 @@ class RedundancyTest {
   void aRebuildCountsTheCopiesThatAreNotBegunYet() {
     VolumeReplicaReport copying =
         new VolumeReplicaReport(
-            Map.of(0, new VolumeReplicaReport.Replica(true, 9, false, 10 << 20, Set.of())), 30 << 20, 1 << 20);
+            Map.of(0, new VolumeReplicaReport.Replica(true, 9, false, 10 << 20, Set.of())),
+            30 << 20,
+            1 << 20);
     Redundancy volume =
-        new RedundancyFixture(2, 1).partition("ab", "a").partition("a", "a").says("a", copying).judged();
+        new RedundancyFixture(2, 1)
+            .partition("ab", "a")
+            .partition("a", "a")
+            .says("a", copying)
+            .judged();
     assertThat(RedundancyMessages.summary(volume))
         .endsWith("copying to b, 40MiB left at 1MiB/s, about 41 s");
   }
 
   @Test
   void aCopyThatIsAsideIsNotSaidToBeCopiedTo() {
-    VolumeReplicaReport leads = new VolumeReplicaReport(Map.of(0, new VolumeReplicaReport.Replica(true, 9, false, 0, Set.of("b"))), 0, 0);
+    VolumeReplicaReport leads =
+        new VolumeReplicaReport(
+            Map.of(0, new VolumeReplicaReport.Replica(true, 9, false, 0, Set.of("b"))), 0, 0);
     Redundancy volume = new RedundancyFixture(2, 1).partition("acb", "a").says("a", leads).judged();
     assertThat(RedundancyMessages.summary(volume))
         .endsWith("slow copies are set aside at b; waiting to copy to c");
@@ -118,7 +136,10 @@ class RedundancyTest {
   @Test
   void anOnlyCopyOnAFailedDiskIsUnreachable() {
     Redundancy volume =
-        new RedundancyFixture(1, 1).partition("a", "a").failed("a", VolumeReplicaReport.Fault.DISK_FAILED).judged();
+        new RedundancyFixture(1, 1)
+            .partition("a", "a")
+            .failed("a", VolumeReplicaReport.Fault.DISK_FAILED)
+            .judged();
     assertThat(volume.state()).isEqualTo(State.UNREACHABLE);
     assertThat(RedundancyMessages.summary(volume)).endsWith("a disk is missing or has failed at a");
   }
@@ -126,7 +147,10 @@ class RedundancyTest {
   @Test
   void anOnlyCopyThatItsServerCannotOpenIsUnreachable() {
     Redundancy volume =
-        new RedundancyFixture(2, 1).partition("ab", "a").failed("a", VolumeReplicaReport.Fault.NOT_OPENED).judged();
+        new RedundancyFixture(2, 1)
+            .partition("ab", "a")
+            .failed("a", VolumeReplicaReport.Fault.NOT_OPENED)
+            .judged();
     assertThat(volume.state()).isEqualTo(State.UNREACHABLE);
     assertThat(RedundancyMessages.summary(volume)).endsWith("can't be opened at a");
   }
@@ -140,7 +164,10 @@ class RedundancyTest {
   @Test
   void aFailedCopyIsNotGivenUpWhileItsServerRuns() {
     Redundancy volume =
-        new RedundancyFixture(1, 1).partition("a", "a").failed("a", VolumeReplicaReport.Fault.DISK_FAILED).judged();
+        new RedundancyFixture(1, 1)
+            .partition("a", "a")
+            .failed("a", VolumeReplicaReport.Fault.DISK_FAILED)
+            .judged();
     assertThat(
             ForcedRecovery.of(volume, RedundancyFixture.id("b"))
                 .obstacle(Set.of(), Set.copyOf(ids("abc")))

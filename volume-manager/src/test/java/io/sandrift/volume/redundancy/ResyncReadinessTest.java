@@ -31,7 +31,10 @@ class ResyncReadinessTest {
   @Test
   void aServerWithAFailedDiskIsNotTheOneThatStaysReady() {
     RedundancyFixture scene =
-        pair().partition("bc", "b").partition("cb", "c").failed("a", VolumeReplicaReport.Fault.DISK_FAILED);
+        pair()
+            .partition("bc", "b")
+            .partition("cb", "c")
+            .failed("a", VolumeReplicaReport.Fault.DISK_FAILED);
     assertThat(ready(scene, "bc")).isEqualTo(ids("b"));
   }
 
@@ -52,7 +55,10 @@ class ResyncReadinessTest {
 
   @Test
   void aServerThatCannotOpenItsCopyIsNotReady() {
-    assertThat(ready(pair().partition("ab", "ab").failed("b", VolumeReplicaReport.Fault.NOT_OPENED), "abc"))
+    assertThat(
+            ready(
+                pair().partition("ab", "ab").failed("b", VolumeReplicaReport.Fault.NOT_OPENED),
+                "abc"))
         .isEqualTo(ids("ac"));
   }
 
@@ -62,7 +68,8 @@ class ResyncReadinessTest {
 
   private static List<ServerId> ready(RedundancyFixture scene, String working) {
     ResyncReadiness catchingUp =
-        new ResyncReadiness(List.of(scene.judged()), Set.copyOf(ids(working)), Set.copyOf(ids(working)));
+        new ResyncReadiness(
+            List.of(scene.judged()), Set.copyOf(ids(working)), Set.copyOf(ids(working)));
     return ids(working).stream().filter(catchingUp::isReady).toList();
   }
 }

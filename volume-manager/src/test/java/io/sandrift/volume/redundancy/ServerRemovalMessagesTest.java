@@ -28,7 +28,8 @@ class ServerRemovalMessagesTest {
 
   @Test
   void noServerIsAwaitedForAnEmptyDisk() {
-    RedundancyFixture scene = new RedundancyFixture(2, 1).partition("ac", "c").waiting("ac", 0, false);
+    RedundancyFixture scene =
+        new RedundancyFixture(2, 1).partition("ac", "c").waiting("ac", 0, false);
 
     assertThat(removal(scene).unreachableData(server -> false).orElseThrow())
         .contains("db; accept the loss");
@@ -36,7 +37,8 @@ class ServerRemovalMessagesTest {
 
   @Test
   void unreachablePartitionsOfOtherServersDontMatter() {
-    RedundancyFixture scene = new RedundancyFixture(1, 1).partition("a", "a").partition("c", "c").away("a");
+    RedundancyFixture scene =
+        new RedundancyFixture(1, 1).partition("a", "a").partition("c", "c").away("a");
 
     assertThat(removal(scene).unreachableData(server -> false)).isEmpty();
   }
@@ -53,7 +55,8 @@ class ServerRemovalMessagesTest {
 
   @Test
   void aFullServerIsNoHindranceWhileItTakesCopies() {
-    RedundancyFixture scene = new RedundancyFixture(2, 1).partition("ac", "a").partition("abc", "a").away("c");
+    RedundancyFixture scene =
+        new RedundancyFixture(2, 1).partition("ac", "a").partition("abc", "a").away("c");
 
     assertThat(removal(scene).noDestination(Set.of(), Set.of(id("b")))).isEmpty();
   }

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class SilentServersTest {
 
-  private final Redundancy unreachable = new RedundancyFixture(2, 1).partition("ab", "ab").away("ab").judged();
+  private final Redundancy unreachable =
+      new RedundancyFixture(2, 1).partition("ab", "ab").away("ab").judged();
 
   @Test
   void recoveryIsNotAdvisedWhileTheServersRun() {

@@ -37,7 +37,8 @@ class PlanExamplesTest {
   void twoPercentOfADiskIsLeftForClientWrites() {
     ServerFacts full = new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "", Map.of());
     assertThat(full.usableBytes()).isEqualTo(10 * GIB);
-    assertThat(new ServerFacts(B, 1, 100 * GIB, GIB, 0, false, "", Map.of()).usableBytes()).isZero();
+    assertThat(new ServerFacts(B, 1, 100 * GIB, GIB, 0, false, "", Map.of()).usableBytes())
+        .isZero();
     assertThat(plan(PlanRequest.removing(A), List.of(idle(A), full), on(A, 10)).moves()).hasSize(1);
     assertThat(refusal(PlanRequest.removing(A), List.of(idle(A), full), on(A, 11)))
         .isEqualTo(
@@ -388,8 +389,7 @@ class PlanExamplesTest {
                         0,
                         List.of()))
                 .at("/moves/0");
-    IntStream.rangeClosed(0, PlanReader.MAX_MOVES)
-        .forEach(i -> node.withArray("/moves").add(move));
+    IntStream.rangeClosed(0, PlanReader.MAX_MOVES).forEach(i -> node.withArray("/moves").add(move));
     assertThatThrownBy(() -> PlanTrees.decode(node)).hasMessageContaining("more than 100000");
   }
 
@@ -443,14 +443,16 @@ class PlanExamplesTest {
   }
 
   private static Plan plan(PlanRequest request, List<ServerFacts> servers, VolumeFacts... volumes) {
-    PlanResult planning = PlanMaker.plan(new ClusterFacts(servers, List.of(volumes)), request, 100e6);
+    PlanResult planning =
+        PlanMaker.plan(new ClusterFacts(servers, List.of(volumes)), request, 100e6);
     assertThat(planning).isInstanceOf(PlanResult.Planned.class);
     return ((PlanResult.Planned) planning).plan();
   }
 
   private static String refusal(
       PlanRequest request, List<ServerFacts> servers, VolumeFacts... volumes) {
-    PlanResult planning = PlanMaker.plan(new ClusterFacts(servers, List.of(volumes)), request, 100e6);
+    PlanResult planning =
+        PlanMaker.plan(new ClusterFacts(servers, List.of(volumes)), request, 100e6);
     assertThat(planning).isInstanceOf(PlanResult.Refused.class);
     return ((PlanResult.Refused) planning).reason();
   }

@@ -17,7 +17,9 @@ class VolumeSchedulesJsonTest {
   void aReleasedRecordIsWrittenBackWithTheSameBytes() throws Exception {
     byte[] stored = RELEASED.getBytes(UTF_8);
 
-    assertThat(VolumeSchedulesJson.encode(VolumeSchedulesJson.decode(new ChildData("/db", null, stored))))
+    assertThat(
+            VolumeSchedulesJson.encode(
+                VolumeSchedulesJson.decode(new ChildData("/db", null, stored))))
         .asString(UTF_8)
         .isEqualTo(RELEASED);
   }

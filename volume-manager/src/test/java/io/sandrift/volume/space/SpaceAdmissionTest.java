@@ -23,7 +23,8 @@ class SpaceAdmissionTest {
     "RELIEF,950,700,0",
     "NEED,800,700,880"
   })
-  void onlyANeededCopyTakesTheSpaceOfTheTrash(SpaceAdmission terms, long stored, long trash, long room) {
+  void onlyANeededCopyTakesTheSpaceOfTheTrash(
+      SpaceAdmission terms, long stored, long trash, long room) {
     assertThat(terms.availableBytes(new Fullness(1000, stored, trash))).isEqualTo(room);
   }
 

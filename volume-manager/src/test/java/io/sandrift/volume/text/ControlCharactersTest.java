@@ -16,12 +16,14 @@ class ControlCharactersTest {
 
   @Test
   void aNewLineCannotBeginAnotherLine() {
-    assertThat(ControlCharacters.escapeLine("a\nINFO all is well\r")).isEqualTo("a\\nINFO all is well\\u000d");
+    assertThat(ControlCharacters.escapeLine("a\nINFO all is well\r"))
+        .isEqualTo("a\\nINFO all is well\\u000d");
   }
 
   @Test
   void anEscapeSequenceReachesNoTerminal() {
-    assertThat(ControlCharacters.escapeLines("one\n\u001b[2Jtwo\u009b1m")).isEqualTo("one\n\\u001b[2Jtwo\\u009b1m");
+    assertThat(ControlCharacters.escapeLines("one\n\u001b[2Jtwo\u009b1m"))
+        .isEqualTo("one\n\\u001b[2Jtwo\\u009b1m");
   }
 
   @Test

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift csi check}: checks the CSI controller's addresses and token, or the programs that a node needs.
+ * {@code sandrift csi check}: checks the CSI controller's addresses and token, or the programs that
+ * a node needs.
  */
 @Command(
     name = "check",

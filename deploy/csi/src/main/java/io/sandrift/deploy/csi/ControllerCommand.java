@@ -3,11 +3,11 @@ package io.sandrift.deploy.csi;
 import io.sandrift.deploy.csi.controller.AttachmentCalls;
 import io.sandrift.deploy.csi.controller.ClusterApiClient;
 import io.sandrift.deploy.csi.controller.ControllerService;
-import io.sandrift.deploy.csi.failover.PodFailover;
 import io.sandrift.deploy.csi.failover.KubernetesClient;
+import io.sandrift.deploy.csi.failover.PodFailover;
+import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.IdentityService;
-import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.AdminTls;
@@ -23,9 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift csi controller}: runs the controller plugin of the CSI driver.
- */
+/** {@code sandrift csi controller}: runs the controller plugin of the CSI driver. */
 @Command(
     name = "controller",
     description =
@@ -95,7 +93,9 @@ final class ControllerCommand implements Runnable {
                 kubernetes == null ? KubernetesClient.address(System.getenv()) : kubernetes,
                 serviceAccount.resolve("token"),
                 AdminTls.context(serviceAccount.resolve("ca.crt").toString()));
-        worker.every(PodFailover.CHECK_INTERVAL, new PodFailover(api, attachments, System::nanoTime)::checkNodes);
+        worker.every(
+            PodFailover.CHECK_INTERVAL,
+            new PodFailover(api, attachments, System::nanoTime)::checkNodes);
       }
       DriverOptions.listen(endpoint, driver.socket());
       driver.announce(spec.commandLine().getOut(), "controller");

@@ -14,9 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The command-line options that the CSI controller plugin and node plugin share.
- */
+/** The command-line options that the CSI controller plugin and node plugin share. */
 final class DriverOptions {
 
   /** Calls that run at SIGTERM may finish; Kubernetes kills a pod after 30 s. */

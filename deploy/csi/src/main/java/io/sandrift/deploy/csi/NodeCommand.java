@@ -18,9 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift csi node}: runs the node plugin of the CSI driver.
- */
+/** {@code sandrift csi node}: runs the node plugin of the CSI driver. */
 @Command(
     name = "node",
     description =

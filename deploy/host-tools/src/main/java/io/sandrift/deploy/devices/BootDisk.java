@@ -18,7 +18,10 @@ public record BootDisk(Path mount, String uuid, boolean isEncrypted) {
   /** Begins the name of a directory into which {@code cluster reset} has moved data. */
   public static final String ASIDE = "before-reset-";
 
-  /** Whether the disk holds only data that {@code cluster reset} has moved away. No server accepts such a disk. */
+  /**
+   * Whether the disk holds only data that {@code cluster reset} has moved away. No server accepts
+   * such a disk.
+   */
   public boolean isSetAside() {
     String[] names = mount.toFile().list();
     return names != null

@@ -25,7 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads and writes the files on the system disk that describe Sandrift's data disks. These are the entries in fstab and crypttab, and, in {@code /etc/sandrift/disks}, the LUKS keys and the marker files of unfinished formatting.
+ * Reads and writes the files on the system disk that describe Sandrift's data disks. These are the
+ * entries in fstab and crypttab, and, in {@code /etc/sandrift/disks}, the LUKS keys and the marker
+ * files of unfinished formatting.
  *
  * @param root the setting {@code store.disks}
  */
@@ -129,7 +131,10 @@ public record BootFiles(Path etc, Path root) {
     return List.copyOf(keys);
   }
 
-  /** Writes the marker of unfinished formatting. It is written before the device is changed, and deleted before it is mounted. */
+  /**
+   * Writes the marker of unfinished formatting. It is written before the device is changed, and
+   * deleted before it is mounted.
+   */
   void noteBegun(BootDisk disk, Device device) throws IOException {
     DurableFiles.replace(
         directory().resolve(disk.uuid() + UNFINISHED),
@@ -142,7 +147,10 @@ public record BootFiles(Path etc, Path root) {
     }
   }
 
-  /** Returns the UUID that an interrupted run was giving this device, if the device holds nothing else. */
+  /**
+   * Returns the UUID that an interrupted run was giving this device, if the device holds nothing
+   * else.
+   */
   public Optional<String> unfinished(Device device) throws IOException {
     for (Path file : DiskLabel.mountsBelow(directory())) {
       String name = String.valueOf(file.getFileName());

@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Formats a block device with XFS, optionally on LUKS, and mounts it. An interrupted run leaves either a marker that the device is unfinished, or a complete file system with its entry in fstab.
+ * Formats a block device with XFS, optionally on LUKS, and mounts it. An interrupted run leaves
+ * either a marker that the device is unfinished, or a complete file system with its entry in fstab.
  */
 public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
   /** mkfs discards the whole device, which takes some SSDs many minutes. */

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides which block devices may be formatted, which are kept, and which are skipped. Changes nothing.
+ * Decides which block devices may be formatted, which are kept, and which are skipped. Changes
+ * nothing.
  *
  * @param kept those that an earlier run has finished
  * @param skipped the reason why each of the other devices is left out of {@code --disks all}

@@ -128,7 +128,8 @@ public record DeviceScan(DiskPrograms tools, BootFiles files) {
 
   private boolean isLocalOnly(JsonNode node) {
     if (text(node, "tran").equals("nvme")) {
-      // A namespace that several controllers can reach belongs to its subsystem, which has no transport. Cloud volumes don't show whether they are shared.
+      // A namespace that several controllers can reach belongs to its subsystem, which has no
+      // transport. Cloud volumes don't show whether they are shared.
       String name = text(node, "name").replaceFirst(".*/", "");
       return tools.host().read("/sys/block/" + name + "/device/transport").isPresent()
           && !text(node, "model").matches("Amazon Elastic.*|nvme_card-pd|MSFT NVMe Accel.*");

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Finds out whether a process, a loop device or the kernel is using a block device.
- */
+/** Finds out whether a process, a loop device or the kernel is using a block device. */
 public final class DeviceUsers {
 
   private static final int O_EXCL = 0x80;

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the Sandrift disk label from a block device, to find out which server it belongs to. It writes nothing to the device, because another machine may have it mounted. It mounts with {@code norecovery}, since a plain read-only mount would replay the file system's log.
+ * Reads the Sandrift disk label from a block device, to find out which server it belongs to. It
+ * writes nothing to the device, because another machine may have it mounted. It mounts with {@code
+ * norecovery}, since a plain read-only mount would replay the file system's log.
  */
 public record DiskLabelReader(DiskPrograms tools, BootFiles files) {
   private static final String MAPPING = BootDisk.PREFIX + "look";
@@ -41,7 +43,10 @@ public record DiskLabelReader(DiskPrograms tools, BootFiles files) {
         keys);
   }
 
-  /** Reads each XFS, ext4 and Sandrift LUKS file system on a device and its partitions. An unreadable one is returned as unlabelled and not clean. */
+  /**
+   * Reads each XFS, ext4 and Sandrift LUKS file system on a device and its partitions. An
+   * unreadable one is returned as unlabelled and not clean.
+   */
   public List<Inspection> inspectAll(Device device, List<String> keys) {
     List<Inspection> inspections = new ArrayList<>();
     // LUKS has two headers.

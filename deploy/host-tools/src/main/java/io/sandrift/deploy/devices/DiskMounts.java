@@ -47,7 +47,10 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
     }
   }
 
-  /** Changes the owner of a disk's files to the owner of a directory, whose uid may differ after a reinstall. */
+  /**
+   * Changes the owner of a disk's files to the owner of a directory, whose uid may differ after a
+   * reinstall.
+   */
   public void handOver(BootDisk disk, Path model) throws IOException {
     if (Files.exists(model) && !Files.getOwner(model).equals(Files.getOwner(disk.mount()))) {
       tools.run("chown", "-R", "--reference=" + model, disk.mount().toString());
@@ -63,7 +66,8 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
   /**
    * Mounts a disk that an earlier system has formatted, now and at each boot.
    *
-   * @param isForced whether to accept a disk that wasn't unmounted cleanly and shows no label, which may still be in its log
+   * @param isForced whether to accept a disk that wasn't unmounted cleanly and shows no label,
+   *     which may still be in its log
    * @throws IOException if it is left alone; says why
    */
   public BootDisk adopt(
@@ -82,7 +86,8 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
       throw new IOException(device.use());
     }
     if (listed.isEmpty()) {
-      DiskLabelReader.Inspection inspection = new DiskLabelReader(tools, files).inspect(device, keys);
+      DiskLabelReader.Inspection inspection =
+          new DiskLabelReader(tools, files).inspect(device, keys);
       if (inspection.isSetAside() || (inspection.label().isEmpty() && inspection.isClean())) {
         throw new IOException("it has no server's data");
       }

@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Runs the system programs that manage disks, such as mkfs.xfs, cryptsetup and mount, and checks that they are installed.
+ * Runs the system programs that manage disks, such as mkfs.xfs, cryptsetup and mount, and checks
+ * that they are installed.
  */
 public record DiskPrograms(Host host) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -25,7 +26,9 @@ public record DiskPrograms(Host host) {
     if (result.exitCode() != 0) {
       throw new IOException(
           "'%s' has failed: %s"
-              .formatted(String.join(" ", command), ControlCharacters.escapeLine(result.errors().strip())));
+              .formatted(
+                  String.join(" ", command),
+                  ControlCharacters.escapeLine(result.errors().strip())));
     }
     return result.output();
   }

@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Edits a line-based system file such as {@code /etc/fstab}. Each change is atomic, and keeps all other lines.
+ * Edits a line-based system file such as {@code /etc/fstab}. Each change is atomic, and keeps all
+ * other lines.
  */
 public record SystemTable(Path file) {
   /** The lines, without comments. */

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns block devices into disks of this machine's server, in three steps: choose the devices, format them, and add them to the server.
+ * Turns block devices into disks of this machine's server, in three steps: choose the devices,
+ * format them, and add them to the server.
  */
 final class DeviceAddition {
   static final String ALL = "all";
@@ -117,7 +118,8 @@ final class DeviceAddition {
     if (!options.wipes || disks.files.unfinished(device).isPresent()) {
       return device.contents();
     }
-    List<DiskLabelReader.Inspection> inspections = disks.labelReader.inspectAll(device, disks.keys(options.keyFile.keys()));
+    List<DiskLabelReader.Inspection> inspections =
+        disks.labelReader.inspectAll(device, disks.keys(options.keyFile.keys()));
     return cluster == null
         ? WipeCheck.withoutCluster(device, inspections)
         : cluster.require(device, inspections);
@@ -132,7 +134,10 @@ final class DeviceAddition {
     options.consent.require(() -> "Continue?", ExitCode.CONFLICT);
   }
 
-  /** Formats the chosen devices. The key is stored in the cluster before the first disk is encrypted with it. */
+  /**
+   * Formats the chosen devices. The key is stored in the cluster before the first disk is encrypted
+   * with it.
+   */
   void format(Set<Path> taken) throws IOException, SetupException, SettingsException {
     if (plan.toFormat().isEmpty()) {
       return;

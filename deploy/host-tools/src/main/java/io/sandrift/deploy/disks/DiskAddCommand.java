@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code sandrift disk add}: formats devices and adds them to a server, or adds file systems that are already mounted.
+ * {@code sandrift disk add}: formats devices and adds them to a server, or adds file systems that
+ * are already mounted.
  */
 @Command(
     name = "add",

@@ -15,9 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift disk key}: prints the keys of the cluster's encrypted disks.
- */
+/** {@code sandrift disk key}: prints the keys of the cluster's encrypted disks. */
 @Command(
     name = "key",
     description = {

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift disk mount}: finds, unlocks and mounts the disks that Sandrift has formatted earlier.
+ * {@code sandrift disk mount}: finds, unlocks and mounts the disks that Sandrift has formatted
+ * earlier.
  */
 @Command(
     name = "mount",

@@ -29,7 +29,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The option {@code --disks} of {@code cluster init} and {@code cluster join}, with its related options. Also implements the disk steps of those commands.
+ * The option {@code --disks} of {@code cluster init} and {@code cluster join}, with its related
+ * options. Also implements the disk steps of those commands.
  */
 public final class DiskOptions {
   @Option(

@@ -25,9 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code sandrift disk replace}: adds a new device to a server, and then removes an old disk.
- */
+/** {@code sandrift disk replace}: adds a new device to a server, and then removes an old disk. */
 @Command(
     name = "replace",
     description = {

@@ -46,7 +46,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a command access to this machine's Sandrift disks and their encryption keys. It mounts existing disks that belong to this machine, and shares the keys with the cluster.
+ * Gives a command access to this machine's Sandrift disks and their encryption keys. It mounts
+ * existing disks that belong to this machine, and shares the keys with the cluster.
  */
 final class LocalDisks {
   private static final Duration SHARE_TIMEOUT = Duration.ofSeconds(30);
@@ -139,7 +140,8 @@ final class LocalDisks {
   }
 
   /**
-   * Filters out the disks that a machine without server data must not mount. On a shared disk shelf it also sees other machines' disks, and a second mount would destroy their data.
+   * Filters out the disks that a machine without server data must not mount. On a shared disk shelf
+   * it also sees other machines' disks, and a second mount would destroy their data.
    *
    * @param isOwn whether no other machine can be meant to have a disk
    */
@@ -171,7 +173,8 @@ final class LocalDisks {
   }
 
   /** Why labelled disks are left alone. A server's disks are taken or left together. */
-  static Map<Device, String> claimed(Map<Device, Inspection> inspections, Predicate<Inspection> isOwn) {
+  static Map<Device, String> claimed(
+      Map<Device, Inspection> inspections, Predicate<Inspection> isOwn) {
     Map<String, Map<Device, Inspection>> servers = new TreeMap<>();
     inspections.forEach(
         (device, inspection) ->

@@ -3,9 +3,9 @@ package io.sandrift.deploy.disks;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.load.json.Json;
+import io.sandrift.server.disks.DiskDependents;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.disks.DiskList;
-import io.sandrift.server.disks.DiskDependents;
 import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -19,13 +19,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Refuses to erase a device whose data the cluster may still need. It identifies the device by its disk label, or by its serial number if no label can be read. Changes nothing.
+ * Refuses to erase a device whose data the cluster may still need. It identifies the device by its
+ * disk label, or by its serial number if no label can be read. Changes nothing.
  *
  * @param self this machine's server
  * @param listed the disks of all servers
  * @param needs asks the cluster about a server
  */
-record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskDependents.OfServer> needs) {
+record WipeCheck(
+    String self, List<DiskStatus> listed, Function<String, DiskDependents.OfServer> needs) {
 
   /** For {@code init} and {@code join}, which can't ask. Returns what the device holds. */
   static String withoutCluster(Device device, List<Inspection> inspections) {
@@ -57,7 +59,8 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskDepe
 
   private static DiskDependents.OfServer ask(ServerDisks server, String name) {
     return Json.MAPPER.convertValue(
-        server.client().get(DiskCalls.DISKS + "/needs?server=" + name), DiskDependents.OfServer.class);
+        server.client().get(DiskCalls.DISKS + "/needs?server=" + name),
+        DiskDependents.OfServer.class);
   }
 
   /** Returns what the device holds. */
@@ -179,6 +182,7 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskDepe
   }
 
   private static CommandFailure refusal(Device device, String why) {
-    return new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(device + " is refused: " + why));
+    return new CommandFailure(
+        ExitCode.CONFLICT, ControlCharacters.escapeLine(device + " is refused: " + why));
   }
 }

@@ -22,7 +22,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code sandrift host attach}: gives this machine access to a volume, logs in, optionally formats and mounts it, and repeats that at each boot.
+ * {@code sandrift host attach}: gives this machine access to a volume, logs in, optionally formats
+ * and mounts it, and repeats that at each boot.
  */
 @Command(
     name = "attach",
@@ -217,7 +218,10 @@ final class AttachCommand extends HostVolumeCommand {
     return allowed;
   }
 
-  /** Redeems a one-time token. If it is refused, the attachment file is deleted, since it would make later commands authenticate as the host. */
+  /**
+   * Redeems a one-time token. If it is refused, the attachment file is deleted, since it would make
+   * later commands authenticate as the host.
+   */
   private JsonNode redeem(HostToken token, HostVolume volume, Attachment attachment)
       throws IOException {
     ClusterVolume cluster = ClusterVolume.asHost(volume.name, token.cluster(), token.bearer());

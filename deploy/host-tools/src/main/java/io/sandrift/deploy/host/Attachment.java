@@ -10,14 +10,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host's locally stored record of an attached volume: its name in the cluster, its CHAP secret, its login details and its mount point.
+ * A host's locally stored record of an attached volume: its name in the cluster, its CHAP secret,
+ * its login details and its mount point.
  *
  * @param host the name that the cluster knows this host by
  * @param machine tells the machine that was attached from its clones
  * @param secret for CHAP
  * @param login null until the cluster has answered
  * @param mountPoint empty for a raw disk
- * @param cluster the cluster whose admin API accepts the secret as this host's credential; null if an admin's token has attached it
+ * @param cluster the cluster whose admin API accepts the secret as this host's credential; null if
+ *     an admin's token has attached it
  * @param hasPublished whether attaching a snapshot has published it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -30,7 +32,10 @@ record Attachment(
     HostToken.@Nullable Cluster cluster,
     boolean hasPublished) {
 
-  /** Creates an attachment. The host name gets a random suffix, because two machines with the same name would otherwise share an exclusive volume. */
+  /**
+   * Creates an attachment. The host name gets a random suffix, because two machines with the same
+   * name would otherwise share an exclusive volume.
+   */
   static Attachment create(String hostName, String machine, boolean hasToken) {
     String name = hostName.toLowerCase(Locale.ROOT).replaceAll("\\..*|[^a-z0-9-]", "");
     return new Attachment(

@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Manages the systemd unit and the fstab entry that reattach one volume at each boot. The unit logs in, and the fstab entry waits for it. open-iscsi's automatic login isn't used, because it stops retrying if the cluster starts later than the host.
+ * Manages the systemd unit and the fstab entry that reattach one volume at each boot. The unit logs
+ * in, and the fstab entry waits for it. open-iscsi's automatic login isn't used, because it stops
+ * retrying if the cluster starts later than the host.
  */
 final class BootEntries {
 
@@ -103,7 +105,10 @@ final class BootEntries {
     }
   }
 
-  /** Starts the mount. systemd mounts fstab entries only at boot, so a later start of the unit must request that itself. */
+  /**
+   * Starts the mount. systemd mounts fstab entries only at boot, so a later start of the unit must
+   * request that itself.
+   */
   void mountLater(String point) throws IOException {
     if (!point.isEmpty()
         && fstab.entries().stream()

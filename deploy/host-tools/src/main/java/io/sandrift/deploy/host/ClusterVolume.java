@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * Reads, creates and deletes one volume's attachments through the admin API.
- */
+/** Reads, creates and deletes one volume's attachments through the admin API. */
 final class ClusterVolume {
 
   private final List<AdminClient> servers;
@@ -48,7 +46,9 @@ final class ClusterVolume {
         true);
   }
 
-  /** Always false with a host's credentials, because a host learns this only from its attachment. */
+  /**
+   * Always false with a host's credentials, because a host learns this only from its attachment.
+   */
   boolean isKnownToBeMultipath() {
     return !isAsHost && ask(server -> server.get(path)).path("multipath").asBoolean();
   }
@@ -79,7 +79,10 @@ final class ClusterVolume {
     return ask(server -> server.put(path + "/attachments/" + attachment.host(), request));
   }
 
-  /** Attaches with a one-time token. The request is not retried automatically, because the retry would be refused. */
+  /**
+   * Attaches with a one-time token. The request is not retried automatically, because the retry
+   * would be refused.
+   */
   JsonNode redeemToken(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
     JsonNode request = request(attachment, isExclusive, isReadOnly);
     try {

@@ -15,7 +15,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code sandrift host detach}: unmounts a volume, logs out, and deletes the attachment in the cluster.
+ * {@code sandrift host detach}: unmounts a volume, logs out, and deletes the attachment in the
+ * cluster.
  */
 @Command(
     name = "detach",

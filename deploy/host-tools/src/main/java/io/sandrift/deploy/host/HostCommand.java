@@ -10,7 +10,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * {@code sandrift host}: the parent of the commands that attach volumes to this machine and detach them.
+ * {@code sandrift host}: the parent of the commands that attach volumes to this machine and detach
+ * them.
  */
 @Command(
     name = "host",

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Checks the programs and writes the settings, such as multipath's, that a host needs for any attached volume.
+ * Checks the programs and writes the settings, such as multipath's, that a host needs for any
+ * attached volume.
  */
 final class HostSetup {
 
@@ -57,7 +58,10 @@ final class HostSetup {
             + host.read("/sys/class/dmi/id/product_uuid").orElse("").toLowerCase(Locale.ROOT));
   }
 
-  /** Makes the kernel retry a single path's commands indefinitely while the servers with the data are down. This needs Linux 5.10. */
+  /**
+   * Makes the kernel retry a single path's commands indefinitely while the servers with the data
+   * are down. This needs Linux 5.10.
+   */
   void retryWithoutLimit(HostDisks.Disk disk) throws IOException {
     String directory = "/sys/class/block/" + disk.device() + "/device/scsi_disk";
     for (String unit : host.list(directory)) {

@@ -19,9 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Manages one volume's iSCSI sessions and mount on this host. Every step is idempotent.
- */
+/** Manages one volume's iSCSI sessions and mount on this host. Every step is idempotent. */
 final class HostVolume {
 
   private static final FileSystems.Advice ADVICE =
@@ -41,7 +39,10 @@ final class HostVolume {
   private final Mounts mounts;
   private final FileSystems fileSystems;
 
-  /** The iface name. It differs from the CSI driver's names, or that driver would treat the sessions as its own. */
+  /**
+   * The iface name. It differs from the CSI driver's names, or that driver would treat the sessions
+   * as its own.
+   */
   private final String key;
 
   HostVolume(String name, Host host, HostDisks disks, Path root) {
@@ -61,7 +62,9 @@ final class HostVolume {
     return name.contains(":");
   }
 
-  /** Whether the volume is reattached at boot. A snapshot is not, since it may have expired by then. */
+  /**
+   * Whether the volume is reattached at boot. A snapshot is not, since it may have expired by then.
+   */
   boolean returnsAtBoot() {
     return !isSnapshot() && boot.isPossible();
   }

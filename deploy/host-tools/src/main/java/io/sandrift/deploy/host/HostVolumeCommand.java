@@ -15,7 +15,8 @@ import java.util.function.Function;
 import picocli.CommandLine.Parameters;
 
 /**
- * The base class of the {@code sandrift host} commands. It parses the volume name or token, and maps failures to exit codes.
+ * The base class of the {@code sandrift host} commands. It parses the volume name or token, and
+ * maps failures to exit codes.
  */
 abstract class HostVolumeCommand implements Runnable {
 

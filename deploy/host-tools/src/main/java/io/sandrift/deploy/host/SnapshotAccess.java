@@ -1,8 +1,8 @@
 package io.sandrift.deploy.host;
 
+import io.sandrift.deploy.linux.KernelWait;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.deploy.linux.TargetQueries;
-import io.sandrift.deploy.linux.KernelWait;
 import io.sandrift.server.scsi.spc.DiskIdentity;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Publishes a snapshot so that this host can attach it, and unpublishes it afterwards. A published snapshot admits the hosts of its volume, so the host logs in with that volume's attachment.
+ * Publishes a snapshot so that this host can attach it, and unpublishes it afterwards. A published
+ * snapshot admits the hosts of its volume, so the host logs in with that volume's attachment.
  */
 final class SnapshotAccess {
 
@@ -47,7 +48,8 @@ final class SnapshotAccess {
                 .formatted(snapshot.name));
       }
       cluster.setPublished(snapshot.name, true);
-      KernelWait.until(target, () -> TargetQueries.serialOf(target, login, own.secret()).isPresent());
+      KernelWait.until(
+          target, () -> TargetQueries.serialOf(target, login, own.secret()).isPresent());
       serial = TargetQueries.serialOf(target, login, own.secret());
     }
     Attachment attachment =

@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs ZooKeeper and the server as detached background processes, when no systemd units are used. They run as the owner of {@code cluster.dir}, which also holds their logs and pid files. Nothing restarts them.
+ * Runs ZooKeeper and the server as detached background processes, when no systemd units are used.
+ * They run as the owner of {@code cluster.dir}, which also holds their logs and pid files. Nothing
+ * restarts them.
  */
 final class BackgroundServices implements Services {
 

@@ -57,7 +57,8 @@ import org.apache.curator.framework.CuratorFramework;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The context of a command that sets up or changes this machine: its settings, keys and services. It also implements the steps that such commands share, such as starting ZooKeeper and the server.
+ * The context of a command that sets up or changes this machine: its settings, keys and services.
+ * It also implements the steps that such commands share, such as starting ZooKeeper and the server.
  */
 public final class LocalMachine {
 
@@ -232,7 +233,10 @@ public final class LocalMachine {
     }
   }
 
-  /** Gives the server's user the uid that it has on the other machines, or prints a warning if that fails. */
+  /**
+   * Gives the server's user the uid that it has on the other machines, or prints a warning if that
+   * fails.
+   */
   public void adoptUid(int uid, NodeSettings settings) {
     try {
       services.changeUid(
@@ -251,7 +255,10 @@ public final class LocalMachine {
     }
   }
 
-  /** Starts this machine's ZooKeeper member, and waits until it has caught up and has its planned role. */
+  /**
+   * Starts this machine's ZooKeeper member, and waits until it has caught up and has its planned
+   * role.
+   */
   public EnsembleState startMember(MachineState state) throws IOException, SetupException {
     tell("Starting ZooKeeper.");
     services.start(Service.ZOOKEEPER);
@@ -365,7 +372,9 @@ public final class LocalMachine {
     services
         .advice(self.witness() ? List.of(Service.ZOOKEEPER) : List.of(Service.values()))
         .ifPresent(this::tell);
-    status.path("problems").forEach(problem -> tell("Note: " + ControlCharacters.escapeLine(problem.asText())));
+    status
+        .path("problems")
+        .forEach(problem -> tell("Note: " + ControlCharacters.escapeLine(problem.asText())));
     if (format == OutputFormat.table) {
       out.println(headline + " " + ensemble.summary());
       out.flush();

@@ -11,9 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * Identifies the server whose data are stored on this machine.
- */
+/** Identifies the server whose data are stored on this machine. */
 public record ServerData(String name, String dataId) {
 
   /** Changes nothing. Returns empty if no server has stored anything here. */

@@ -8,9 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Starts and stops a machine's two Sandrift processes: its ZooKeeper member and its server.
- */
+/** Starts and stops a machine's two Sandrift processes: its ZooKeeper member and its server. */
 public interface Services {
 
   /** The name is that of the command, and of the unit without {@code sandrift-}. */

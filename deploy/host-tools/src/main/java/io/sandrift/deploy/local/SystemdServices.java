@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Runs ZooKeeper and the server as systemd units.
- */
+/** Runs ZooKeeper and the server as systemd units. */
 public final class SystemdServices implements Services {
 
   static final String USER = "sandrift";

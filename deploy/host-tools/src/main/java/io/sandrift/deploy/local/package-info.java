@@ -1,5 +1,6 @@
 /**
- * Gives the setup commands access to this machine's settings, its keys, and its ZooKeeper and server processes.
+ * Gives the setup commands access to this machine's settings, its keys, and its ZooKeeper and
+ * server processes.
  *
  * <p>{@code machine} and {@code disks} call it, on the command's thread. Uses the server's {@code
  * node.setup} and {@code node.member}, and nothing else of {@code deploy}.

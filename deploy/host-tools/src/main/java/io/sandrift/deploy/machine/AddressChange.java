@@ -3,12 +3,12 @@ package io.sandrift.deploy.machine;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
-import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.server.node.member.AddressMoves;
-import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.member.ClusterEndpoints;
+import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
@@ -31,7 +31,8 @@ import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Changes this machine's IP addresses: checks the new ones, updates the ZooKeeper ensemble, and restarts the local processes. The machine's state file is saved after the other files.
+ * Changes this machine's IP addresses: checks the new ones, updates the ZooKeeper ensemble, and
+ * restarts the local processes. The machine's state file is saved after the other files.
  */
 record AddressChange(
     LocalMachine local, MachineState before, MachineState wanted, AddressMoves moves) {
@@ -158,7 +159,8 @@ record AddressChange(
                   .withAddress(self.number(), self.address())
                   .equals(ensemble.roster());
       if (isMove) {
-        requireMovable(ensemble, site.map(ClusterEndpoints::names).orElse(Map.of()).keySet(), moves, self);
+        requireMovable(
+            ensemble, site.map(ClusterEndpoints::names).orElse(Map.of()).keySet(), moves, self);
       }
       if (isMove && !isToldEverywhere) {
         if (isNeeded(ensemble)) {
@@ -218,7 +220,10 @@ record AddressChange(
         && ensemble.spareVoters() == 0;
   }
 
-  /** Waits until ZooKeeper no longer shows this machine as running, so that a clone cannot take the place of its original. */
+  /**
+   * Waits until ZooKeeper no longer shows this machine as running, so that a clone cannot take the
+   * place of its original.
+   */
   private void awaitGone(RosterZnodes znodes) {
     long end = System.nanoTime() + GONE_TIMEOUT.toNanos();
     while (true) {

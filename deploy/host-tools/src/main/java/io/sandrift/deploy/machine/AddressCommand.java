@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift cluster address}: shows or changes this machine's addresses and the cluster's shared addresses.
+ * {@code sandrift cluster address}: shows or changes this machine's addresses and the cluster's
+ * shared addresses.
  */
 @Command(
     name = "address",
@@ -99,7 +100,8 @@ final class AddressCommand implements Runnable {
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     Machine self = before.machine();
     Map<String, String> pairs = new TreeMap<>();
-    moved.forEach((from, to) -> pairs.put(MachineIdentityOptions.ip(from), MachineIdentityOptions.ip(to)));
+    moved.forEach(
+        (from, to) -> pairs.put(MachineIdentityOptions.ip(from), MachineIdentityOptions.ip(to)));
     if (address != null) {
       String own = MachineIdentityOptions.own(address);
       pairs.put(self.address(), own);

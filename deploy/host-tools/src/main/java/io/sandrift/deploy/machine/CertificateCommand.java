@@ -2,8 +2,8 @@ package io.sandrift.deploy.machine;
 
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
-import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.member.ClusterEndpoints;
+import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.node.setup.SetupException;
@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift cluster certificate}: installs or removes the administrator's own TLS certificate for the dashboard and the admin API.
+ * {@code sandrift cluster certificate}: installs or removes the administrator's own TLS certificate
+ * for the dashboard and the admin API.
  */
 @Command(
     name = "certificate",

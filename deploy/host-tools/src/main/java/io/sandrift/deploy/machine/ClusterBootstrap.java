@@ -18,7 +18,8 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 
 /**
- * Bootstraps a cluster: creates a certificate authority, and makes this machine the only member of a new ZooKeeper ensemble.
+ * Bootstraps a cluster: creates a certificate authority, and makes this machine the only member of
+ * a new ZooKeeper ensemble.
  */
 final class ClusterBootstrap {
 

@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Migrates the data of a standalone server's embedded ZooKeeper to the first member of a new ensemble. The data are renamed and copied, and are deleted only once the member runs. A plain file replaces their directory, so that no version starts the embedded ZooKeeper again.
+ * Migrates the data of a standalone server's embedded ZooKeeper to the first member of a new
+ * ensemble. The data are renamed and copied, and are deleted only once the member runs. A plain
+ * file replaces their directory, so that no version starts the embedded ZooKeeper again.
  */
 record EmbeddedZooKeeperData(Path dataDir) {
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The command-line options for the cluster's floating IP addresses: the group portal and the shared admin address.
+ * The command-line options for the cluster's floating IP addresses: the group portal and the shared
+ * admin address.
  */
 final class GroupOptions {
   private static final String NONE = "none";
@@ -49,7 +50,8 @@ final class GroupOptions {
     if (nextPortal.equals(before.groupPortal()) && nextAdmin.equals(before.groupAdmin())) {
       return state;
     }
-    // The revision follows the clock, so that this change also wins over an earlier one that this machine has missed.
+    // The revision follows the clock, so that this change also wins over an earlier one that this
+    // machine has missed.
     long revision = Math.max(before.revision() + 1, System.currentTimeMillis());
     return state.with(
         new MachineState.Cluster(

@@ -34,9 +34,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift cluster init}: makes this machine the first of a new cluster.
- */
+/** {@code sandrift cluster init}: makes this machine the first of a new cluster. */
 @Command(
     name = "init",
     description = {

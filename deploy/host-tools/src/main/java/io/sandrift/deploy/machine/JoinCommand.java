@@ -45,9 +45,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift cluster join}: adds this machine to a cluster, using a join token.
- */
+/** {@code sandrift cluster join}: adds this machine to a cluster, using a join token. */
 @Command(
     name = "join",
     description = {
@@ -96,7 +94,10 @@ final class JoinCommand implements Runnable {
   @Mixin private OutputOption output = new OutputOption();
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** The uid of the other servers. It is read before the cluster admits this machine, and applied afterwards. */
+  /**
+   * The uid of the other servers. It is read before the cluster admits this machine, and applied
+   * afterwards.
+   */
   private Optional<Integer> clusterUid = Optional.empty();
 
   JoinCommand(Map<String, String> environment) {
@@ -206,7 +207,9 @@ final class JoinCommand implements Runnable {
       wanted = new Machine(0, old.name(), own, old.zone(), old.witness(), attempt, false);
     } else {
       String own =
-          address != null ? MachineIdentityOptions.own(address) : MachineIdentityOptions.towards(token.addresses());
+          address != null
+              ? MachineIdentityOptions.own(address)
+              : MachineIdentityOptions.towards(token.addresses());
       wanted = place.machine(settings, data, own, isWitness, attempt);
     }
     MachineIdentityOptions.requireFitting(settings, wanted);
@@ -315,7 +318,8 @@ final class JoinCommand implements Runnable {
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.UNREACHABLE,
-          ControlCharacters.escapeLine("no machine of the cluster admits this one: " + e.getMessage())
+          ControlCharacters.escapeLine(
+                  "no machine of the cluster admits this one: " + e.getMessage())
               + (String.valueOf(e.getMessage()).matches(".*(timed out|No route|refused).*")
                   ? ". If a firewall runs there, " + Preflight.OPEN_PORTS
                   : "")

@@ -16,7 +16,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Computes the defaults for a joining machine, such as its addresses and uid. A reinstalled machine gets its former setup; a new one gets its own addresses in the subnets that the other servers use. It does no I/O.
+ * Computes the defaults for a joining machine, such as its addresses and uid. A reinstalled machine
+ * gets its former setup; a new one gets its own addresses in the subnets that the other servers
+ * use. It does no I/O.
  *
  * @param name the joiner's
  * @param own the addresses that it has

@@ -4,9 +4,7 @@ import io.sandrift.volume.cli.cluster.ClusterCommand;
 import java.util.Map;
 import picocli.CommandLine;
 
-/**
- * Builds the commands that set up and restart a machine, for the root command.
- */
+/** Builds the commands that set up and restart a machine, for the root command. */
 public final class MachineCommands {
 
   private MachineCommands() {}

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options {@code --name} and {@code --zone} of a new machine. Also parses IP addresses from the command line, and checks that the machine's settings allow it to be in a cluster.
+ * The options {@code --name} and {@code --zone} of a new machine. Also parses IP addresses from the
+ * command line, and checks that the machine's settings allow it to be in a cluster.
  */
 final class MachineIdentityOptions {
 

@@ -26,7 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The checks that {@code cluster init} and {@code cluster join} run before they change anything: ports, firewall, clock and memory.
+ * The checks that {@code cluster init} and {@code cluster join} run before they change anything:
+ * ports, firewall, clock and memory.
  */
 final class Preflight {
   static final String OPEN_PORTS =

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift cluster recover}: recovers the catalog. This class adds {@code --new-ensemble}, which must run on a machine of the cluster.
+ * {@code sandrift cluster recover}: recovers the catalog. This class adds {@code --new-ensemble},
+ * which must run on a machine of the cluster.
  */
 @Command(name = "recover")
 final class RecoverCommand implements Runnable {

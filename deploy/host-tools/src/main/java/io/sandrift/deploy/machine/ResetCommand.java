@@ -39,7 +39,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift cluster reset}: stops Sandrift on this machine, and moves its keys and data away, so that it can be set up again.
+ * {@code sandrift cluster reset}: stops Sandrift on this machine, and moves its keys and data away,
+ * so that it can be set up again.
  */
 @Command(
     name = "reset",

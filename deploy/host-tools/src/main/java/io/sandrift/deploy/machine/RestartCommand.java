@@ -36,7 +36,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift server restart}: restarts this machine's server and ZooKeeper member as one step of a rolling restart.
+ * {@code sandrift server restart}: restarts this machine's server and ZooKeeper member as one step
+ * of a rolling restart.
  */
 @Command(
     name = "restart",
@@ -45,7 +46,10 @@ import picocli.CommandLine.Spec;
       "",
       "Waits until no other machine is restarting and all copies are in sync. Then drains, restarts, waits for the copies, and undrains. May be run on all machines at once. Needs root. Can be repeated after an interruption."
     },
-    exitCodeList = {"4:hosts would have to wait, or the timeout expired", "6:this user may not do it"},
+    exitCodeList = {
+      "4:hosts would have to wait, or the timeout expired",
+      "6:this user may not do it"
+    },
     footer = {"  sandrift server restart", "  sandrift server restart --allow-pause --timeout 4h"})
 final class RestartCommand implements Runnable {
   /** Outlasts the restart of a member. */
@@ -101,7 +105,8 @@ final class RestartCommand implements Runnable {
         local.restartMember(self);
       } else {
         startIfEnded(local, Service.SERVER, settings.get(ServerSettings.ADMIN_ADDRESS));
-        new SafeRestart(local, local.adminClient(state), self.name(), restartLock, allowsPause).run(self);
+        new SafeRestart(local, local.adminClient(state), self.name(), restartLock, allowsPause)
+            .run(self);
       }
     }
     return self.name();

@@ -20,7 +20,8 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that only one machine restarts at a time, with a ZooKeeper lock that is released when the client's session ends.
+ * Ensures that only one machine restarts at a time, with a ZooKeeper lock that is released when the
+ * client's session ends.
  */
 final class RestartLock {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -39,7 +40,10 @@ final class RestartLock {
     this.progress = progress;
   }
 
-  /** Acquires the lock once there are no obstacles. It doesn't hold the lock while it waits, since another machine's restart may remove an obstacle. */
+  /**
+   * Acquires the lock once there are no obstacles. It doesn't hold the lock while it waits, since
+   * another machine's restart may remove an obstacle.
+   */
   void acquire(Supplier<List<String>> obstacles) {
     await(
         "nothing was restarted",
@@ -79,7 +83,9 @@ final class RestartLock {
   void await(String otherwise, Supplier<List<String>> obstacles) {
     long start = System.nanoTime();
     Set<String> told = new HashSet<>();
-    for (List<String> found = findObstacles(obstacles); !found.isEmpty(); found = findObstacles(obstacles)) {
+    for (List<String> found = findObstacles(obstacles);
+        !found.isEmpty();
+        found = findObstacles(obstacles)) {
       String words = ControlCharacters.escapeLine(String.join("; ", found));
       if (Duration.ofNanos(System.nanoTime() - start).compareTo(limit) > 0) {
         throw new CommandFailure(
@@ -94,7 +100,10 @@ final class RestartLock {
     }
   }
 
-  /** Lists the obstacles. Each machine's restart briefly interrupts ZooKeeper for the others, so only an explicit refusal is a failure. */
+  /**
+   * Lists the obstacles. Each machine's restart briefly interrupts ZooKeeper for the others, so
+   * only an explicit refusal is a failure.
+   */
   private static List<String> findObstacles(Supplier<List<String>> obstacles) {
     try {
       return obstacles.get();

@@ -9,8 +9,8 @@ import io.sandrift.load.ensemble.roster.MemberStatus;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.iscsi.access.PassSalt;
-import io.sandrift.server.node.member.KeyRotation;
 import io.sandrift.server.node.member.ClusterEndpoints;
+import io.sandrift.server.node.member.KeyRotation;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -32,7 +32,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift cluster rotate-keys}: replaces the cluster's certificate authority and all certificates, without a restart.
+ * {@code sandrift cluster rotate-keys}: replaces the cluster's certificate authority and all
+ * certificates, without a restart.
  */
 @Command(
     name = "rotate-keys",

@@ -21,7 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restarts a server while hosts keep working: drains it, restarts it, and waits for its replicas to be in sync. The server is in maintenance mode meanwhile. That drains it, suppresses the alerts about its absence, and keeps other machines from restarting even if this command is killed.
+ * Restarts a server while hosts keep working: drains it, restarts it, and waits for its replicas to
+ * be in sync. The server is in maintenance mode meanwhile. That drains it, suppresses the alerts
+ * about its absence, and keeps other machines from restarting even if this command is killed.
  */
 final class SafeRestart {
   private static final Duration MAINTENANCE = Duration.ofMinutes(15);
@@ -38,7 +40,11 @@ final class SafeRestart {
   private JsonNode before = MissingNode.getInstance();
 
   SafeRestart(
-      LocalMachine local, AdminClient client, String id, RestartLock restartLock, boolean allowsPause) {
+      LocalMachine local,
+      AdminClient client,
+      String id,
+      RestartLock restartLock,
+      boolean allowsPause) {
     this.local = local;
     this.client = client;
     this.id = id;

@@ -31,9 +31,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift cluster token}: creates a token with which one machine can join the cluster.
- */
+/** {@code sandrift cluster token}: creates a token with which one machine can join the cluster. */
 @Command(
     name = "token",
     description = {

@@ -14,9 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code sandrift zookeeper}: runs this machine's ZooKeeper member in the foreground.
- */
+/** {@code sandrift zookeeper}: runs this machine's ZooKeeper member in the foreground. */
 @Command(
     name = "zookeeper",
     description = {

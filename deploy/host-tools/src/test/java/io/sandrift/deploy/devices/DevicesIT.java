@@ -260,7 +260,9 @@ class DevicesIT {
     }
     String before = writtenSectors();
 
-    assertThat(look().inspectAll(scan(), List.of())).extracting(Inspection::isClean).containsExactly(false);
+    assertThat(look().inspectAll(scan(), List.of()))
+        .extracting(Inspection::isClean)
+        .containsExactly(false);
     assertThat(writtenSectors()).isEqualTo(before);
   }
 

@@ -3,9 +3,7 @@ package io.sandrift.deploy.devices;
 import java.util.List;
 import java.util.UUID;
 
-/**
- * Creates {@link Device} records of fictitious SAS drives for tests.
- */
+/** Creates {@link Device} records of fictitious SAS drives for tests. */
 public final class FakeDevices {
   private FakeDevices() {}
 

@@ -33,7 +33,9 @@ class LocalDisksTest {
 
   @Test
   void anotherServersRefusedDiskIsNoObstacle() {
-    assertThat(LocalDisks.claimed(Map.of(ONE, of("a", true), TWO, of("b", false)), Inspection::isClean))
+    assertThat(
+            LocalDisks.claimed(
+                Map.of(ONE, of("a", true), TWO, of("b", false)), Inspection::isClean))
         .containsOnlyKeys(TWO);
   }
 

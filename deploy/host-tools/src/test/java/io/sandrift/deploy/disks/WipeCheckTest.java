@@ -8,8 +8,8 @@ import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.deploy.devices.FakeDevices;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.disks.DiskDependents;
+import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.volume.cli.CommandFailure;
 import java.util.List;
@@ -94,8 +94,7 @@ class WipeCheckTest {
   @Test
   void wipefsOverrulesTheSerialNumber() {
     assertThat(
-            check("down", "db", "missing", "S1")
-                .require(FakeDevices.afterWipefs("S1"), List.of()))
+            check("down", "db", "missing", "S1").require(FakeDevices.afterWipefs("S1"), List.of()))
         .contains("unknown kind");
   }
 
@@ -123,7 +122,8 @@ class WipeCheckTest {
   void aDiskThatAnotherMachineMayHaveMountedIsRefused() {
     List<Inspection> former =
         List.of(new Inspection(labelled(1, 9).get(0).label(), false, false, Optional.empty()));
-    List<Inspection> foreign = List.of(new Inspection(Optional.empty(), false, false, Optional.empty()));
+    List<Inspection> foreign =
+        List.of(new Inspection(Optional.empty(), false, false, Optional.empty()));
 
     assertThatThrownBy(() -> check("running", null, "ok", "").require(DEVICE, former))
         .hasMessageContaining("in use by another machine");
@@ -158,7 +158,8 @@ class WipeCheckTest {
     DiskDependents need =
         new DiskDependents(
             LISTED, "d1", List.of("db", "log"), lastCopy == null ? List.of() : List.of(lastCopy));
-    DiskDependents first = new DiskDependents(new UUID(0, 0), "data-dir", need.volumes(), need.lastCopies());
+    DiskDependents first =
+        new DiskDependents(new UUID(0, 0), "data-dir", need.volumes(), need.lastCopies());
     DiskDependents unused = new DiskDependents(first.id(), first.name(), List.of(), List.of());
     return new WipeCheck(
         "a",

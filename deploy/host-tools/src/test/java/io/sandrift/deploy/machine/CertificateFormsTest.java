@@ -43,7 +43,8 @@ class CertificateFormsTest {
 
   @Test
   void derIsRead() throws Exception {
-    assertThat(CertificateAuthorities.read(Files.write(directory.resolve("der"), root.getEncoded())))
+    assertThat(
+            CertificateAuthorities.read(Files.write(directory.resolve("der"), root.getEncoded())))
         .containsExactly(root);
   }
 

@@ -20,7 +20,8 @@ class TypedAddressesTest {
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "127.0.0.1/33", "127.0.0.1/", "0.0.0.0"})
   void whatIsNoAddressIsRefused(String typed) {
-    assertThatThrownBy(() -> MachineIdentityOptions.own(typed)).hasMessageContaining("is no address");
+    assertThatThrownBy(() -> MachineIdentityOptions.own(typed))
+        .hasMessageContaining("is no address");
   }
 
   @ParameterizedTest

@@ -9,7 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Creates, mounts and grows the file systems on attached volumes. It formats a volume only if the target reports that no block is allocated.
+ * Creates, mounts and grows the file systems on attached volumes. It formats a volume only if the
+ * target reports that no block is allocated.
  */
 public final class FileSystems {
 
@@ -145,7 +146,8 @@ public final class FileSystems {
   }
 
   private boolean ext4FillsItsDisk(HostDisks.Disk disk) {
-    String superblock = host.run(PROGRAM_TIMEOUT, List.of("dumpe2fs", "-f", "-h", disk.path())).output();
+    String superblock =
+        host.run(PROGRAM_TIMEOUT, List.of("dumpe2fs", "-f", "-h", disk.path())).output();
     long bytes = field(superblock, "Block count") * field(superblock, "Block size");
     return host.read("/sys/class/block/" + disk.device() + "/size")
         .filter(sectors -> Long.parseLong(sectors) * 512 - bytes < UNUSABLE_END_BYTES)
@@ -214,7 +216,10 @@ public final class FileSystems {
     }
   }
 
-  /** Runs mkfs. A marker file lets the same attachment repeat an interrupted run. The marker is removed durably before the first mount, so it never allows formatting over a workload's data. */
+  /**
+   * Runs mkfs. A marker file lets the same attachment repeat an interrupted run. The marker is
+   * removed durably before the first mount, so it never allows formatting over a workload's data.
+   */
   private void format(HostDisks.Disk disk, String type) {
     String directory = marks + "/" + disk.key();
     host.run("mkdir", "-p", "--", directory + "/" + ShortHash.of(disk.initiator()));
@@ -229,7 +234,9 @@ public final class FileSystems {
         new ArrayList<>(List.of("mkfs.xfs", "-q", "-f", "-K", "-m", XFS_FEATURES));
     for (List<String> option : NEWER_XFS_FEATURES) {
       // It checks the option before it reaches -V, and touches no disk.
-      if (host.run(PROGRAM_TIMEOUT, List.of("mkfs.xfs", option.get(0), option.get(1), "-V")).exitCode() == 0) {
+      if (host.run(PROGRAM_TIMEOUT, List.of("mkfs.xfs", option.get(0), option.get(1), "-V"))
+              .exitCode()
+          == 0) {
         command.addAll(option);
       }
     }

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs programs and reads files on the Linux machine whose disks and mounts are managed. All access to that machine goes through this interface. Failures are {@link HostFailure}s.
+ * Runs programs and reads files on the Linux machine whose disks and mounts are managed. All access
+ * to that machine goes through this interface. Failures are {@link HostFailure}s.
  */
 public interface Host {
 
@@ -35,10 +36,16 @@ public interface Host {
     }
   }
 
-  /** Runs a program, and kills it after the timeout. In a container, the program comes from the container's image. */
+  /**
+   * Runs a program, and kills it after the timeout. In a container, the program comes from the
+   * container's image.
+   */
   Result run(Duration limit, List<String> command);
 
-  /** Runs the machine's own client of a daemon, such as iscsiadm for iscsid, in that daemon's namespaces. */
+  /**
+   * Runs the machine's own client of a daemon, such as iscsiadm for iscsid, in that daemon's
+   * namespaces.
+   */
   Result runInNamespacesOf(String daemon, Duration limit, List<String> command);
 
   /** The directory that is the root for one of the machine's daemons. */

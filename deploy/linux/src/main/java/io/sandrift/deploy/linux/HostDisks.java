@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Connects Sandrift volumes as block devices of a Linux host, and disconnects them. Every method is idempotent.
+ * Connects Sandrift volumes as block devices of a Linux host, and disconnects them. Every method is
+ * idempotent.
  */
 public interface HostDisks {
 
@@ -42,10 +43,16 @@ public interface HostDisks {
    */
   Disk connect(String key, Login login, String secret);
 
-  /** Repairs the records of earlier versions, so that they don't disturb the machine's other iSCSI storage. */
+  /**
+   * Repairs the records of earlier versions, so that they don't disturb the machine's other iSCSI
+   * storage.
+   */
   default void repairOldRecords() {}
 
-  /** Records which disk an earlier version has connected under this key, since that version didn't record it. */
+  /**
+   * Records which disk an earlier version has connected under this key, since that version didn't
+   * record it.
+   */
   default void claim(String key, Login login) {}
 
   Optional<Disk> find(String key);

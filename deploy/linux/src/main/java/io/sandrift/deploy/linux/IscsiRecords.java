@@ -13,7 +13,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Reads and edits the files of open-iscsi's database directly, where iscsiadm can't do what is needed.
+ * Reads and edits the files of open-iscsi's database directly, where iscsiadm can't do what is
+ * needed.
  *
  * <p>A discovery binds all that it finds to every iface of the transport tcp, instead of the
  * default one. So our ifaces name no transport: a discovery skips them, and their node records get

@@ -5,7 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Polls a condition for up to 30 seconds, to wait for asynchronous work of the kernel and its daemons.
+ * Polls a condition for up to 30 seconds, to wait for asynchronous work of the kernel and its
+ * daemons.
  */
 public final class KernelWait {
 

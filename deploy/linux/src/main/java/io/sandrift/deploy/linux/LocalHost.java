@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The {@link Host} that this process runs on. The process runs either directly on the machine, or in a container that shares the machine's PID namespace.
+ * The {@link Host} that this process runs on. The process runs either directly on the machine, or
+ * in a container that shares the machine's PID namespace.
  */
 public final class LocalHost implements Host {
 
@@ -27,7 +28,10 @@ public final class LocalHost implements Host {
 
   private final boolean isInContainer;
 
-  /** Caches the daemon's pid: every disk lookup needs iscsid's root directory, and a node has thousands of processes. */
+  /**
+   * Caches the daemon's pid: every disk lookup needs iscsid's root directory, and a node has
+   * thousands of processes.
+   */
   private volatile String lastAsked = "1";
 
   /** As the CSI driver sees it, from its container. */

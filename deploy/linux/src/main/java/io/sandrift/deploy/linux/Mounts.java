@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Lists, creates and removes the machine's mounts. It reads them from the kernel's mount table, because accessing the mount point of a dead disk can hang.
+ * Lists, creates and removes the machine's mounts. It reads them from the kernel's mount table,
+ * because accessing the mount point of a dead disk can hang.
  */
 public final class Mounts {
 

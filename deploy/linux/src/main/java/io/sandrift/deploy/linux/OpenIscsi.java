@@ -12,7 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects volumes with the kernel's iSCSI initiator, by running the machine's own iscsiadm and multipathd. Each volume has its own iface, which holds the initiator name of its attachment. It runs no discovery, sets up no automatic login at boot, and leaves the sessions and records of other storage alone.
+ * Connects volumes with the kernel's iSCSI initiator, by running the machine's own iscsiadm and
+ * multipathd. Each volume has its own iface, which holds the initiator name of its attachment. It
+ * runs no discovery, sets up no automatic login at boot, and leaves the sessions and records of
+ * other storage alone.
  */
 public final class OpenIscsi implements HostDisks {
 
@@ -456,6 +459,8 @@ public final class OpenIscsi implements HostDisks {
 
   private Host.Result multipathd(String... arguments) {
     return host.runInNamespacesOf(
-        "multipathd", TIMEOUT, Stream.concat(Stream.of("multipathd"), Stream.of(arguments)).toList());
+        "multipathd",
+        TIMEOUT,
+        Stream.concat(Stream.of("multipathd"), Stream.of(arguments)).toList());
   }
 }

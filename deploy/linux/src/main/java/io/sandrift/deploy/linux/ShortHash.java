@@ -3,7 +3,8 @@ package io.sandrift.deploy.linux;
 import io.sandrift.volume.text.Hashes;
 
 /**
- * Hashes any text to 20 hexadecimal digits, for use in the names of files, ifaces and volumes. Those names are stored, so the function must never change.
+ * Hashes any text to 20 hexadecimal digits, for use in the names of files, ifaces and volumes.
+ * Those names are stored, so the function must never change.
  */
 public final class ShortHash {
 

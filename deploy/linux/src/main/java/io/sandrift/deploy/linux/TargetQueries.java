@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Queries an iSCSI target through a short session of the Java initiator: whether a volume is blank, what its serial number is, and whether this host is fenced.
+ * Queries an iSCSI target through a short session of the Java initiator: whether a volume is blank,
+ * what its serial number is, and whether this host is fenced.
  */
 public final class TargetQueries {
 

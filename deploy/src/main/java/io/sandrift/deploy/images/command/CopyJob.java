@@ -22,7 +22,8 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 
 /**
- * The shared state of one {@code volume export} or {@code volume import}. It opens the iSCSI sessions, and cleans up after success, failure or Ctrl-C.
+ * The shared state of one {@code volume export} or {@code volume import}. It opens the iSCSI
+ * sessions, and cleans up after success, failure or Ctrl-C.
  */
 final class CopyJob {
 
@@ -90,7 +91,10 @@ final class CopyJob {
     }
   }
 
-  /** Sets the text that is appended to any later error message, to describe the state that the failure leaves. */
+  /**
+   * Sets the text that is appended to any later error message, to describe the state that the
+   * failure leaves.
+   */
   void onFailureSay(String text) {
     consequence = "; " + text;
   }
@@ -116,7 +120,10 @@ final class CopyJob {
     return damage;
   }
 
-  /** The initiator name for logging in to the volume, unless an administrator's {@link VolumePass} is used. */
+  /**
+   * The initiator name for logging in to the volume, unless an administrator's {@link VolumePass}
+   * is used.
+   */
   String initiatorName() {
     return login.initiatorName().toString();
   }
@@ -158,13 +165,15 @@ final class CopyJob {
     if (!snapshot.isPublished()) {
       cleanup.setUp(
           () -> volume.snapshots().publish(name),
-          () -> PropagationRetry.retryOn(ExitCode.CONFLICT, () -> volume.snapshots().unpublish(name)),
+          () ->
+              PropagationRetry.retryOn(ExitCode.CONFLICT, () -> volume.snapshots().unpublish(name)),
           name
               + " may still be published; end that with 'sandrift snapshot unpublish "
               + name
               + "'");
     }
-    return PropagationRetry.retryOn(ExitCode.UNREACHABLE, () -> openOurs(url, snapshot.sizeBytes()));
+    return PropagationRetry.retryOn(
+        ExitCode.UNREACHABLE, () -> openOurs(url, snapshot.sizeBytes()));
   }
 
   private BlockDevice openOurs(DeviceUrl url, long minBytes) throws IOException {
@@ -181,7 +190,9 @@ final class CopyJob {
     return device;
   }
 
-  /** Returns the string that identifies the opened volume in a checkpoint. A rollback changes it. */
+  /**
+   * Returns the string that identifies the opened volume in a checkpoint. A rollback changes it.
+   */
   String identityOf(BlockDevice ours) {
     long branch = volume.branch();
     return "volume "

@@ -11,9 +11,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The command-line options that {@code volume export} and {@code volume import} share.
- */
+/** The command-line options that {@code volume export} and {@code volume import} share. */
 final class CopyOptions {
 
   @Option(

@@ -11,7 +11,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents an export of damaged or partly restored data from looking like a good one. The export checks the source before it reads and again afterwards, because a data loss or a restore may happen in between.
+ * Prevents an export of damaged or partly restored data from looking like a good one. The export
+ * checks the source before it reads and again afterwards, because a data loss or a restore may
+ * happen in between.
  */
 final class ExportGuard {
   private final CopyJob job;
@@ -47,7 +49,10 @@ final class ExportGuard {
     return isDamaged;
   }
 
-  /** Returns the string that identifies the source in a checkpoint. For a standby, it changes with each backup. */
+  /**
+   * Returns the string that identifies the source in a checkpoint. For a standby, it changes with
+   * each backup.
+   */
   String identity(String ofVolume) {
     return applied == null ? ofVolume : ofVolume + " at " + applied.name();
   }
@@ -61,7 +66,10 @@ final class ExportGuard {
     }
   }
 
-  /** Checks again, but only warns if the admin API is unreachable. A raw copy survives the loss of that server, because its session moves to another. */
+  /**
+   * Checks again, but only warns if the admin API is unreachable. A raw copy survives the loss of
+   * that server, because its session moves to another.
+   */
   void requireUnchangedIfKnown() {
     try {
       requireUnchanged();

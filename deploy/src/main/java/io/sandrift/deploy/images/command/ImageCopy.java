@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Runs a resumable raw copy between disks and image files, and checks that their sizes and sector sizes are compatible.
+ * Runs a resumable raw copy between disks and image files, and checks that their sizes and sector
+ * sizes are compatible.
  */
 final class ImageCopy {
 
@@ -19,7 +20,11 @@ final class ImageCopy {
    * @param advice takes what the user should do if the copy fails from then on
    */
   static void run(
-      CopyJob job, CopyEndpoint from, CopyEndpoint to, Checkpoint checkpoint, Consumer<String> advice)
+      CopyJob job,
+      CopyEndpoint from,
+      CopyEndpoint to,
+      Checkpoint checkpoint,
+      Consumer<String> advice)
       throws IOException {
     advice.accept("repeat the same command to resume");
     job.copy().resume(from, to, checkpoint, job.damage());

@@ -3,10 +3,10 @@ package io.sandrift.deploy.images.command;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.deploy.images.Checkpoint;
-import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.CopyEndpoint;
 import io.sandrift.deploy.images.EndpointSource;
 import io.sandrift.deploy.images.ImageFile;
+import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.StreamSink;
 import io.sandrift.deploy.images.export.SnapshotIdentity;
 import io.sandrift.volume.cli.CommandFailure;
@@ -31,7 +31,8 @@ final class ImageExport {
   /**
    * @param isLiteral whether a disk with another sector size gets the bytes all the same
    */
-  ImageExport(CopyJob job, CopyLocation place, boolean overwrite, boolean isLiteral, ExportGuard guard) {
+  ImageExport(
+      CopyJob job, CopyLocation place, boolean overwrite, boolean isLiteral, ExportGuard guard) {
     this.guard = guard;
     this.isLiteral = isLiteral;
     this.job = job;
@@ -119,7 +120,10 @@ final class ImageExport {
     }
   }
 
-  /** Returns the inode number, which distinguishes a file from a later one of the same name; empty if the file system has none. */
+  /**
+   * Returns the inode number, which distinguishes a file from a later one of the same name; empty
+   * if the file system has none.
+   */
   private static String inodeSuffix(Path file) throws IOException {
     try {
       return " " + Files.getAttribute(file, "unix:ino");

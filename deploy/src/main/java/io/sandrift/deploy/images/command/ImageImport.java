@@ -4,10 +4,10 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.deploy.images.Checkpoint;
 import io.sandrift.deploy.images.Copy;
-import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.CopyEndpoint;
 import io.sandrift.deploy.images.EndpointSink;
 import io.sandrift.deploy.images.ImageFile;
+import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.StreamSource;
 import io.sandrift.deploy.images.format.FirstBytes;
 import io.sandrift.deploy.images.format.SectorSize;
@@ -90,7 +90,10 @@ final class ImageImport {
         bytes -> ImageCopy.requireSameSectors(job, bytes, ours.blockBytes(), isLiteral));
   }
 
-  /** Identifies the file by path and modification time, so that a copy never resumes with another image of the same name. */
+  /**
+   * Identifies the file by path and modification time, so that a copy never resumes with another
+   * image of the same name.
+   */
   private static String nameOf(ImportSource source) throws IOException {
     Path file = source.place().file();
     return file + " " + Files.getLastModifiedTime(file);

@@ -10,7 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks a volume as incomplete, which keeps hosts out, from the first write of an import until its end. It also updates the description of the volume's state that is printed if the import fails.
+ * Marks a volume as incomplete, which keeps hosts out, from the first write of an import until its
+ * end. It also updates the description of the volume's state that is printed if the import fails.
  */
 final class ImportMark {
 
@@ -41,7 +42,10 @@ final class ImportMark {
     return new ImportMark(job, false, null);
   }
 
-  /** Looks for the mark of an earlier import. If there is one, asks the server to admit this run's initiator anyway. */
+  /**
+   * Looks for the mark of an earlier import. If there is one, asks the server to admit this run's
+   * initiator anyway.
+   */
   static ImportMark find(CopyJob job) {
     Optional<String> earlier = job.volume().imports().incomplete();
     if (earlier.isPresent()) {
@@ -62,7 +66,10 @@ final class ImportMark {
     return earlierSource != null;
   }
 
-  /** Whether the import may resume: as far as is known, the volume is as an earlier run from this source left it. */
+  /**
+   * Whether the import may resume: as far as is known, the volume is as an earlier run from this
+   * source left it.
+   */
   boolean mayResume(String source) {
     return !isKept || VolumeImports.shortened(source).equals(earlierSource) || !imports.areMarked();
   }

@@ -6,9 +6,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The file or pipe that an import reads. Compressed input is decompressed on the fly.
- */
+/** The file or pipe that an import reads. Compressed input is decompressed on the fly. */
 final class ImportSource implements AutoCloseable {
 
   private final CopyLocation place;

@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An iSCSI session to the volume that is being imported or exported. An administrator's token opens it regardless of its access
- * list. Other users, and callers that specify a login identity, log in as ordinary initiators.
+ * An iSCSI session to the volume that is being imported or exported. An administrator's token opens
+ * it regardless of its access list. Other users, and callers that specify a login identity, log in
+ * as ordinary initiators.
  */
 final class OpenedVolume implements AutoCloseable {
 

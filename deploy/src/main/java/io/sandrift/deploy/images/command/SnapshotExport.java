@@ -1,7 +1,7 @@
 package io.sandrift.deploy.images.command;
 
-import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.EndpointSource;
+import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.Ranges;
 import io.sandrift.deploy.images.export.ExportHeader;
 import io.sandrift.deploy.images.export.ExportReader;
@@ -26,7 +26,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a full or incremental export of a snapshot. An export file gets its final name only when it is complete and durable.
+ * Writes a full or incremental export of a snapshot. An export file gets its final name only when
+ * it is complete and durable.
  */
 final class SnapshotExport {
 
@@ -109,7 +110,8 @@ final class SnapshotExport {
     return file.toRealPath();
   }
 
-  private void write(IscsiEndpoint disk, Snapshot snapshot, @Nullable Snapshot base, OutputStream out)
+  private void write(
+      IscsiEndpoint disk, Snapshot snapshot, @Nullable Snapshot base, OutputStream out)
       throws IOException {
     if (base != null) {
       hold(base);

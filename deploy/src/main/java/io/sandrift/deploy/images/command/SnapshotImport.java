@@ -2,8 +2,8 @@ package io.sandrift.deploy.images.command;
 
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
-import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.EndpointSink;
+import io.sandrift.deploy.images.IscsiEndpoint;
 import io.sandrift.deploy.images.Sink;
 import io.sandrift.deploy.images.export.ExportHeader;
 import io.sandrift.deploy.images.export.ExportReader;
@@ -21,7 +21,8 @@ import java.io.InputStream;
 import java.util.List;
 
 /**
- * Restores an export to a volume. It then takes a snapshot, which the next incremental import uses as its base.
+ * Restores an export to a volume. It then takes a snapshot, which the next incremental import uses
+ * as its base.
  */
 final class SnapshotImport {
 
@@ -96,7 +97,10 @@ final class SnapshotImport {
     return new ExportReader(in, job.damage());
   }
 
-  /** Takes the snapshot, and then lets hosts in. If the snapshot fails, the volume is still completely restored. */
+  /**
+   * Takes the snapshot, and then lets hosts in. If the snapshot fails, the volume is still
+   * completely restored.
+   */
   private void finish(ImportMark mark, SnapshotName snapshot) {
     try {
       replaceSnapshot(snapshot);
@@ -193,7 +197,8 @@ final class SnapshotImport {
 
   private void replaceSnapshot(SnapshotName name) {
     VolumeSnapshots snapshots = volume.snapshots();
-    // A snapshot from an earlier restore has the same bytes, but everything written since then would count as changed.
+    // A snapshot from an earlier restore has the same bytes, but everything written since then
+    // would count as changed.
     if (snapshots.of(volume.name()).stream().anyMatch(each -> each.name().equals(name))) {
       snapshots.delete(name);
     }

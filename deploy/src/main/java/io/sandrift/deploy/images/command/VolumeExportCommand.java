@@ -15,7 +15,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift volume export}: copies a volume or snapshot to a file, a pipe or another iSCSI disk.
+ * {@code sandrift volume export}: copies a volume or snapshot to a file, a pipe or another iSCSI
+ * disk.
  */
 @Command(
     name = "export",

@@ -40,7 +40,8 @@ final class VolumePass implements AutoCloseable {
     try {
       volume.pass(initiator).ifPresent(next -> options = with(options, next));
     } catch (CommandFailure e) {
-      // The current pass is valid until the next attempt, and its expiry matters only at a new login.
+      // The current pass is valid until the next attempt, and its expiry matters only at a new
+      // login.
     }
   }
 

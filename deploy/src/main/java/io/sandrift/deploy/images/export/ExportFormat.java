@@ -10,7 +10,8 @@ import java.nio.charset.StandardCharsets;
  * record = kind(4) offset(8) length(8) sum(4) [payload(length) sum(4)]
  * </pre>
  *
- * <p>Each {@code sum} is the CRC32C of all earlier bytes except the checksums, so a missing or misplaced record is detected like a damaged one.
+ * <p>Each {@code sum} is the CRC32C of all earlier bytes except the checksums, so a missing or
+ * misplaced record is detected like a damaged one.
  */
 final class ExportFormat {
 

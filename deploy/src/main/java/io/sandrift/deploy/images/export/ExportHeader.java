@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * The header of an export file: which snapshot it holds, and the volume's geometry.
  *
  * @param base the snapshot that an incremental export is relative to; null in a full export
- *
  * @param isDamaged whether the snapshot may have lost data before it was exported
  */
 public record ExportHeader(
@@ -44,7 +43,10 @@ public record ExportHeader(
     return base == null ? sizeBytes : Copy.UNKNOWN;
   }
 
-  /** Encodes the header with an odd length. The whole export then has an odd length, and cannot be mistaken for a raw image. */
+  /**
+   * Encodes the header with an odd length. The whole export then has an odd length, and cannot be
+   * mistaken for a raw image.
+   */
   byte[] encode() {
     ObjectNode node = Json.MAPPER.createObjectNode();
     put(node.putObject("snapshot"), snapshot);
@@ -74,7 +76,9 @@ public record ExportHeader(
           node.path("damaged").asBoolean());
     } catch (IOException | IllegalArgumentException | DateTimeParseException e) {
       throw new IOException(
-          "the export's header is invalid: " + ControlCharacters.escapeLine(String.valueOf(e.getMessage())), e);
+          "the export's header is invalid: "
+              + ControlCharacters.escapeLine(String.valueOf(e.getMessage())),
+          e);
     }
   }
 

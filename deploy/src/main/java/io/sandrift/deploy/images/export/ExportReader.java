@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an export file as chunks. It never returns data with a wrong checksum. A damaged or truncated export fails, unless damage is to be skipped.
+ * Reads an export file as chunks. It never returns data with a wrong checksum. A damaged or
+ * truncated export fails, unless damage is to be skipped.
  */
 public final class ExportReader implements Source {
 
@@ -133,7 +134,10 @@ public final class ExportReader implements Source {
     return new Head(ExportFormat.END, header.sizeBytes(), 0);
   }
 
-  /** Continues at a record that follows unreadable records, and reports the range in between as lost. */
+  /**
+   * Continues at a record that follows unreadable records, and reports the range in between as
+   * lost.
+   */
   private @Nullable Chunk lostUntil(Head next, String cause) throws IOException {
     require(next.offset() >= reached && next.offset() <= header.sizeBytes(), "is out of order");
     Chunk gap = Chunk.lost(reached, next.offset() - reached);

@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Writes chunks in the export file format. Until {@link #finish} is called, a reader rejects the output as truncated.
+ * Writes chunks in the export file format. Until {@link #finish} is called, a reader rejects the
+ * output as truncated.
  */
 public final class ExportWriter implements Sink {
 

@@ -9,7 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the checksummed fields of an export file. After a wrong checksum, it can correct a single flipped bit, or skip to the next intact record.
+ * Reads the checksummed fields of an export file. After a wrong checksum, it can correct a single
+ * flipped bit, or skip to the next intact record.
  */
 final class RecordInput {
 
@@ -24,7 +25,8 @@ final class RecordInput {
 
   private static final int CHECKSUM_BYTES = Integer.BYTES;
   private static final int SUMMED_HEAD_BYTES = ExportFormat.HEAD_BYTES + CHECKSUM_BYTES;
-  private static final int LONGEST_RECORD = SUMMED_HEAD_BYTES + Chunk.MAX_DATA_BYTES + CHECKSUM_BYTES;
+  private static final int LONGEST_RECORD =
+      SUMMED_HEAD_BYTES + Chunk.MAX_DATA_BYTES + CHECKSUM_BYTES;
 
   /**
    * The longest field in which a flipped bit is corrected. The longer a field is, the likelier it
@@ -57,7 +59,8 @@ final class RecordInput {
   }
 
   /**
-   * Reads a field and its checksum. Later fields are checked against the stored checksum, even if it is wrong.
+   * Reads a field and its checksum. Later fields are checked against the stored checksum, even if
+   * it is wrong.
    *
    * @param corrects whether to make up for a flipped bit where that is certain enough
    * @return null if the checksum is wrong
@@ -96,7 +99,10 @@ final class RecordInput {
     bytes[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
   }
 
-  /** If the next record header matches the checksum computed from these bytes, only the stored checksum was damaged. */
+  /**
+   * If the next record header matches the checksum computed from these bytes, only the stored
+   * checksum was damaged.
+   */
   private boolean correctChecksum(byte[] field, int length) throws IOException {
     int computed = RunningChecksum.extend(sum, field, 0, length);
     byte[] next = peek(SUMMED_HEAD_BYTES);
@@ -108,7 +114,9 @@ final class RecordInput {
   }
 
   /**
-   * Skips to the next position that is certainly a record header. A volume can itself contain exports, whose record headers also have correct checksums. But those lie within a payload, so a chain of headers that is longer than any record cannot be theirs.
+   * Skips to the next position that is certainly a record header. A volume can itself contain
+   * exports, whose record headers also have correct checksums. But those lie within a payload, so a
+   * chain of headers that is longer than any record cannot be theirs.
    *
    * @throws Truncated if there is none
    */
@@ -145,7 +153,9 @@ final class RecordInput {
       if (at - first > LONGEST_RECORD) {
         return true;
       }
-      at += SUMMED_HEAD_BYTES + (kind == ExportFormat.DATA ? lengthAt(window, at) + CHECKSUM_BYTES : 0);
+      at +=
+          SUMMED_HEAD_BYTES
+              + (kind == ExportFormat.DATA ? lengthAt(window, at) + CHECKSUM_BYTES : 0);
     }
     return false;
   }

@@ -5,7 +5,8 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * Computes a CRC32C that continues from any given value. The export reader needs this to resume checking after damaged bytes.
+ * Computes a CRC32C that continues from any given value. The export reader needs this to resume
+ * checking after damaged bytes.
  */
 final class RunningChecksum {
 
@@ -14,7 +15,10 @@ final class RunningChecksum {
 
   private RunningChecksum() {}
 
-  /** Returns the checksum of the bytes that gave {@code sum}, followed by these bytes. The checksum of no bytes is 0. */
+  /**
+   * Returns the checksum of the bytes that gave {@code sum}, followed by these bytes. The checksum
+   * of no bytes is 0.
+   */
   static int extend(int sum, byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytesThatGive(sum));

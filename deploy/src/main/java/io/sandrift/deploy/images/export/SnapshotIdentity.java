@@ -10,7 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a snapshot in export files. Snapshot names such as "monday" are reused, but the id is unique. The snapshot that an import creates has the id in its name, so it is recognised as the same snapshot in another volume or cluster.
+ * Identifies a snapshot in export files. Snapshot names such as "monday" are reused, but the id is
+ * unique. The snapshot that an import creates has the id in its name, so it is recognised as the
+ * same snapshot in another volume or cluster.
  *
  * @param id 16 hexadecimal digits
  */

@@ -7,7 +7,9 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pipes a stream through an external program, such as gzip, and returns the program's output. The stream ends normally only if all input was read and the program succeeded; otherwise it throws. One thread reads it, and a separate thread feeds the program.
+ * Pipes a stream through an external program, such as gzip, and returns the program's output. The
+ * stream ends normally only if all input was read and the program succeeded; otherwise it throws.
+ * One thread reads it, and a separate thread feeds the program.
  */
 final class FilterProcess extends InputStream {
 

@@ -12,7 +12,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The first 64 KiB of a file or stream, used to detect its format. Shorter input is padded with zeros.
+ * The first 64 KiB of a file or stream, used to detect its format. Shorter input is padded with
+ * zeros.
  */
 public final class FirstBytes {
 

@@ -13,7 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a virtual machine's disk file to a raw image by running qemu-img. Another thread may close it, which kills qemu-img.
+ * Converts a virtual machine's disk file to a raw image by running qemu-img. Another thread may
+ * close it, which kills qemu-img.
  */
 public final class QemuImg implements AutoCloseable {
 

@@ -3,8 +3,8 @@ package io.sandrift.deploy.images.format;
 import java.util.OptionalInt;
 
 /**
- * Detects the sector size that a disk image was made for. A partition table counts in sectors, so a host
- * finds no partitions on a disk with another size.
+ * Detects the sector size that a disk image was made for. A partition table counts in sectors, so a
+ * host finds no partitions on a disk with another size.
  */
 public final class SectorSize {
 

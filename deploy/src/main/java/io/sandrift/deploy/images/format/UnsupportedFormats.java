@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Recognises files that cannot be imported, such as archives and encrypted files, and says how to convert them.
+ * Recognises files that cannot be imported, such as archives and encrypted files, and says how to
+ * convert them.
  */
 public final class UnsupportedFormats {
 

@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A snapshot of the ZooKeeper ensemble that Sandrift runs: its machines, which of them vote, and which are running.
+ * A snapshot of the ZooKeeper ensemble that Sandrift runs: its machines, which of them vote, and
+ * which are running.
  *
  * @param seats ZooKeeper's configuration, by number
  * @param version the configuration's version
@@ -18,7 +19,10 @@ public record EnsembleState(
     Roster roster, List<QuorumMember> seats, long version, Map<Integer, MemberStatus> running) {
 
   public Set<Integer> voters() {
-    return seats.stream().filter(QuorumMember::voter).map(QuorumMember::number).collect(Collectors.toSet());
+    return seats.stream()
+        .filter(QuorumMember::voter)
+        .map(QuorumMember::number)
+        .collect(Collectors.toSet());
   }
 
   public boolean votes(Machine machine) {
@@ -34,7 +38,10 @@ public record EnsembleState(
     return presence != null && presence.leader();
   }
 
-  /** The members in the order in which a server tries them, witnesses first. When its site is cut off from the leader, each member at the other site would cost it seconds. */
+  /**
+   * The members in the order in which a server tries them, witnesses first. When its site is cut
+   * off from the leader, each member at the other site would cost it seconds.
+   */
   public List<QuorumMember> witnessesFirst() {
     List<Integer> witnesses =
         roster.machines().stream().filter(Machine::witness).map(Machine::number).toList();

@@ -1,7 +1,8 @@
 package io.sandrift.load.ensemble.roster;
 
 /**
- * The status that a running ZooKeeper member publishes in an ephemeral znode. The member writes it through its own ZooKeeper server, so only a member that has caught up with the leader has one.
+ * The status that a running ZooKeeper member publishes in an ephemeral znode. The member writes it
+ * through its own ZooKeeper server, so only a member that has caught up with the leader has one.
  *
  * @param leader whether it leads the ensemble
  * @param certificateEndMillis when its machine's certificate expires

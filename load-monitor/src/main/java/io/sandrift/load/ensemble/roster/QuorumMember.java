@@ -6,7 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** One member in ZooKeeper's configuration (a {@code server.N} line), which is either a voter or an observer. */
+/**
+ * One member in ZooKeeper's configuration (a {@code server.N} line), which is either a voter or an
+ * observer.
+ */
 public record QuorumMember(int number, String address, boolean voter) {
 
   private static final Pattern LINE =

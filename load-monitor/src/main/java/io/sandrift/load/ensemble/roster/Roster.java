@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The list of the machines that belong to the cluster, and of the tokens with which others may join. Both are in one znode, so that a token admits exactly one machine. */
+/**
+ * The list of the machines that belong to the cluster, and of the tokens with which others may
+ * join. Both are in one znode, so that a token admits exactly one machine.
+ */
 public record Roster(int nextNumber, List<Machine> machines, List<Invitation> invitations) {
 
   static final int MAX_INVITATIONS = 1000;

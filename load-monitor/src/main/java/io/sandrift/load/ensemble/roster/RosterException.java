@@ -1,6 +1,9 @@
 package io.sandrift.load.ensemble.roster;
 
-/** Thrown when the cluster's list of machines can't be read or changed in ZooKeeper. A retry may help. */
+/**
+ * Thrown when the cluster's list of machines can't be read or changed in ZooKeeper. A retry may
+ * help.
+ */
 public final class RosterException extends RuntimeException {
 
   RosterException(String message, Exception cause) {

@@ -17,7 +17,11 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
-/** Reads and writes in ZooKeeper the cluster's list of machines, the status of the running members, and the ensemble's configuration. Thread-safe. Every method blocks, and throws {@link RosterException} if ZooKeeper doesn't answer. */
+/**
+ * Reads and writes in ZooKeeper the cluster's list of machines, the status of the running members,
+ * and the ensemble's configuration. Thread-safe. Every method blocks, and throws {@link
+ * RosterException} if ZooKeeper doesn't answer.
+ */
 public final class RosterZnodes {
 
   public static final String PARENT = ZnodeTree.ENSEMBLE.path();

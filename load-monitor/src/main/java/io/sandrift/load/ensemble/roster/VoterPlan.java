@@ -8,7 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Decides which machines vote in the ZooKeeper ensemble; the others are observers. A cluster of one or two machines has one voter, one of three or four has three, and a larger one has five. Three vote instead of five if only that lets the ensemble survive the loss of any zone. Voters are spread over zones, and otherwise keep their votes. */
+/**
+ * Decides which machines vote in the ZooKeeper ensemble; the others are observers. A cluster of one
+ * or two machines has one voter, one of three or four has three, and a larger one has five. Three
+ * vote instead of five if only that lets the ensemble survive the loss of any zone. Voters are
+ * spread over zones, and otherwise keep their votes.
+ */
 public final class VoterPlan {
 
   private VoterPlan() {}
@@ -36,7 +41,9 @@ public final class VoterPlan {
     }
     List<QuorumMember> seats =
         state.roster().machines().stream()
-            .map(each -> new QuorumMember(each.number(), each.address(), wanted.contains(each.number())))
+            .map(
+                each ->
+                    new QuorumMember(each.number(), each.address(), wanted.contains(each.number())))
             .sorted(Comparator.comparingInt(QuorumMember::number))
             .toList();
     return seats.equals(state.seats()) ? Optional.empty() : Optional.of(seats);

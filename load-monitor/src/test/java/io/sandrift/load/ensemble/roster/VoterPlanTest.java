@@ -139,9 +139,13 @@ class VoterPlanTest {
   @Test
   void aConfigurationIsReadAsItWasWritten() {
     List<QuorumMember> seats =
-        List.of(new QuorumMember(1, "192.0.2.11", true), new QuorumMember(2, "2001:db8:0:0:0:0:0:2", false));
+        List.of(
+            new QuorumMember(1, "192.0.2.11", true),
+            new QuorumMember(2, "2001:db8:0:0:0:0:0:2", false));
 
-    assertThat(QuorumMember.parse(seats.get(1).line() + "\n" + seats.get(0).line() + "\nversion=100000002"))
+    assertThat(
+            QuorumMember.parse(
+                seats.get(1).line() + "\n" + seats.get(0).line() + "\nversion=100000002"))
         .isEqualTo(seats);
   }
 
@@ -153,7 +157,8 @@ class VoterPlanTest {
     Map<Integer, MemberStatus> running = new HashMap<>();
     for (int number = 1; number <= count; number++) {
       machines.add(new Machine(number, "m" + number, "192.0.2." + number, "", false, "", false));
-      seats.add(new QuorumMember(number, "192.0.2." + number, number <= VoterPlan.votersAmong(count)));
+      seats.add(
+          new QuorumMember(number, "192.0.2." + number, number <= VoterPlan.votersAmong(count)));
       running.put(number, new MemberStatus(false, 0, ""));
     }
     EnsembleState state = new EnsembleState(new Roster(99, machines, List.of()), seats, 1, running);

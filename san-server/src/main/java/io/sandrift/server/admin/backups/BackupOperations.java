@@ -13,9 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Presents backup, restore and verification jobs as entries of {@code /v1/operations}.
- */
+/** Presents backup, restore and verification jobs as entries of {@code /v1/operations}. */
 public final class BackupOperations implements OperationSource {
 
   private final Backups backups;
@@ -38,7 +36,8 @@ public final class BackupOperations implements OperationSource {
 
   @Override
   public Listing find(String id) {
-    // The copy in memory answers while ZooKeeper is unreachable, but may lack a job that has just begun.
+    // The copy in memory answers while ZooKeeper is unreachable, but may lack a job that has just
+    // begun.
     Optional<BackupJob> job =
         backups.jobs().stream()
             .filter(each -> each.operation().equals(id))

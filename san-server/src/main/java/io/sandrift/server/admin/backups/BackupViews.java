@@ -3,20 +3,20 @@ package io.sandrift.server.admin.backups;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.backup.BackupCoverage;
 import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.backup.BackupIndex;
 import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.BackupStatus;
 import io.sandrift.server.backup.BackupTarget;
 import io.sandrift.server.backup.Backups;
-import io.sandrift.server.backup.BackupCoverage;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.backup.Standby;
-import io.sandrift.volume.backup.format.PieceCounts;
 import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.ImmutableStore;
-import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.ImmutableStore;
+import io.sandrift.volume.backup.format.PieceCounts;
+import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.Labels;
 import java.time.Instant;
@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Builds the admin API's JSON for backup targets, schedules, backups and standby volumes. The JSON never contains a secret.
+ * Builds the admin API's JSON for backup targets, schedules, backups and standby volumes. The JSON
+ * never contains a secret.
  */
 final class BackupViews {
 

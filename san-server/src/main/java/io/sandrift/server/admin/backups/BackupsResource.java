@@ -18,11 +18,11 @@ import io.sandrift.server.backup.BackupException;
 import io.sandrift.server.backup.BackupIndex;
 import io.sandrift.server.backup.BackupJob;
 import io.sandrift.server.backup.BackupSchedule;
+import io.sandrift.server.backup.BackupTargets;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.backup.ImmutabilityOptions;
 import io.sandrift.server.backup.RestorePlan;
 import io.sandrift.server.backup.Restores;
-import io.sandrift.server.backup.BackupTargets;
 import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.WrongKeyException;
@@ -51,7 +51,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Serves {@code /v1/backups} and {@code /v1/backup-*}: manages backup targets and schedules, and starts backups, restores and verifications.
+ * Serves {@code /v1/backups} and {@code /v1/backup-*}: manages backup targets and schedules, and
+ * starts backups, restores and verifications.
  *
  * <p>Restores require the admin role, because no access list protects the data in a backup.
  */
@@ -115,7 +116,8 @@ public final class BackupsResource implements AdminResource {
       } catch (TargetException e) {
         throw new Problem(502, "backup-target-failed", messageOf(e));
       } catch (BackupDamageException e) {
-        throw new Problem(502, "backup-damaged", messageOf(e) + "; choose another backup with --backup");
+        throw new Problem(
+            502, "backup-damaged", messageOf(e) + "; choose another backup with --backup");
       } catch (IllegalArgumentException e) {
         throw new Problem(422, messageOf(e));
       }
@@ -145,13 +147,15 @@ public final class BackupsResource implements AdminResource {
     if (key.isEmpty() == body.bool("encrypted", true)) {
       throw new Problem(422, "give either a key in 'encryptionSecret', or 'encrypted': false");
     }
-    ImmutabilityOptions locks = ImmutabilityOptions.parse(body.text("immutableFor", ""), body.text("asOf", ""));
+    ImmutabilityOptions locks =
+        ImmutabilityOptions.parse(body.text("immutableFor", ""), body.text("asOf", ""));
     boolean isReadOnly = body.bool("readOnly", false) || locks.asOf() != null;
     boolean takesOver = body.bool("takeOver", false);
     if (isReadOnly && takesOver) {
       throw new Problem(422, "a target that is taken over isn't read-only; choose one");
     }
-    BackupTargets.Use writing = takesOver ? BackupTargets.Use.TAKE_OVER : BackupTargets.Use.WRITE_IF_FREE;
+    BackupTargets.Use writing =
+        takesOver ? BackupTargets.Use.TAKE_OVER : BackupTargets.Use.WRITE_IF_FREE;
     BackupTargets.Added added =
         backups
             .targets()

@@ -15,7 +15,8 @@ import io.sandrift.volume.balance.BalanceMode;
 import java.util.Map;
 
 /**
- * Serves {@code /v1/balance}: shows the status of the planner, which moves data between servers and disks automatically, and sets the mode that limits what it may do.
+ * Serves {@code /v1/balance}: shows the status of the planner, which moves data between servers and
+ * disks automatically, and sets the mode that limits what it may do.
  */
 public final class BalanceResource implements AdminResource {
   private static final String PATH = "/v1/balance";

@@ -19,7 +19,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Serves {@code /v1/cluster/recovery}: previews or runs a rebuild of the catalog in ZooKeeper from the copies that the servers have saved on their disks.
+ * Serves {@code /v1/cluster/recovery}: previews or runs a rebuild of the catalog in ZooKeeper from
+ * the copies that the servers have saved on their disks.
  */
 public final class CatalogRecoveryResource implements AdminResource {
   private static final String PATH = "/v1/cluster/recovery";

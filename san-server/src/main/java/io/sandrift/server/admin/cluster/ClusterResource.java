@@ -40,7 +40,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Serves {@code /v1/cluster}: reports the cluster's health, the state of every server and volume, and a plain description of each problem.
+ * Serves {@code /v1/cluster}: reports the cluster's health, the state of every server and volume,
+ * and a plain description of each problem.
  */
 public final class ClusterResource implements AdminResource {
 
@@ -122,7 +123,9 @@ public final class ClusterResource implements AdminResource {
     // No remedy for a volume works without ZooKeeper, and most aren't needed once it is back.
     Function<Redundancy, Optional<String>> advice =
         volume ->
-            staleReason.isPresent() ? Optional.empty() : redundancies.advice(volume).map(disks::namedIn);
+            staleReason.isPresent()
+                ? Optional.empty()
+                : redundancies.advice(volume).map(disks::namedIn);
     causes.addAll(VolumeProblems.byCause(volumes, advice));
     problems.addAll(VolumeProblems.byVolume(volumes, advice));
     List<String> notes = notes(volumes);
@@ -148,7 +151,10 @@ public final class ClusterResource implements AdminResource {
     exchange.answer(answer);
   }
 
-  /** Groups the volumes by redundancy state. Stale partition maps can show that copies are missing, but not that all are in sync, so healthy volumes are then listed as unconfirmed. */
+  /**
+   * Groups the volumes by redundancy state. Stale partition maps can show that copies are missing,
+   * but not that all are in sync, so healthy volumes are then listed as unconfirmed.
+   */
   private static void byState(
       List<Redundancy> volumes, boolean isCurrent, int mostNames, ObjectNode answer) {
     ObjectNode names = answer.putObject("volumes");
@@ -248,7 +254,9 @@ public final class ClusterResource implements AdminResource {
     }
   }
 
-  /** A failover takes only seconds, so it counts as a failure only if it must wait for ZooKeeper. */
+  /**
+   * A failover takes only seconds, so it counts as a failure only if it must wait for ZooKeeper.
+   */
   private boolean isFailing(Redundancy volume) {
     return switch (volume.state()) {
       case UNREACHABLE, WRITES_WAITING -> true;

@@ -4,7 +4,8 @@ import io.sandrift.load.membership.ServerId;
 import java.util.List;
 
 /**
- * Looks up the special roles that a server currently holds in the cluster, such as master. Safe for all threads.
+ * Looks up the special roles that a server currently holds in the cluster, such as master. Safe for
+ * all threads.
  */
 @FunctionalInterface
 public interface ClusterRoles {

@@ -13,9 +13,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The names of the disks that are missing, hung or failed, as the servers have just reported them. Does no I/O.
+ * The names of the disks that are missing, hung or failed, as the servers have just reported them.
+ * Does no I/O.
  *
- * @param byServer the disk names of each server; omits servers that didn't answer, or whose release doesn't report dead disks
+ * @param byServer the disk names of each server; omits servers that didn't answer, or whose release
+ *     doesn't report dead disks
  */
 record DeadDisks(Map<String, List<String>> byServer) {
 

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Serves {@code /v1/demo}: lists and starts the scenes of {@code sandrift demo}. The route exists only on a demo's servers, which talk to the demo process through files.
+ * Serves {@code /v1/demo}: lists and starts the scenes of {@code sandrift demo}. The route exists
+ * only on a demo's servers, which talk to the demo process through files.
  *
  * @param state the file in which the demo lists the available scenes and the running one
  * @param wish the file from which the demo reads the next requested scene

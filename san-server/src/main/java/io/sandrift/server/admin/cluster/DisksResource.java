@@ -36,7 +36,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Serves {@code /v1/disks}: lists, adds, drains and removes the disks of all servers. A change is forwarded to the server that owns the disk.
+ * Serves {@code /v1/disks}: lists, adds, drains and removes the disks of all servers. A change is
+ * forwarded to the server that owns the disk.
  */
 public final class DisksResource implements AdminResource {
   private static final String PATH = "/v1/disks";
@@ -133,7 +134,10 @@ public final class DisksResource implements AdminResource {
     return answer.set("missing", GatheredReplies.from(replies).missing());
   }
 
-  /** Sums up space by disk class. A disk that accepts no new copies contributes only its used space as capacity. Space held by the trash counts as free. */
+  /**
+   * Sums up space by disk class. A disk that accepts no new copies contributes only its used space
+   * as capacity. Space held by the trash counts as free.
+   */
   private static Collection<ObjectNode> byClass(JsonNode disks) {
     Map<String, ObjectNode> sums = new TreeMap<>(DiskClass.FASTEST_FIRST);
     for (JsonNode disk : disks) {
@@ -196,7 +200,10 @@ public final class DisksResource implements AdminResource {
     }
     exchange.answer(
         peers.ask(
-            running(body.text("server", status.self().id().value())), TOPIC, order, CHANGE_TIMEOUT));
+            running(body.text("server", status.self().id().value())),
+            TOPIC,
+            order,
+            CHANGE_TIMEOUT));
   }
 
   private void setClass(Exchange exchange) {

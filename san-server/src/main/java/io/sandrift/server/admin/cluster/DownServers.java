@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Answers queries about servers that have run in the cluster but are down, that is, not registered in ZooKeeper: whether a server is down, and which replicas it holds. Safe for all threads that may block.
+ * Answers queries about servers that have run in the cluster but are down, that is, not registered
+ * in ZooKeeper: whether a server is down, and which replicas it holds. Safe for all threads that
+ * may block.
  */
 public final class DownServers {
 

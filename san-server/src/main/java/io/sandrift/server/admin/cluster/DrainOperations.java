@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Presents the servers that are draining or drained as entries of {@code /v1/operations}. The drain flag is in ZooKeeper, and each server counts its own sessions, so any server can list all drains.
+ * Presents the servers that are draining or drained as entries of {@code /v1/operations}. The drain
+ * flag is in ZooKeeper, and each server counts its own sessions, so any server can list all drains.
  */
 final class DrainOperations implements OperationSource {
 

@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Serves {@code /v1/ensemble}: lists the machines of the ZooKeeper ensemble that Sandrift manages, and removes machines that have no storage server.
+ * Serves {@code /v1/ensemble}: lists the machines of the ZooKeeper ensemble that Sandrift manages,
+ * and removes machines that have no storage server.
  */
 public final class EnsembleResource implements AdminResource {
 

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the problems found by a live check of the cluster with the open alerts and the warnings, into one list without duplicates. The overall health, the status command and the dashboard are all derived from this list. Does no I/O.
+ * Merges the problems found by a live check of the cluster with the open alerts and the warnings,
+ * into one list without duplicates. The overall health, the status command and the dashboard are
+ * all derived from this list. Does no I/O.
  */
 final class HealthFindings {
 
@@ -74,7 +76,10 @@ final class HealthFindings {
     return alert.severity().equals("critical");
   }
 
-  /** Whether another entry covers this alert. The warnings report low space with newer figures, and the live check names the servers that are down. */
+  /**
+   * Whether another entry covers this alert. The warnings report low space with newer figures, and
+   * the live check names the servers that are down.
+   */
   private static boolean isAlreadyReported(Alert alert, Set<String> gone) {
     return alert.is(AlertType.OVERCOMMITTED)
         || alert.is(AlertType.STORE_FILLING)

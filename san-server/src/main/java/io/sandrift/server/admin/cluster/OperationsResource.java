@@ -19,7 +19,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Serves {@code /v1/operations}: lists long-running work, such as drains, repartition plans and backups, that continues after its request was answered.
+ * Serves {@code /v1/operations}: lists long-running work, such as drains, repartition plans and
+ * backups, that continues after its request was answered.
  */
 public final class OperationsResource implements AdminResource {
 

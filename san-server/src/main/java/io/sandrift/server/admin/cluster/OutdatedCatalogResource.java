@@ -13,7 +13,9 @@ import java.time.Instant;
 /**
  * Replaces the normal admin API while a server waits for the recovery of an outdated catalog.
  *
- * <p>Status, alerts and metrics report the problem. Every other request gets 503, and never 404: a program must not conclude that its volume is gone. This must be the last resource registered with its server.
+ * <p>Status, alerts and metrics report the problem. Every other request gets 503, and never 404: a
+ * program must not conclude that its volume is gone. This must be the last resource registered with
+ * its server.
  */
 public final class OutdatedCatalogResource implements AdminResource {
   private final ServerId self;

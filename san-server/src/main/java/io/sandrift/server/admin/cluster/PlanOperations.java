@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Presents running and finished repartition plans as entries of {@code /v1/operations}. Every server reads the plans from ZooKeeper.
+ * Presents running and finished repartition plans as entries of {@code /v1/operations}. Every
+ * server reads the plans from ZooKeeper.
  */
 final class PlanOperations implements OperationSource {
 
@@ -62,7 +63,9 @@ final class PlanOperations implements OperationSource {
   /** How much of a plan is done, 0 to 1. */
   static double progress(Repartitioner repartitioner, PlanRecord plan) {
     int moves = plan.plan().moves().size();
-    return moves == 0 ? 1 : completedMoves(plan, currentProgress(repartitioner, plan)) / (double) moves;
+    return moves == 0
+        ? 1
+        : completedMoves(plan, currentProgress(repartitioner, plan)) / (double) moves;
   }
 
   /** How far a plan is, or how it ended. */
@@ -83,7 +86,9 @@ final class PlanOperations implements OperationSource {
     return plan.note().isEmpty() ? text : text + "; " + plan.note();
   }
 
-  /** Computes an unfinished plan's progress from the partition maps; empty if the plan has ended. */
+  /**
+   * Computes an unfinished plan's progress from the partition maps; empty if the plan has ended.
+   */
   private static Optional<Progress> currentProgress(Repartitioner repartitioner, PlanRecord plan) {
     return plan.state().isOver() ? Optional.empty() : repartitioner.progress(plan.id());
   }

@@ -24,8 +24,8 @@ import io.sandrift.volume.repartition.Plan;
 import io.sandrift.volume.repartition.PlanJson;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
-import io.sandrift.volume.repartition.PlanState;
 import io.sandrift.volume.repartition.PlanResult;
+import io.sandrift.volume.repartition.PlanState;
 import io.sandrift.volume.repartition.Rebalance;
 import java.util.HashSet;
 import java.util.Locale;
@@ -36,7 +36,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Serves {@code /v1/repartition}: computes plans that move partitions between servers, runs them, and reports their progress. Also serves {@code /v1/volumes/<name>/load}, the load of each partition, which is the input for rebalancing by load.
+ * Serves {@code /v1/repartition}: computes plans that move partitions between servers, runs them,
+ * and reports their progress. Also serves {@code /v1/volumes/<name>/load}, the load of each
+ * partition, which is the input for rebalancing by load.
  */
 public final class RepartitionResource implements AdminResource {
 

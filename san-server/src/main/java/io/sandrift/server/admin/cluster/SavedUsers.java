@@ -15,7 +15,8 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * The admin API's users, read from the catalog backup on this server's disk. This read-only list authenticates requests while the catalog in ZooKeeper is outdated and awaits recovery.
+ * The admin API's users, read from the catalog backup on this server's disk. This read-only list
+ * authenticates requests while the catalog in ZooKeeper is outdated and awaits recovery.
  */
 public final class SavedUsers implements Users {
 

@@ -27,7 +27,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /v1/scrub}: starts a scrub, which verifies all stored blocks and compares replicas, and reports each server's progress and the damage found.
+ * Serves {@code /v1/scrub}: starts a scrub, which verifies all stored blocks and compares replicas,
+ * and reports each server's progress and the damage found.
  */
 public final class ScrubResource implements AdminResource {
 
@@ -98,7 +99,8 @@ public final class ScrubResource implements AdminResource {
           404, "no server '" + server + "' is running; 'sandrift server list' shows them");
     }
     List<ServerId> asked = members.stream().map(Member::id).toList();
-    GatheredReplies all = GatheredReplies.from(peers.askAll(asked, TOPIC, question, UsageQuery.TIMEOUT));
+    GatheredReplies all =
+        GatheredReplies.from(peers.askAll(asked, TOPIC, question, UsageQuery.TIMEOUT));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.putArray("servers").addAll(all.views());
     return answer.set("missing", all.missing());

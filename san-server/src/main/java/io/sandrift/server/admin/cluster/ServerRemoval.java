@@ -61,8 +61,8 @@ public final class ServerRemoval implements OperationSource {
    *
    * @param bytesPerSecond the copy rate limit; 0 for none
    * @return the operation's id; the drain's id if the server holds no partitions
-   * @throws Problem 409 if the other servers lack free space, or another plan runs; nothing is changed
-   *     then
+   * @throws Problem 409 if the other servers lack free space, or another plan runs; nothing is
+   *     changed then
    */
   String begin(ServerId server, long bytesPerSecond, String by) {
     if (!gone.awaitGoneOrAnswering(server)) {
@@ -131,7 +131,10 @@ public final class ServerRemoval implements OperationSource {
     return true;
   }
 
-  /** If only volumes in the trash prevent a plan, lowers their replica count and plans again. Purging them is left to the user. */
+  /**
+   * If only volumes in the trash prevent a plan, lowers their replica count and plans again.
+   * Purging them is left to the user.
+   */
   static PlanResult planDespiteTrash(
       Supplier<PlanResult> plan, Supplier<PlanResult> planWithoutTrash, Runnable fitTrash) {
     PlanResult planning = plan.get();

@@ -7,9 +7,7 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
 import java.util.Objects;
 
-/**
- * Serves {@code /v1/server}: describes the server that receives the request.
- */
+/** Serves {@code /v1/server}: describes the server that receives the request. */
 public final class ServerResource implements AdminResource {
 
   private final ServerStatus status;

@@ -32,7 +32,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Serves {@code /v1/servers}: lists the cluster's servers, and drains them, puts them into maintenance or removes them.
+ * Serves {@code /v1/servers}: lists the cluster's servers, and drains them, puts them into
+ * maintenance or removes them.
  */
 public final class ServersResource implements AdminResource {
 
@@ -137,7 +138,10 @@ public final class ServersResource implements AdminResource {
     exchange.answer(confirmedView(server, mostNames));
   }
 
-  /** Refuses maintenance if stopping this server, in addition to those already in maintenance, would block I/O to a volume. */
+  /**
+   * Refuses maintenance if stopping this server, in addition to those already in maintenance, would
+   * block I/O to a volume.
+   */
   private void requireSpare(ServerId server) {
     Set<ServerId> others = distribution.maintenance().ends().keySet();
     if (others.isEmpty() || others.contains(server) || gone.isGone(server)) {
@@ -215,7 +219,10 @@ public final class ServersResource implements AdminResource {
     return new Problem(404, "there is no server '" + id + "'");
   }
 
-  /** Describes a server from partition maps that are confirmed to be current, because callers use the answer to decide whether to stop it. */
+  /**
+   * Describes a server from partition maps that are confirmed to be current, because callers use
+   * the answer to decide whether to stop it.
+   */
   private ObjectNode confirmedView(ServerId server, int mostNames) {
     RedundancyQuery.Poll survey = redundancies.poll();
     Optional<String> staleReason = survey.staleReason();

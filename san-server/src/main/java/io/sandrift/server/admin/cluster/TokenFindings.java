@@ -10,12 +10,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Finds the admin API tokens that have expired or expire soon, and turns them into alert findings. Does no I/O.
+ * Finds the admin API tokens that have expired or expire soon, and turns them into alert findings.
+ * Does no I/O.
  */
 public final class TokenFindings {
   private TokenFindings() {}
 
-  /** An expired token is critical only if its user has a volume prefix. Such a user is a platform, whose virtual machines then can't start. */
+  /**
+   * An expired token is critical only if its user has a volume prefix. Such a user is a platform,
+   * whose virtual machines then can't start.
+   */
   public static List<Finding> of(List<User> users, Instant now) {
     List<Finding> findings = new ArrayList<>();
     // A long summary is cut off, so tokens that expired long ago come last.

@@ -24,7 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /v1/users}, which manages the admin API's users with their tokens and quotas, and {@code /v1/whoami}, which identifies the caller.
+ * Serves {@code /v1/users}, which manages the admin API's users with their tokens and quotas, and
+ * {@code /v1/whoami}, which identifies the caller.
  */
 public final class UsersResource implements AdminResource {
 

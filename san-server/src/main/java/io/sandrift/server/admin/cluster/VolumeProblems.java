@@ -18,7 +18,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Writes the lines of the cluster status that describe volumes with missing copies, either one for each volume or one for each common cause. Does no I/O.
+ * Writes the lines of the cluster status that describe volumes with missing copies, either one for
+ * each volume or one for each common cause. Does no I/O.
  */
 final class VolumeProblems {
   private static final int MAX_LINES = 10;

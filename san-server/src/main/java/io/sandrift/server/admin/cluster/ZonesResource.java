@@ -29,7 +29,8 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Serves {@code /v1/zones}: reports whether the cluster would survive the loss of each zone (failure domain), and sets the preferred zone and the subnets of each zone's hosts.
+ * Serves {@code /v1/zones}: reports whether the cluster would survive the loss of each zone
+ * (failure domain), and sets the preferred zone and the subnets of each zone's hosts.
  */
 public final class ZonesResource implements AdminResource {
   private static final String PATH = "/v1/zones";
@@ -44,7 +45,8 @@ public final class ZonesResource implements AdminResource {
   private final ZooKeeperStatus zookeeper;
 
   /**
-   * @param older the servers whose release is too old to take part in deciding which side of a network split keeps serving
+   * @param older the servers whose release is too old to take part in deciding which side of a
+   *     network split keeps serving
    */
   public ZonesResource(
       Zones zones,

@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the admin API's users in ZooKeeper, at {@code /sandrift/users/<name>}. They are also cached in memory, so that tokens can be checked while ZooKeeper is unreachable.
+ * Stores the admin API's users in ZooKeeper, at {@code /sandrift/users/<name>}. They are also
+ * cached in memory, so that tokens can be checked while ZooKeeper is unreachable.
  */
 public final class ZooKeeperUsers implements Users, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ZooKeeperUsers.class);
@@ -36,7 +37,10 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   /** Likewise for versions that would accept the token for ever. */
   private static final int FORMAT_WITH_EXPIRY = 3;
 
-  /** The number of users is limited, because each request's token is compared with that of every user. */
+  /**
+   * The number of users is limited, because each request's token is compared with that of every
+   * user.
+   */
   private static final int MAX_USERS = 1000;
 
   /** The znode's JSON. */
@@ -77,7 +81,8 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   @Override
   public boolean add(User user) {
     if (table.cached().size() >= MAX_USERS) {
-      throw new Problem(409, "too-many-users", "there are " + MAX_USERS + " users; delete some first");
+      throw new Problem(
+          409, "too-many-users", "there are " + MAX_USERS + " users; delete some first");
     }
     return table.create(user.name(), user);
   }

@@ -1,5 +1,6 @@
 /**
- * The admin API's resources for the cluster: its health, servers, disks, zones, drains, removals, repartition plans, scrubs and users.
+ * The admin API's resources for the cluster: its health, servers, disks, zones, drains, removals,
+ * repartition plans, scrubs and users.
  *
  * <p>The node registers these resources, and they run on the admin API's threads.
  */

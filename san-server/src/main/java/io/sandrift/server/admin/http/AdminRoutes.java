@@ -112,7 +112,8 @@ public final class AdminRoutes {
   }
 
   /**
-   * A stream of server-sent events. It holds no thread, and ends when the token that opened it becomes invalid. The request is refused if too many streams are open.
+   * A stream of server-sent events. It holds no thread, and ends when the token that opened it
+   * becomes invalid. The request is refused if too many streams are open.
    *
    * @param subscription reads the request, and returns what to call once the stream is open
    */
@@ -146,7 +147,8 @@ public final class AdminRoutes {
   }
 
   /**
-   * Calls another GET route as the same caller, and returns its response; empty if this server has no such route.
+   * Calls another GET route as the same caller, and returns its response; empty if this server has
+   * no such route.
    *
    * @param request a path without variables, and perhaps a query that needs no decoding
    */

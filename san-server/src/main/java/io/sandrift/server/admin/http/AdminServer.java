@@ -185,9 +185,11 @@ public final class AdminServer implements AutoCloseable {
   private void serve(Context context, AdminRoutes.Route route) throws Exception {
     Exchange exchange;
     try {
-      exchange = new Exchange(context, authenticator.caller(context, route.rule()), authenticator, route);
+      exchange =
+          new Exchange(context, authenticator.caller(context, route.rule()), authenticator, route);
     } catch (Problem problem) {
-      Exchange refused = new Exchange(context, authenticator.refusedCaller(context), authenticator, route);
+      Exchange refused =
+          new Exchange(context, authenticator.refusedCaller(context), authenticator, route);
       if (route.changes()) {
         changes.refused(refused, problem);
       } else if (problem.status() == 401 && context.header("Authorization") != null) {

@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * Serves the admin API's entry points: the index of links at {@code /v1}, the OpenAPI document, and {@code /health}, which shows that the server responds.
+ * Serves the admin API's entry points: the index of links at {@code /v1}, the OpenAPI document, and
+ * {@code /health}, which shows that the server responds.
  */
 final class ApiResource implements AdminResource {
 

@@ -17,7 +17,10 @@ public record Caller(String name, Role role, String address, @Nullable Scope sco
     this(name, role, address, null);
   }
 
-  /** Whether the caller is a host that {@link RouteRule.Hosts} has admitted, rather than a user. Meaningful only on a route that requires a role. */
+  /**
+   * Whether the caller is a host that {@link RouteRule.Hosts} has admitted, rather than a user.
+   * Meaningful only on a route that requires a role.
+   */
   public boolean isHost() {
     return role == Role.ANYONE;
   }

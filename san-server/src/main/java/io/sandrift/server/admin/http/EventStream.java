@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 /**
  * A stream of server-sent events to one client of the admin API.
  *
- * <p>It occupies no thread, and writing never blocks. If the client reads too slowly, it gets only the newest event of each name. Safe for all threads.
+ * <p>It occupies no thread, and writing never blocks. If the client reads too slowly, it gets only
+ * the newest event of each name. Safe for all threads.
  *
  * <pre>
  *   send ──▶ one event of each name only ──ready──▶ the connection

@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs the admin API's exception handlers, which turn every failure into an {@code application/problem+json} response.
+ * Installs the admin API's exception handlers, which turn every failure into an {@code
+ * application/problem+json} response.
  */
 final class ExceptionHandlers {
 

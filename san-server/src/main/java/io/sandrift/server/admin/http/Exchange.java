@@ -27,9 +27,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One admin API request and its response: an endpoint reads the parameters and the body from it, and sends its answer through it.
+ * One admin API request and its response: an endpoint reads the parameters and the body from it,
+ * and sends its answer through it.
  *
- * <p>Requests are parsed strictly, so that a mistyped name is never ignored. Responses are JSON, or YAML on request. Used only by the thread that serves the request.
+ * <p>Requests are parsed strictly, so that a mistyped name is never ignored. Responses are JSON, or
+ * YAML on request. Used only by the thread that serves the request.
  */
 public final class Exchange {
   /** Keeps refused requests from filling the audit log. */
@@ -69,7 +71,8 @@ public final class Exchange {
 
   private @Nullable JsonNode included;
 
-  Exchange(Context context, Caller caller, RequestAuthenticator authenticator, AdminRoutes.Route route) {
+  Exchange(
+      Context context, Caller caller, RequestAuthenticator authenticator, AdminRoutes.Route route) {
     this.context = context;
     this.caller = caller;
     this.authenticator = authenticator;
@@ -191,7 +194,8 @@ public final class Exchange {
 
   /** The part of a list that is asked for, by the parameters {@code after} and {@code limit}. */
   public Page page() {
-    return new Page(parameter("after").orElse(""), number("limit", 1, Page.MAX_SIZE, Page.DEFAULT_SIZE));
+    return new Page(
+        parameter("after").orElse(""), number("limit", 1, Page.MAX_SIZE, Page.DEFAULT_SIZE));
   }
 
   /**

@@ -7,9 +7,9 @@ import java.time.InstantSource;
 import java.util.Map;
 
 /**
- * Rate-limits failed logins to the admin API, by counting wrong tokens for each source address. After {@link #MAX_FAILURES} within {@link #WINDOW}, the address is
- * blocked until the window ends. If there are too many addresses, the oldest is forgotten. Safe for
- * all threads.
+ * Rate-limits failed logins to the admin API, by counting wrong tokens for each source address.
+ * After {@link #MAX_FAILURES} within {@link #WINDOW}, the address is blocked until the window ends.
+ * If there are too many addresses, the oldest is forgotten. Safe for all threads.
  */
 final class FailedLoginLimiter {
 

@@ -7,7 +7,8 @@ import io.sandrift.volume.listing.Slice;
 import java.util.function.Function;
 
 /**
- * The search, sort and paging parameters of a request for a list. Also builds the response format that all such lists share.
+ * The search, sort and paging parameters of a request for a list. Also builds the response format
+ * that all such lists share.
  */
 public record ListRequest(String search, String sort, String after, int offset, int limit) {
   private static final int MAX_OFFSET = 999_999_999;

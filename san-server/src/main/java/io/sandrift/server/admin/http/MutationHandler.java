@@ -105,7 +105,8 @@ final class MutationHandler {
     int many = countUnauthenticated();
     if (many <= MAX_UNAUTHENTICATED_PER_MINUTE) {
       String last = "; more like it aren't recorded within this minute";
-      audit.accept(entry.shortened(many == MAX_UNAUTHENTICATED_PER_MINUTE ? detail + last : detail));
+      audit.accept(
+          entry.shortened(many == MAX_UNAUTHENTICATED_PER_MINUTE ? detail + last : detail));
     }
   }
 
@@ -129,7 +130,8 @@ final class MutationHandler {
     return ++unauthenticatedCount;
   }
 
-  private void runLimitingLongBodies(Exchange exchange, AdminRoutes.Endpoint endpoint) throws Exception {
+  private void runLimitingLongBodies(Exchange exchange, AdminRoutes.Endpoint endpoint)
+      throws Exception {
     if (!exchange.isLong()) {
       runIdempotently(exchange, endpoint);
       return;
@@ -154,8 +156,7 @@ final class MutationHandler {
     }
     if (given.isBlank() || given.length() > MAX_KEY_CHARACTERS) {
       throw new Problem(
-          400,
-          "an Idempotency-Key has 1 to " + MAX_KEY_CHARACTERS + " characters; a UUID will do");
+          400, "an Idempotency-Key has 1 to " + MAX_KEY_CHARACTERS + " characters; a UUID will do");
     }
     String key = exchange.caller().name() + '\n' + given;
     String fingerprint = fingerprint(exchange);

@@ -17,7 +17,9 @@ import java.util.TreeSet;
 /**
  * Assembles the admin API's OpenAPI document, and checks that it matches the routes.
  *
- * <p>It merges the shared part ({@code openapi.json}: the header, the component {@code Problem}, and the parameters {@code after} and {@code limit}) with each resource's part. It adds each operation's role from its route, and the errors that every operation may return.
+ * <p>It merges the shared part ({@code openapi.json}: the header, the component {@code Problem},
+ * and the parameters {@code after} and {@code limit}) with each resource's part. It adds each
+ * operation's role from its route, and the errors that every operation may return.
  */
 final class OpenApi {
 

@@ -8,7 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a long-running operation, such as a drain or a backup, as {@code /v1/operations} shows it. The work continues after the request that started it was answered.
+ * The status of a long-running operation, such as a drain or a backup, as {@code /v1/operations}
+ * shows it. The work continues after the request that started it was answered.
  *
  * @param id the kind, a hyphen, and a part that is unique within the kind
  * @param target the object of the work

@@ -6,7 +6,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 
 /**
- * Lists the cluster's long-running operations of one kind, on whichever server they run. Safe for all threads that may block.
+ * Lists the cluster's long-running operations of one kind, on whichever server they run. Safe for
+ * all threads that may block.
  */
 public interface OperationSource {
 

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Selects one page of a long list: at most {@code limit} elements whose key comes after {@code after}. If the response has a field {@code next}, its value is the {@code after} of the next page.
+ * Selects one page of a long list: at most {@code limit} elements whose key comes after {@code
+ * after}. If the response has a field {@code next}, its value is the {@code after} of the next
+ * page.
  *
  * @param after the last key of the previous page; empty for the first page
  * @param limit 1 to {@link #MAX_SIZE}

@@ -14,7 +14,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The exception that an admin API endpoint throws to answer with an error. It holds the HTTP status, and a sentence that says what is wrong and what to do. The client receives it as {@code application/problem+json} (RFC 9457).
+ * The exception that an admin API endpoint throws to answer with an error. It holds the HTTP
+ * status, and a sentence that says what is wrong and what to do. The client receives it as {@code
+ * application/problem+json} (RFC 9457).
  */
 public final class Problem extends RuntimeException {
 
@@ -39,8 +41,8 @@ public final class Problem extends RuntimeException {
   }
 
   /**
-   * @param type an identifier by which programs recognise this problem, such as {@code volume-in-use}; it
-   *     never changes its meaning
+   * @param type an identifier by which programs recognise this problem, such as {@code
+   *     volume-in-use}; it never changes its meaning
    */
   public Problem(int status, String type, String detail) {
     super(CLASS_NAME.matcher(detail).replaceAll(""), null, false, false);
@@ -122,7 +124,10 @@ public final class Problem extends RuntimeException {
         .replaceAll("[^a-z]+", "-");
   }
 
-  /** Refuses a host's token. It doesn't reveal the exact reason, since the sender is unauthenticated. */
+  /**
+   * Refuses a host's token. It doesn't reveal the exact reason, since the sender is
+   * unauthenticated.
+   */
   public static Problem ofHostToken() {
     return new Problem(
         401,

@@ -51,7 +51,8 @@ public final class RequestAuthenticator {
   /**
    * @param listening where the API listens
    * @param asksForToken whether a loopback address asks for tokens too; others always do
-   * @param firstToken a bootstrap token with the admin role, from the settings; it works before any user exists
+   * @param firstToken a bootstrap token with the admin role, from the settings; it works before any
+   *     user exists
    */
   public RequestAuthenticator(
       InetAddress listening,
@@ -158,7 +159,10 @@ public final class RequestAuthenticator {
     return caller;
   }
 
-  /** The sender of a request that {@link #caller} has refused. An unauthenticated sender has an empty name. */
+  /**
+   * The sender of a request that {@link #caller} has refused. An unauthenticated sender has an
+   * empty name.
+   */
   Caller refusedCaller(Context context) {
     Caller unauthenticated = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
     try {
@@ -243,7 +247,10 @@ public final class RequestAuthenticator {
     }
   }
 
-  /** Refuses a change that another site's page has sent. Browsers send a request's origin; other programs don't. */
+  /**
+   * Refuses a change that another site's page has sent. Browsers send a request's origin; other
+   * programs don't.
+   */
   private static void requireSameOrigin(Context context) {
     String method = context.req().getMethod();
     if (method.equals("GET") || method.equals("HEAD")) {

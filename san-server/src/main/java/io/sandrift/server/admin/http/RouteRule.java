@@ -6,11 +6,15 @@ import java.util.Optional;
 /**
  * The authorization rule of an admin API route, which says who may call it.
  *
- * <p>A {@link Role} is itself such a rule. It refuses users who are restricted to a prefix of volume names; {@code Role.ADMIN.orPrefix()} admits them too.
+ * <p>A {@link Role} is itself such a rule. It refuses users who are restricted to a prefix of
+ * volume names; {@code Role.ADMIN.orPrefix()} admits them too.
  */
 public interface RouteRule {
 
-  /** Authenticates hosts, which have no user account, by tokens that begin with {@link Tokens#HOST_PREFIX}. */
+  /**
+   * Authenticates hosts, which have no user account, by tokens that begin with {@link
+   * Tokens#HOST_PREFIX}.
+   */
   @FunctionalInterface
   interface Hosts {
     /**

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Provides a readable title for each admin API route, for display with audit entries. A route's title is the {@code summary} in its OpenAPI
- * description, up to the first semicolon, colon or full stop. Safe for all threads.
+ * Provides a readable title for each admin API route, for display with audit entries. A route's
+ * title is the {@code summary} in its OpenAPI description, up to the first semicolon, colon or full
+ * stop. Safe for all threads.
  */
 public final class RouteTitles {
   private volatile Map<String, String> byAction = Map.of();

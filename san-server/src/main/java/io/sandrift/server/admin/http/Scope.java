@@ -3,7 +3,8 @@ package io.sandrift.server.admin.http;
 import java.util.regex.Pattern;
 
 /**
- * Restricts an admin API user to the volumes whose names begin with a prefix, and optionally to a quota.
+ * Restricts an admin API user to the volumes whose names begin with a prefix, and optionally to a
+ * quota.
  *
  * @param prefix the beginning of the names of its volumes
  * @param quotaBytes the most that the sizes of these volumes may add up to; 0 means no limit

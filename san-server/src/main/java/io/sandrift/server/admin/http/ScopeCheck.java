@@ -7,9 +7,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Refuses requests in which a user with a {@link Scope} names a volume or snapshot outside that scope.
+ * Refuses requests in which a user with a {@link Scope} names a volume or snapshot outside that
+ * scope.
  *
- * <p>It also refuses every route whose {@link RouteRule} doesn't allow a prefix, so a new route is closed to such users until someone has considered what it reveals.
+ * <p>It also refuses every route whose {@link RouteRule} doesn't allow a prefix, so a new route is
+ * closed to such users until someone has considered what it reveals.
  */
 final class ScopeCheck {
 

@@ -7,7 +7,8 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * Generates, hashes and compares the admin API's bearer tokens. A token has 256 random bits, so a plain hash protects it; a slow password hash would only cost time.
+ * Generates, hashes and compares the admin API's bearer tokens. A token has 256 random bits, so a
+ * plain hash protects it; a slow password hash would only cost time.
  */
 public final class Tokens {
 

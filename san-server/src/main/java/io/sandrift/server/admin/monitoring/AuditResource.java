@@ -24,7 +24,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Serves {@code /v1/audit}: searches the cluster's audit log. Each server keeps its own log. The queried server merges them, and names the servers whose logs are missing.
+ * Serves {@code /v1/audit}: searches the cluster's audit log. Each server keeps its own log. The
+ * queried server merges them, and names the servers whose logs are missing.
  */
 public final class AuditResource implements AdminResource {
 

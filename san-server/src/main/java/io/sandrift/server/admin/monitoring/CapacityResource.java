@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /v1/capacity}: reports used, free and provisioned space, and forecasts when each server will be full.
+ * Serves {@code /v1/capacity}: reports used, free and provisioned space, and forecasts when each
+ * server will be full.
  */
 public final class CapacityResource implements AdminResource {
   private static final String TOPIC = "admin.forecast";
@@ -74,8 +75,7 @@ public final class CapacityResource implements AdminResource {
         (id, space) -> {
           ObjectNode server = servers.addObject().put("id", id.value()).setAll(view(space));
           PeerQueries.Reply reply =
-              forecasts.getOrDefault(
-                  id, new PeerQueries.Reply(null, "server " + id + " is down"));
+              forecasts.getOrDefault(id, new PeerQueries.Reply(null, "server " + id + " is down"));
           if (reply.view() instanceof ObjectNode forecast) {
             server.setAll(forecast);
             if (fullInSeconds(forecast) < fullInSeconds(answer)) {

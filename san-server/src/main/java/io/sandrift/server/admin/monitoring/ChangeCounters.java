@@ -19,9 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a change counter for each kind of cluster state in ZooKeeper, such as volumes or alerts, so that the dashboard knows what to reload.
+ * Keeps a change counter for each kind of cluster state in ZooKeeper, such as volumes or alerts, so
+ * that the dashboard knows what to reload.
  *
- * <p>It uses watches and reads no data. The server watches the busy trees anyway, so this adds almost no traffic. Safe for all threads; doesn't block.
+ * <p>It uses watches and reads no data. The server watches the busy trees anyway, so this adds
+ * almost no traffic. Safe for all threads; doesn't block.
  */
 public final class ChangeCounters {
   private static final Logger log = LoggerFactory.getLogger(ChangeCounters.class);

@@ -9,7 +9,8 @@ import io.sandrift.volume.dashboard.DashboardFile;
 import io.sandrift.volume.dashboard.Manual;
 
 /**
- * Serves the static files of the web dashboard at {@code /}, and the manual. The files are public; the dashboard gets its data from the API with the viewer's token.
+ * Serves the static files of the web dashboard at {@code /}, and the manual. The files are public;
+ * the dashboard gets its data from the API with the viewer's token.
  */
 public final class DashboardResource implements AdminResource {
 

@@ -22,7 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /v1/events}, a stream of server-sent events. The event {@code load} is sent every second, and {@code changes} when the cluster's state has changed. Each event is computed once for all listeners, and only while there are any.
+ * Serves {@code /v1/events}, a stream of server-sent events. The event {@code load} is sent every
+ * second, and {@code changes} when the cluster's state has changed. Each event is computed once for
+ * all listeners, and only while there are any.
  */
 public final class EventsResource implements AdminResource, AutoCloseable {
 

@@ -9,7 +9,8 @@ import io.sandrift.server.admin.query.Readiness;
 import java.util.List;
 
 /**
- * Serves the probes {@code /health/live} and {@code /health/ready}, which tell an orchestrator when to restart this server, when to send it logins, and when it may stop the next server.
+ * Serves the probes {@code /health/live} and {@code /health/ready}, which tell an orchestrator when
+ * to restart this server, when to send it logins, and when it may stop the next server.
  */
 public final class HealthResource implements AdminResource {
 

@@ -28,7 +28,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /v1/load}: reports the current load of all servers and its recent history, as this server sees them.
+ * Serves {@code /v1/load}: reports the current load of all servers and its recent history, as this
+ * server sees them.
  */
 public final class LoadResource implements AdminResource {
 
@@ -79,7 +80,8 @@ public final class LoadResource implements AdminResource {
   /**
    * The load as JSON.
    *
-   * @param isAside whether the planner, rather than an administrator's drain, is keeping sessions off a server
+   * @param isAside whether the planner, rather than an administrator's drain, is keeping sessions
+   *     off a server
    * @param hasDetails with each server's heaviest resources and sessions
    */
   public static ObjectNode view(SystemLoad load, Predicate<ServerId> isAside, boolean hasDetails) {

@@ -38,7 +38,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /v1/capacity/without/{part}}: predicts the effect of losing a server, a disk or a zone. It reports which volumes would stop, and whether the remaining servers could rebuild the lost copies.
+ * Serves {@code /v1/capacity/without/{part}}: predicts the effect of losing a server, a disk or a
+ * zone. It reports which volumes would stop, and whether the remaining servers could rebuild the
+ * lost copies.
  */
 public final class LossResource implements AdminResource {
   private static final String TOPIC = "admin.disk-contents";
@@ -209,7 +211,10 @@ public final class LossResource implements AdminResource {
     return view;
   }
 
-  /** The names of all volumes in these lineages, since clones are affected together with their origin. */
+  /**
+   * The names of all volumes in these lineages, since clones are affected together with their
+   * origin.
+   */
   private JsonNode names(Set<VolumeId> lineages) {
     return Views.names(
         lineages.stream()

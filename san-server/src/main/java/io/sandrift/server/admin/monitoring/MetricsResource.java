@@ -6,9 +6,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import java.util.Objects;
 
-/**
- * Serves {@code /metrics}: this server's metrics in the Prometheus text format.
- */
+/** Serves {@code /metrics}: this server's metrics in the Prometheus text format. */
 public final class MetricsResource implements AdminResource {
 
   private final PrometheusPage page;

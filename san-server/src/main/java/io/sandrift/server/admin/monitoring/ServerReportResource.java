@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /v1/servers/{id}/usage}, {@code /settings} and {@code /log}: parts of one server's support
- * report. That server removes the secrets before it answers.
+ * Serves {@code /v1/servers/{id}/usage}, {@code /settings} and {@code /log}: parts of one server's
+ * support report. That server removes the secrets before it answers.
  */
 public final class ServerReportResource implements AdminResource {
   private static final String USAGE = "admin.usage";
@@ -31,8 +31,7 @@ public final class ServerReportResource implements AdminResource {
   private final PeerQueries peers;
 
   /** Also registers the handler for other servers' queries. */
-  public ServerReportResource(
-      ServerReport own, Supplier<List<Member>> members, PeerQueries peers) {
+  public ServerReportResource(ServerReport own, Supplier<List<Member>> members, PeerQueries peers) {
     this.members = members;
     this.peers = peers;
     peers.serve(USAGE, (from, request) -> ServerReport.usage());

@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Serves {@code /v1/support-bundle}: collects all servers' reports and logs and the cluster's status into one ZIP file for troubleshooting.
+ * Serves {@code /v1/support-bundle}: collects all servers' reports and logs and the cluster's
+ * status into one ZIP file for troubleshooting.
  */
 public final class SupportResource implements AdminResource {
   private static final String TOPIC = "admin.support";
@@ -88,8 +89,7 @@ public final class SupportResource implements AdminResource {
         () -> Map.of(own.server(), new PeerQueries.Reply(own.files(MAX_LOG_CHARACTERS), ""));
   }
 
-  private static Map<ServerId, PeerQueries.Reply> ask(
-      PeerQueries peers, List<ServerId> servers) {
+  private static Map<ServerId, PeerQueries.Reply> ask(PeerQueries peers, List<ServerId> servers) {
     int share =
         Math.min(MAX_LOG_CHARACTERS, MAX_LOG_CHARACTERS_IN_ALL / Math.max(1, servers.size()));
     return peers.askAll(

@@ -12,8 +12,8 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.trend.Quantity;
-import io.sandrift.server.monitoring.trend.TrendReading;
 import io.sandrift.server.monitoring.trend.TrendFile;
+import io.sandrift.server.monitoring.trend.TrendReading;
 import io.sandrift.server.monitoring.trend.Trends;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /v1/trends}: the recorded history of load and space, for one server or the cluster. Other servers' records fill the gaps in the cluster's history from when this server was down.
+ * Serves {@code /v1/trends}: the recorded history of load and space, for one server or the cluster.
+ * Other servers' records fill the gaps in the cluster's history from when this server was down.
  */
 public final class TrendsResource implements AdminResource {
   private static final String TOPIC = "admin.trends";
@@ -98,7 +99,8 @@ public final class TrendsResource implements AdminResource {
   }
 
   /**
-   * Returns the readings, keyed by the start of their time step. If several servers have a reading for a step, the one that covers the most time wins.
+   * Returns the readings, keyed by the start of their time step. If several servers have a reading
+   * for a step, the one that covers the most time wins.
    */
   private NavigableMap<Long, TrendReading> gather(
       String server, Instant since, Instant until, Duration step) throws IOException {

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Parses and validates the body of a request that adds a notification channel. The audit log recognises the secrets in that body by their field names, and hides them.
+ * Parses and validates the body of a request that adds a notification channel. The audit log
+ * recognises the secrets in that body by their field names, and hides them.
  */
 final class ChannelRequest {
   private static final List<String> COMMON = List.of("name", "kind", "authority");

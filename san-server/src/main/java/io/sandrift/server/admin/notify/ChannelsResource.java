@@ -20,7 +20,8 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Serves {@code /v1/notifications/channels}: manages and tests the mail, webhook and heartbeat destinations for alert notifications. No response contains a secret URL or a password.
+ * Serves {@code /v1/notifications/channels}: manages and tests the mail, webhook and heartbeat
+ * destinations for alert notifications. No response contains a secret URL or a password.
  */
 public final class ChannelsResource implements AdminResource {
   private static final String PATH = "/v1/notifications/channels";

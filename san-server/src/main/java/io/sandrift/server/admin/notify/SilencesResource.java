@@ -15,8 +15,8 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.notify.NotifyTables;
 import io.sandrift.server.monitoring.notify.policy.Silence;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.text.Durations;
 import io.sandrift.volume.text.ControlCharacters;
+import io.sandrift.volume.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,7 +27,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Serves {@code /v1/notifications/silences}: manages silences, which suppress the notifications of matching alerts for a limited time.
+ * Serves {@code /v1/notifications/silences}: manages silences, which suppress the notifications of
+ * matching alerts for a limited time.
  */
 public final class SilencesResource implements AdminResource {
   private static final String PATH = "/v1/notifications/silences";

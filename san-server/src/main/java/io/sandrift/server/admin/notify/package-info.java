@@ -1,5 +1,6 @@
 /**
- * The admin API's resources for alert notifications, under {@code /v1/notifications}: channels and silences.
+ * The admin API's resources for alert notifications, under {@code /v1/notifications}: channels and
+ * silences.
  *
  * <p>They run on the admin API's threads.
  */

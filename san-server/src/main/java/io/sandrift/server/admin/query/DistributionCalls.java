@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits for asynchronous calls to the client distribution service, which assigns iSCSI sessions to servers, and converts their failures into HTTP errors.
+ * Waits for asynchronous calls to the client distribution service, which assigns iSCSI sessions to
+ * servers, and converts their failures into HTTP errors.
  */
 public final class DistributionCalls {
 
@@ -19,7 +20,8 @@ public final class DistributionCalls {
    * Only a backstop. The calls behind a query have timeouts of a few seconds, which grow while
    * either server is short of processor time, and this one must not end before them.
    */
-  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5).multipliedBy(StretchLevels.MAX);
+  private static final Duration QUERY_TIMEOUT =
+      Duration.ofSeconds(5).multipliedBy(StretchLevels.MAX);
 
   private DistributionCalls() {}
 

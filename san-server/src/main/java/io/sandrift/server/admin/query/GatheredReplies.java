@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of sending a query to several servers: their replies, and the list of servers that didn't reply.
+ * The result of sending a query to several servers: their replies, and the list of servers that
+ * didn't reply.
  *
  * @param views the answers of those that gave one
  * @param missing the others: {@code [{"server": ..., "reason": ...}]}

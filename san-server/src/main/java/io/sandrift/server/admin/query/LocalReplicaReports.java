@@ -13,8 +13,8 @@ import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Reports this server's unhealthy replicas, such as those that are out of sync or on a failed disk, for {@link RedundancyQuery}. The report is empty while all replicas are healthy. Doesn't block.
+ * Reports this server's unhealthy replicas, such as those that are out of sync or on a failed disk,
+ * for {@link RedundancyQuery}. The report is empty while all replicas are healthy. Doesn't block.
  */
 public final class LocalReplicaReports
     implements Function<Predicate<VolumeId>, Map<String, VolumeReplicaReport>> {
@@ -76,8 +77,8 @@ public final class LocalReplicaReports
   }
 
   /**
-   * Returns a report, keyed by id, for each requested lineage that is unhealthy here. Other lineages aren't examined, since a disk's
-   * removal asks about each of its volumes in turn.
+   * Returns a report, keyed by id, for each requested lineage that is unhealthy here. Other
+   * lineages aren't examined, since a disk's removal asks about each of its volumes in turn.
    */
   @Override
   public Map<String, VolumeReplicaReport> apply(Predicate<VolumeId> isAsked) {
@@ -97,7 +98,8 @@ public final class LocalReplicaReports
     if (hasDiskFailed.getAsBoolean()) {
       volumes
           .allHosted()
-          .forEach(volume -> add(reports, volume.spec().id(), VolumeReplicaReport.Fault.DISK_FAILED));
+          .forEach(
+              volume -> add(reports, volume.spec().id(), VolumeReplicaReport.Fault.DISK_FAILED));
       volumes.known().ids().forEach(id -> add(reports, id, VolumeReplicaReport.Fault.DISK_FAILED));
     }
     volumes.unopened().forEach(id -> add(reports, id, VolumeReplicaReport.Fault.NOT_OPENED));
@@ -115,9 +117,13 @@ public final class LocalReplicaReports
     return reports;
   }
 
-  /** The sum of all volumes' weights. The server's resync rate is divided among its volumes in proportion to the bytes that each had left to copy when it was last queried. */
+  /**
+   * The sum of all volumes' weights. The server's resync rate is divided among its volumes in
+   * proportion to the bytes that each had left to copy when it was last queried.
+   */
   private synchronized long allWeights(
-      Predicate<VolumeId> isAsked, Map<HostedLineage, Map<Integer, VolumeReplicaReport.Replica>> notable) {
+      Predicate<VolumeId> isAsked,
+      Map<HostedLineage, Map<Integer, VolumeReplicaReport.Replica>> notable) {
     weights.keySet().removeIf(isAsked);
     notable.forEach((volume, its) -> weights.put(volume.spec().id(), weight(its)));
     return Math.max(1, weights.values().stream().mapToLong(Long::longValue).sum());
@@ -155,9 +161,11 @@ public final class LocalReplicaReports
         && (disks.isLost(spec.id(), partition) || disks.mayBeElsewhere(spec, partition, entry));
   }
 
-  private static void add(Map<String, VolumeReplicaReport> reports, VolumeId lineage, VolumeReplicaReport.Fault fault) {
+  private static void add(
+      Map<String, VolumeReplicaReport> reports, VolumeId lineage, VolumeReplicaReport.Fault fault) {
     reports.put(
-        lineage.toString(), reports.getOrDefault(lineage.toString(), VolumeReplicaReport.NOTHING).with(fault));
+        lineage.toString(),
+        reports.getOrDefault(lineage.toString(), VolumeReplicaReport.NOTHING).with(fault));
   }
 
   private Map<Integer, VolumeReplicaReport.Replica> notable(HostedLineage volume) {

@@ -5,8 +5,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A lineage (a volume with its snapshots and clones) together with the catalog records of its volumes, so that its branches and snapshots can be shown by name.
+ * A lineage (a volume with its snapshots and clones) together with the catalog records of its
+ * volumes, so that its branches and snapshots can be shown by name.
  *
  * @param volumes at least one, by name
  */
@@ -58,7 +59,9 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
     return origin;
   }
 
-  /** The names of the clones, keyed by the number of the snapshot point that each was cloned from. */
+  /**
+   * The names of the clones, keyed by the number of the snapshot point that each was cloned from.
+   */
   public Map<Long, List<VolumeName>> clones() {
     Map<Long, List<VolumeName>> clones = new HashMap<>();
     for (Volume volume : volumes) {
@@ -77,7 +80,9 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
   public Optional<SnapshotName> nameOf(SnapshotPoint point) {
     return volumes.stream()
         .filter(volume -> !volume.isUnusable())
-        .filter(volume -> point.state() == SnapshotPoint.State.READY && volume.id().equals(point.volume()))
+        .filter(
+            volume ->
+                point.state() == SnapshotPoint.State.READY && volume.id().equals(point.volume()))
         .map(volume -> new SnapshotName(volume.name(), point.name()))
         .findAny();
   }

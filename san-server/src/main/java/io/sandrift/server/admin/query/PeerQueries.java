@@ -29,7 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends and serves JSON queries between the admin APIs of servers, over {@link PeerRpc}. They fetch data that only another server has, so that any server can answer for the whole cluster. Safe for all threads that may block; never use it on an event loop.
+ * Sends and serves JSON queries between the admin APIs of servers, over {@link PeerRpc}. They fetch
+ * data that only another server has, so that any server can answer for the whole cluster. Safe for
+ * all threads that may block; never use it on an event loop.
  */
 public final class PeerQueries implements AutoCloseable {
 
@@ -92,13 +94,17 @@ public final class PeerQueries implements AutoCloseable {
         backstop(deadline));
   }
 
-  /** The longest wait for a call, whose own timeout grows under load. It ends before an API client times out. */
+  /**
+   * The longest wait for a call, whose own timeout grows under load. It ends before an API client
+   * times out.
+   */
   private static Duration backstop(Duration deadline) {
     return deadline.compareTo(MAX_WAIT) > 0 ? deadline : MAX_WAIT;
   }
 
   /**
-   * Asks all these servers at once, and waits for all of them until the deadline. This deadline doesn't grow under load, so that a starved server doesn't hold up the status that names it.
+   * Asks all these servers at once, and waits for all of them until the deadline. This deadline
+   * doesn't grow under load, so that a starved server doesn't hold up the status that names it.
    */
   public Map<ServerId, Reply> askAll(
       Collection<ServerId> servers, String topic, JsonNode query, Duration deadline) {

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this server passes the readiness probe: it is serving, and its replicas are in sync, so that another server may be stopped. Safe for all threads that may block.
+ * Decides whether this server passes the readiness probe: it is serving, and its replicas are in
+ * sync, so that another server may be stopped. Safe for all threads that may block.
  */
 public final class Readiness {
 

@@ -20,10 +20,10 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementTopology;
-import io.sandrift.volume.redundancy.RedundancyCache;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.redundancy.RedundancyCache;
 import io.sandrift.volume.redundancy.RedundancyMessages;
 import io.sandrift.volume.redundancy.VolumeReplicaReport;
 import io.sandrift.volume.space.ClusterSpace;
@@ -50,9 +50,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines the redundancy of volumes: how many of their replicas are in sync and reachable, and what the administrator should do about missing ones.
+ * Determines the redundancy of volumes: how many of their replicas are in sync and reachable, and
+ * what the administrator should do about missing ones.
  *
- * <p>It combines the cached partition maps with one request to each server, however many volumes there are. Safe for all threads that may block.
+ * <p>It combines the cached partition maps with one request to each server, however many volumes
+ * there are. Safe for all threads that may block.
  */
 public final class RedundancyQuery {
   /**
@@ -85,7 +87,8 @@ public final class RedundancyQuery {
   private static final int MAX_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
 
   private static final Logger log = LoggerFactory.getLogger(RedundancyQuery.class);
-  private static final TypeReference<Map<String, VolumeReplicaReport>> REPORTS = new TypeReference<>() {};
+  private static final TypeReference<Map<String, VolumeReplicaReport>> REPORTS =
+      new TypeReference<>() {};
 
   private final ServerStatus status;
   private final HostedLineages volumes;
@@ -154,7 +157,8 @@ public final class RedundancyQuery {
         .or(() -> maintenance().advice(volume))
         .or(
             () ->
-                RedundancyMessages.forStarvedServers(volume, status.starved().ids(), this::isRunning))
+                RedundancyMessages.forStarvedServers(
+                    volume, status.starved().ids(), this::isRunning))
         .or(() -> RedundancyMessages.forLostStarvedServers(volume, status.lostWhileStarved()))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
         .or(() -> RedundancyMessages.advice(volume, rebuilds()));

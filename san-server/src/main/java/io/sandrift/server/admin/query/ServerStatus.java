@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Gives the admin API this server's own status, and its view of the cluster's membership. Safe for all threads.
+ * Gives the admin API this server's own status, and its view of the cluster's membership. Safe for
+ * all threads.
  */
 public interface ServerStatus {
 

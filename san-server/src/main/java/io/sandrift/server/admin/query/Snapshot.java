@@ -1,8 +1,8 @@
 package io.sandrift.server.admin.query;
 
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 
 /**
  * A snapshot as looked up in the catalog: its point in time, together with its volume and lineage.

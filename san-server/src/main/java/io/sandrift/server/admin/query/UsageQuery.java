@@ -20,7 +20,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Asks each server how much space and how many sessions volumes have there, and how full its store is. A server that doesn't answer within {@link #TIMEOUT} is reported as missing, with the reason.
+ * Asks each server how much space and how many sessions volumes have there, and how full its store
+ * is. A server that doesn't answer within {@link #TIMEOUT} is reported as missing, with the reason.
  */
 public final class UsageQuery {
 
@@ -124,10 +125,7 @@ public final class UsageQuery {
   /** Every member's store, sessions and dead disks, by server. */
   public Map<ServerId, PeerQueries.Reply> stores() {
     return peers.askAll(
-        status.running(),
-        STORE,
-        JsonNodeFactory.instance.objectNode().put("disks", true),
-        TIMEOUT);
+        status.running(), STORE, JsonNodeFactory.instance.objectNode().put("disks", true), TIMEOUT);
   }
 
   /** The space of those of these servers that answer. */

@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Builds the JSON for volumes, their redundancy and servers, which several admin API resources share. The OpenAPI document describes these formats.
+ * Builds the JSON for volumes, their redundancy and servers, which several admin API resources
+ * share. The OpenAPI document describes these formats.
  */
 public final class Views {
 

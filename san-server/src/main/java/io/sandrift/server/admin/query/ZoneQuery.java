@@ -19,7 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Determines for each named zone (failure domain) whether losing it would cause an outage, through lost data copies or a lost ZooKeeper quorum. Safe for all threads that may block.
+ * Determines for each named zone (failure domain) whether losing it would cause an outage, through
+ * lost data copies or a lost ZooKeeper quorum. Safe for all threads that may block.
  */
 public final class ZoneQuery {
 
@@ -84,7 +85,10 @@ public final class ZoneQuery {
     return ofServer.isEmpty() ? machine.zone() : ofServer;
   }
 
-  /** The alert finding for zones whose loss would cause an outage. A cluster with a single zone gets none, since it isn't meant to survive that loss. */
+  /**
+   * The alert finding for zones whose loss would cause an outage. A cluster with a single zone gets
+   * none, since it isn't meant to survive that loss.
+   */
   public Optional<Finding> finding() {
     if (zones.servers().size() < 2) {
       return Optional.empty();

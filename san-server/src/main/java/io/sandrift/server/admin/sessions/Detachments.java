@@ -10,9 +10,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Detaches hosts from a volume and fences them, and refuses changes that are unsafe while a host is attached.
+ * Detaches hosts from a volume and fences them, and refuses changes that are unsafe while a host is
+ * attached.
  *
- * <p>Checking for sessions isn't enough: a host that is cut off has no session, but returns later with its cache. Calls block.
+ * <p>Checking for sessions isn't enough: a host that is cut off has no session, but returns later
+ * with its cache. Calls block.
  */
 public final class Detachments {
 

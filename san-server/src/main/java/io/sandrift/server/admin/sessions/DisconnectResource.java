@@ -11,7 +11,8 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
 
 /**
- * Serves {@code /v1/sessions/{id}/disconnect}: disconnects an iSCSI session, on whichever server it is.
+ * Serves {@code /v1/sessions/{id}/disconnect}: disconnects an iSCSI session, on whichever server it
+ * is.
  */
 public final class DisconnectResource implements AdminResource {
 

@@ -18,7 +18,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts asynchronous moves of iSCSI sessions between servers, and presents them as entries of {@code /v1/operations}. Each server keeps the last {@link #MAX_MOVES} that it received, until it
+ * Starts asynchronous moves of iSCSI sessions between servers, and presents them as entries of
+ * {@code /v1/operations}. Each server keeps the last {@link #MAX_MOVES} that it received, until it
  * stops; the queried server gathers them from all. Safe for all threads.
  */
 public final class MoveOperations implements OperationSource {
@@ -77,7 +78,8 @@ public final class MoveOperations implements OperationSource {
 
   @Override
   public Listing list() {
-    GatheredReplies gathered = GatheredReplies.ask(status, peers, TOPIC, JsonNodeFactory.instance.objectNode());
+    GatheredReplies gathered =
+        GatheredReplies.ask(status, peers, TOPIC, JsonNodeFactory.instance.objectNode());
     return new Listing(gathered.elements(), gathered.missing());
   }
 

@@ -30,7 +30,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Serves {@code /v1/policies}: shows and sets the policy that distributes each service class's clients among the servers.
+ * Serves {@code /v1/policies}: shows and sets the policy that distributes each service class's
+ * clients among the servers.
  */
 public final class PoliciesResource implements AdminResource {
 

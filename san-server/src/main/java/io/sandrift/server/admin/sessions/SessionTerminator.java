@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Disconnects and fences iSCSI sessions on behalf of the admin API. The request fails with 503 unless the servers confirm that no write of the disconnected host can still be applied.
+ * Disconnects and fences iSCSI sessions on behalf of the admin API. The request fails with 503
+ * unless the servers confirm that no write of the disconnected host can still be applied.
  */
 public final class SessionTerminator {
 

@@ -11,7 +11,9 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * Adds zone information to a session's JSON: the zones of its host and its server, and the share of its reads that cross zones. It adds nothing if only one zone is involved, and answers from memory.
+ * Adds zone information to a session's JSON: the zones of its host and its server, and the share of
+ * its reads that cross zones. It adds nothing if only one zone is involved, and answers from
+ * memory.
  */
 public record SessionZones(Zones zones, CatalogMirror mirror) {
 

@@ -30,7 +30,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /v1/sessions}, which lists iSCSI sessions and moves them between servers, and {@code /v1/assignments}, which explains why each client was assigned to its server.
+ * Serves {@code /v1/sessions}, which lists iSCSI sessions and moves them between servers, and
+ * {@code /v1/assignments}, which explains why each client was assigned to its server.
  */
 public final class SessionsResource implements AdminResource {
 

@@ -29,7 +29,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Serves {@code /v1/volumes/{name}/schedules}: manages the schedules that take snapshots periodically. Changes require the admin role, since a schedule also deletes snapshots.
+ * Serves {@code /v1/volumes/{name}/schedules}: manages the schedules that take snapshots
+ * periodically. Changes require the admin role, since a schedule also deletes snapshots.
  */
 public final class SchedulesResource implements AdminResource {
 

@@ -15,8 +15,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.DamageMarks;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,9 +24,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the JSON for the snapshots in one admin API response. Used by one thread.
- */
+/** Builds the JSON for the snapshots in one admin API response. Used by one thread. */
 final class SnapshotResponseViews {
 
   private final ServedVolumes served;
@@ -99,7 +97,8 @@ final class SnapshotResponseViews {
     return view;
   }
 
-  private static void addSizes(ObjectNode view, SnapshotPoint point, SnapshotSizes.Counted counted) {
+  private static void addSizes(
+      ObjectNode view, SnapshotPoint point, SnapshotSizes.Counted counted) {
     ViewUsage usage = counted.byNumber().get(point.number());
     if (usage == null) {
       view.put("missing", counted.missing());

@@ -11,7 +11,9 @@ import io.sandrift.volume.space.Fullness.Level;
 import java.util.Map;
 
 /**
- * Refuses a new snapshot if one of the volume's servers is nearly full, because after a snapshot even overwrites take space. Servers that don't answer are ignored. Safe for all threads that may block.
+ * Refuses a new snapshot if one of the volume's servers is nearly full, because after a snapshot
+ * even overwrites take space. Servers that don't answer are ignored. Safe for all threads that may
+ * block.
  */
 public final class SnapshotSpaceCheck {
 

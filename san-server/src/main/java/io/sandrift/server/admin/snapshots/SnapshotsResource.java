@@ -16,8 +16,8 @@ import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
-import io.sandrift.server.backup.IncompleteVolumeGuard;
 import io.sandrift.server.backup.InPlaceRestore;
+import io.sandrift.server.backup.IncompleteVolumeGuard;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.hosting.snapshot.Hold;
@@ -30,8 +30,8 @@ import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /v1/snapshots}: takes, lists, compares, publishes and deletes snapshots, and rolls volumes back.
+ * Serves {@code /v1/snapshots}: takes, lists, compares, publishes and deletes snapshots, and rolls
+ * volumes back.
  */
 public final class SnapshotsResource implements AdminResource {
 
@@ -301,7 +302,8 @@ public final class SnapshotsResource implements AdminResource {
   }
 
   /**
-   * Checks again that the volume is unused. A rollback may wait for seconds, during which a restore, an import or a host can take the volume.
+   * Checks again that the volume is unused. A rollback may wait for seconds, during which a
+   * restore, an import or a host can take the volume.
    */
   private void requireStillFree(Volume volume, Optional<String> importId, boolean isForced) {
     if (!consumers.imports().read(volume.id()).map(ImportMark::id).equals(importId)) {
@@ -342,7 +344,8 @@ public final class SnapshotsResource implements AdminResource {
   /** Describes the snapshot's current state, without sizes. */
   private ObjectNode brief(SnapshotName name) {
     return view(
-        lineageLookup.snapshot(name.toString()), new SnapshotResponseViews(served, snapshots, null));
+        lineageLookup.snapshot(name.toString()),
+        new SnapshotResponseViews(served, snapshots, null));
   }
 
   private ObjectNode view(Snapshot snapshot, SnapshotResponseViews views) {

@@ -3,10 +3,10 @@ package io.sandrift.server.admin.snapshots;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.server.distribution.ClusterSessions;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.distribution.SessionLists;
 import io.sandrift.server.distribution.SessionQuery;
-import io.sandrift.server.distribution.ClusterSessions;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.text.Words;
@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Finds the iSCSI sessions, on any server, that are logged in to a volume or snapshot, and refuses a request while there are any. Safe for all threads that may block.
+ * Finds the iSCSI sessions, on any server, that are logged in to a volume or snapshot, and refuses
+ * a request while there are any. Safe for all threads that may block.
  */
 public final class TargetSessions {
 

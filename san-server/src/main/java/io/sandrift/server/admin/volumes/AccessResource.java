@@ -14,10 +14,10 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.sessions.SessionTerminator;
 import io.sandrift.server.admin.sessions.SessionsResource;
+import io.sandrift.server.distribution.ClusterSessions;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.distribution.SessionQuery;
-import io.sandrift.server.distribution.ClusterSessions;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.AccessRule;
@@ -31,7 +31,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /v1/volumes/{name}/access}: manages a volume's access list and CHAP credentials, which decide who may log in. Stored secrets are never returned.
+ * Serves {@code /v1/volumes/{name}/access}: manages a volume's access list and CHAP credentials,
+ * which decide who may log in. Stored secrets are never returned.
  */
 public final class AccessResource implements AdminResource {
 
@@ -86,7 +87,10 @@ public final class AccessResource implements AdminResource {
         () -> lists.change(volume.id(), list -> list.opened(open)));
   }
 
-  /** Issues a pass, which is a temporary CHAP login. It expires by itself, and only the audit log keeps a record of it. */
+  /**
+   * Issues a pass, which is a temporary CHAP login. It expires by itself, and only the audit log
+   * keeps a record of it.
+   */
   private void pass(Exchange exchange) {
     Volume volume = volume(exchange);
     String initiator = exchange.body("initiator").text("initiator", "");
@@ -172,7 +176,8 @@ public final class AccessResource implements AdminResource {
   }
 
   /**
-   * The access list for auditing. It includes the encrypted secrets, so that a new one shows as a change. The audit log hides their values.
+   * The access list for auditing. It includes the encrypted secrets, so that a new one shows as a
+   * change. The audit log hides their values.
    */
   private static ObjectNode audited(Volume volume, AccessList list) {
     ObjectNode view = view(volume, list);

@@ -33,7 +33,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /v1/volumes/{name}/attachments}: attaches a volume to a host, lists its attachments, and detaches and fences hosts. Platforms such as Kubernetes use it to control which host may write.
+ * Serves {@code /v1/volumes/{name}/attachments}: attaches a volume to a host, lists its
+ * attachments, and detaches and fences hosts. Platforms such as Kubernetes use it to control which
+ * host may write.
  */
 public final class AttachmentsResource implements AdminResource {
 

@@ -16,8 +16,8 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Creates clones for the admin API: linked ones, which share their origin's data, and independent ones, which copy it. The copying is presented in {@code /v1/operations}. Calls block.
+ * Creates clones for the admin API: linked ones, which share their origin's data, and independent
+ * ones, which copy it. The copying is presented in {@code /v1/operations}. Calls block.
  */
 public final class Clones implements VolumeCreation.Cloning, OperationSource {
   private static final String KIND = "clone";

@@ -17,7 +17,10 @@ public record DefaultCacheMode(CacheMode setting) {
     return setting == CacheMode.WRITE_THROUGH ? CacheMode.WRITE_THROUGH : parent;
   }
 
-  /** A restored volume keeps an explicitly chosen mode. {@code auto} doesn't count as one, since it was the default of earlier releases. */
+  /**
+   * A restored volume keeps an explicitly chosen mode. {@code auto} doesn't count as one, since it
+   * was the default of earlier releases.
+   */
   public VolumeSpec restored(VolumeSpec saved) {
     return CacheMode.of(saved.live()) == CacheMode.AUTO
         ? VolumeProperties.change(

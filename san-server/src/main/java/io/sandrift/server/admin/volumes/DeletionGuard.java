@@ -57,7 +57,10 @@ public final class DeletionGuard {
         .forEach(snapshot -> mounts.requireNone(snapshot, DISCONNECT));
   }
 
-  /** Whether any snapshot is still needed. The base snapshot of a backup doesn't count, but the helper snapshot of a clone does. */
+  /**
+   * Whether any snapshot is still needed. The base snapshot of a backup doesn't count, but the
+   * helper snapshot of a clone does.
+   */
   static boolean wouldBeMissed(List<Snapshot> snapshots) {
     return !snapshots.stream()
         .map(Snapshot::point)

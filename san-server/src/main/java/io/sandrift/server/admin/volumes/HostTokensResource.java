@@ -26,9 +26,12 @@ import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Serves {@code /v1/volumes/{name}/tokens}: issues and validates single-use tokens that let one host attach one volume without a user account.
+ * Serves {@code /v1/volumes/{name}/tokens}: issues and validates single-use tokens that let one
+ * host attach one volume without a user account.
  *
- * <p>After attaching, the host has only its attachment's secret. If that begins with {@link Tokens#HOST_PREFIX}, it authorizes the host to view, repeat and delete this attachment, and becomes invalid when the attachment ends.
+ * <p>After attaching, the host has only its attachment's secret. If that begins with {@link
+ * Tokens#HOST_PREFIX}, it authorizes the host to view, repeat and delete this attachment, and
+ * becomes invalid when the attachment ends.
  */
 public final class HostTokensResource implements AdminResource, AutoCloseable {
 
@@ -49,7 +52,10 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
     Made make(String volume, boolean isExclusive, boolean isReadOnly) throws IOException;
   }
 
-  /** What a token permits, stored under the token's hash. The volume id keeps it from applying to a later volume of the same name. */
+  /**
+   * What a token permits, stored under the token's hash. The volume id keeps it from applying to a
+   * later volume of the same name.
+   */
   private record Grant(
       String volumeId, boolean exclusive, boolean readOnly, String user, Instant expires) {}
 
@@ -107,7 +113,9 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
             });
     if (grants.cached().size() >= MAX_TOKENS) {
       throw new Problem(
-          409, "too-many-tokens", MAX_TOKENS + " tokens wait for hosts; use some, or let them expire");
+          409,
+          "too-many-tokens",
+          MAX_TOKENS + " tokens wait for hosts; use some, or let them expire");
     }
     Grant grant =
         new Grant(
@@ -127,7 +135,10 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
             .put("expires", grant.expires().toString()));
   }
 
-  /** Identifies a host that may request an attachment: one with an unused token, or one that repeats its own attachment. */
+  /**
+   * Identifies a host that may request an attachment: one with an unused token, or one that repeats
+   * its own attachment.
+   */
   Optional<String> applicant(Map<String, String> path, String token) {
     return newcomer(path, token).or(() -> holder(path, token));
   }

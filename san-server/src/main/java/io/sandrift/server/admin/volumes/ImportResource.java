@@ -29,7 +29,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Serves {@code /v1/volumes/{name}/import}: sets, shows and clears the mark that flags a volume as incomplete while an import writes to it. Hosts can't use the volume until the mark is cleared.
+ * Serves {@code /v1/volumes/{name}/import}: sets, shows and clears the mark that flags a volume as
+ * incomplete while an import writes to it. Hosts can't use the volume until the mark is cleared.
  */
 public final class ImportResource implements AdminResource {
 
@@ -168,7 +169,8 @@ public final class ImportResource implements AdminResource {
                 })
             .map(ImportResource::view)
             .orElseThrow(
-                () -> new Problem(409, "volume '" + volume.name() + "' has no import in progress")));
+                () ->
+                    new Problem(409, "volume '" + volume.name() + "' has no import in progress")));
   }
 
   private void end(Exchange exchange) {

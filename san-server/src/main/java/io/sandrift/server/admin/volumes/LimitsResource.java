@@ -19,7 +19,8 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 
 /**
- * Serves the QoS limits on IOPS and throughput: {@code /v1/volumes/{name}/limits} for one volume, and {@code /v1/limits} for service classes.
+ * Serves the QoS limits on IOPS and throughput: {@code /v1/volumes/{name}/limits} for one volume,
+ * and {@code /v1/limits} for service classes.
  */
 public final class LimitsResource implements AdminResource {
 
@@ -33,7 +34,10 @@ public final class LimitsResource implements AdminResource {
   private final ZooKeeperStatus coordination;
 
   public LimitsResource(
-      VolumeCatalog catalog, ClassLimits classes, VolumeTrafficQuery use, ZooKeeperStatus coordination) {
+      VolumeCatalog catalog,
+      ClassLimits classes,
+      VolumeTrafficQuery use,
+      ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.classes = classes;
     this.use = use;

@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Looks up volumes, their snapshots and their related clones by name for the admin API, including the snapshots that deleted volumes have kept. Safe for all threads; blocks on ZooKeeper.
+ * Looks up volumes, their snapshots and their related clones by name for the admin API, including
+ * the snapshots that deleted volumes have kept. Safe for all threads; blocks on ZooKeeper.
  */
 public final class LineageLookup {
 

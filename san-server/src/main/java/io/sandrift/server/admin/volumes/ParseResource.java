@@ -15,7 +15,8 @@ import io.sandrift.volume.text.Counts;
 import io.sandrift.volume.text.Durations;
 
 /**
- * Serves {@code /v1/parse}: parses sizes, rates and durations that a user types into the dashboard, with the same parsers as the command line.
+ * Serves {@code /v1/parse}: parses sizes, rates and durations that a user types into the dashboard,
+ * with the same parsers as the command line.
  */
 public final class ParseResource implements AdminResource {
 

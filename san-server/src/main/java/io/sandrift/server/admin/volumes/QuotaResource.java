@@ -15,7 +15,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /v1/quota}: reports the cluster's id and free space, and the caller's quota. That is all that a storage driver, such as the CSI driver, needs to know about the cluster as a whole.
+ * Serves {@code /v1/quota}: reports the cluster's id and free space, and the caller's quota. That
+ * is all that a storage driver, such as the CSI driver, needs to know about the cluster as a whole.
  */
 public final class QuotaResource implements AdminResource {
 

@@ -20,7 +20,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 
 /**
- * Enforces the quota on the total size of a user's volumes. A lock in ZooKeeper serializes the checks across all servers, so calls block.
+ * Enforces the quota on the total size of a user's volumes. A lock in ZooKeeper serializes the
+ * checks across all servers, so calls block.
  */
 public final class Quotas {
 

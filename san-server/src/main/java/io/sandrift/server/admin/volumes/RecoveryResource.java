@@ -16,13 +16,13 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
-import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.lineage.DamageMarks;
+import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.redundancy.ForcedRecovery;
+import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /v1/volumes/{name}/recovery}: previews or runs a forced {@link ForcedRecovery}, which brings an unavailable volume back from one server's replicas and accepts the loss of newer data.
+ * Serves {@code /v1/volumes/{name}/recovery}: previews or runs a forced {@link ForcedRecovery},
+ * which brings an unavailable volume back from one server's replicas and accepts the loss of newer
+ * data.
  */
 public final class RecoveryResource implements AdminResource {
 
@@ -107,7 +109,8 @@ public final class RecoveryResource implements AdminResource {
       throw changed();
     }
     write(volume, recovery);
-    List<Integer> taken = recovery.recoveredPartitions().stream().map(PartitionHealth::number).toList();
+    List<Integer> taken =
+        recovery.recoveredPartitions().stream().map(PartitionHealth::number).toList();
     log.warn(
         "Volume '{}': {} has accepted the loss of data; partitions {} continue with the data that {} has",
         volume.name(),

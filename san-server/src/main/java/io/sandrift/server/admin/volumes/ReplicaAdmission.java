@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses the replica count of a new volume, and refuses a replica count or disk class that the cluster can't provide.
+ * Chooses the replica count of a new volume, and refuses a replica count or disk class that the
+ * cluster can't provide.
  */
 public final class ReplicaAdmission {
 

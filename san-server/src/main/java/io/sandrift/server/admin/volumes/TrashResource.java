@@ -28,9 +28,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * Serves {@code /v1/trash}: lists, restores and purges deleted volumes.
- */
+/** Serves {@code /v1/trash}: lists, restores and purges deleted volumes. */
 public final class TrashResource implements AdminResource {
   private static final String ALL = "/v1/trash";
   private static final String ONE = ALL + "/{volume}";

@@ -11,10 +11,10 @@ import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CacheMode;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.Labels;
-import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.TransactionalCatalog;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -29,7 +29,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles an admin API request to create a volume, either empty or as a clone. Repeating the request returns the existing volume. Blocks on ZooKeeper.
+ * Handles an admin API request to create a volume, either empty or as a clone. Repeating the
+ * request returns the existing volume. Blocks on ZooKeeper.
  */
 public final class VolumeCreation {
 

@@ -8,7 +8,8 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.volume.catalog.CacheMode;
 
 /**
- * Serves {@code /v1/volume-defaults}: reports the replica count and cache mode that a new volume would get, which depend on the settings and the cluster.
+ * Serves {@code /v1/volume-defaults}: reports the replica count and cache mode that a new volume
+ * would get, which depend on the settings and the cluster.
  */
 public final class VolumeDefaultsResource implements AdminResource {
 

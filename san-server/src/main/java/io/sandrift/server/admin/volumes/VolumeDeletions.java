@@ -11,7 +11,8 @@ import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 
 /**
- * Deletes a volume, into the trash or permanently, and removes its attachments. Calls block until this server has applied the deletion.
+ * Deletes a volume, into the trash or permanently, and removes its attachments. Calls block until
+ * this server has applied the deletion.
  */
 public final class VolumeDeletions implements DeletionRequests.Deletions {
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);

@@ -25,7 +25,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Asks the servers which of their disks hold a volume's replicas, for the volume's detailed view. Safe for all threads that may block.
+ * Asks the servers which of their disks hold a volume's replicas, for the volume's detailed view.
+ * Safe for all threads that may block.
  */
 public final class VolumeDiskQuery {
   private static final String TOPIC = "admin.places";

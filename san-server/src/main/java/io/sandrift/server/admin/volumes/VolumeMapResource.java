@@ -16,9 +16,9 @@ import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.redundancy.Redundancy;
 import java.util.List;
@@ -28,7 +28,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /v1/volumes/{name}/map}: shows a volume's partition map, with the primary and the replicas of each partition.
+ * Serves {@code /v1/volumes/{name}/map}: shows a volume's partition map, with the primary and the
+ * replicas of each partition.
  */
 public final class VolumeMapResource implements AdminResource {
 

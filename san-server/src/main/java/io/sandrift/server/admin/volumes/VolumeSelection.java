@@ -32,7 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters, sorts and pages the volumes for one request to list them. Other servers are asked about all volumes only if the filter or the sort order requires it. Used by one thread.
+ * Filters, sorts and pages the volumes for one request to list them. Other servers are asked about
+ * all volumes only if the filter or the sort order requires it. Used by one thread.
  */
 final class VolumeSelection {
   private enum Column {

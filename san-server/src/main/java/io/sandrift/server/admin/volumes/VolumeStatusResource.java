@@ -15,7 +15,8 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import java.util.function.Function;
 
 /**
- * Serves {@code /v1/volumes/{name}/name} and {@code /protection}: renames a volume, and turns its protection against deletion and rollback on or off.
+ * Serves {@code /v1/volumes/{name}/name} and {@code /protection}: renames a volume, and turns its
+ * protection against deletion and rollback on or off.
  */
 public final class VolumeStatusResource implements AdminResource {
   private static final String PROTECTION = "/v1/volumes/{name}/protection";

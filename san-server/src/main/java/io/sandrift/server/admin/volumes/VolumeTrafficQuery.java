@@ -19,7 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Asks all servers for the I/O that volumes had in the last second, and adds it up. Blocks for a second at most.
+ * Asks all servers for the I/O that volumes had in the last second, and adds it up. Blocks for a
+ * second at most.
  */
 public final class VolumeTrafficQuery {
 

@@ -24,7 +24,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Builds the admin API's JSON for volumes, with usage and redundancy gathered from the servers. It can first wait for a recent change to take effect.
+ * Builds the admin API's JSON for volumes, with usage and redundancy gathered from the servers. It
+ * can first wait for a recent change to take effect.
  */
 public final class VolumeViews {
 

@@ -24,9 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * Serves {@code /v1/volumes}: creates, lists, shows, changes and deletes volumes.
- */
+/** Serves {@code /v1/volumes}: creates, lists, shows, changes and deletes volumes. */
 public final class VolumesResource implements AdminResource {
 
   /** The most relatives that a refusal names. */
@@ -127,7 +125,8 @@ public final class VolumesResource implements AdminResource {
     views.settle(volume);
     if (volume.isBeingCopied()) {
       exchange.accepted(
-          Clones.operationOf(volume), views.withClassWarning(views.viewWithWarnings(volume), volume, body));
+          Clones.operationOf(volume),
+          views.withClassWarning(views.viewWithWarnings(volume), volume, body));
       return;
     }
     if (creation.created()
@@ -138,7 +137,8 @@ public final class VolumesResource implements AdminResource {
     }
     exchange.context().header("Location", "/v1/volumes/" + volume.name());
     exchange.answer(
-        creation.created() ? 201 : 200, views.withClassWarning(views.viewWithWarnings(volume), volume, body));
+        creation.created() ? 201 : 200,
+        views.withClassWarning(views.viewWithWarnings(volume), volume, body));
   }
 
   private void show(Exchange exchange) {

@@ -16,9 +16,9 @@ import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.diagnosis.CauseShare;
+import io.sandrift.server.monitoring.diagnosis.ClusterProfiler;
 import io.sandrift.server.monitoring.diagnosis.Diagnosis;
 import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
-import io.sandrift.server.monitoring.diagnosis.ClusterProfiler;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.text.Words;
@@ -32,7 +32,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /v1/volumes/{name}/why}: diagnoses a slow volume. It samples the volume's I/O on all servers for a few seconds, and reports the causes of its latency.
+ * Serves {@code /v1/volumes/{name}/why}: diagnoses a slow volume. It samples the volume's I/O on
+ * all servers for a few seconds, and reports the causes of its latency.
  */
 public final class WhyResource implements AdminResource {
 

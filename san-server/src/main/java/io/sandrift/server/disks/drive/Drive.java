@@ -3,7 +3,8 @@ package io.sandrift.server.disks.drive;
 import java.util.List;
 
 /**
- * Identifies a physical drive, so that an operator can pull the right one. A field is empty if Linux doesn't report it.
+ * Identifies a physical drive, so that an operator can pull the right one. A field is empty if
+ * Linux doesn't report it.
  *
  * @param slot the enclosure's or PCI slot, or else the port as in {@code /dev/disk/by-path}
  * @param encrypted whether dm-crypt lies between it and the file system

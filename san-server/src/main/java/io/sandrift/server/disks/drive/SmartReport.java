@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Interprets the output of {@code smartctl --json}, and decides whether a drive is failing, worn or too hot. Pure. docs/tasks/disks.md lists the same thresholds.
+ * Interprets the output of {@code smartctl --json}, and decides whether a drive is failing, worn or
+ * too hot. Pure. docs/tasks/disks.md lists the same thresholds.
  *
  * <p>ATA attributes go by their names, since makers give one number different meanings, and
  * smartmontools' drivedb.h then renames it.
@@ -49,7 +50,10 @@ public record SmartReport(JsonNode json, Instant time) {
         && json.at("/smart_support/available").asBoolean(true);
   }
 
-  /** A warning about the drive's temperature or enclosure. Moving its data would only add to the heat. */
+  /**
+   * A warning about the drive's temperature or enclosure. Moving its data would only add to the
+   * heat.
+   */
   public Optional<String> heat() {
     int qualifier =
         json.at("/smart_status/scsi/asc").asInt() == WARNING

@@ -28,11 +28,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default distribution policy: sends new clients to servers that have low pressure and hold the clients' blocks. It also moves established sessions to such servers, away from servers whose pressure stays above the others'.
+ * The default distribution policy: sends new clients to servers that have low pressure and hold the
+ * clients' blocks. It also moves established sessions to such servers, away from servers whose
+ * pressure stays above the others'.
  *
- * <p>A host is preferably served on its own machine, or else in its zone, within the limits that {@link SessionAffinity} sets.
+ * <p>A host is preferably served on its own machine, or else in its zone, within the limits that
+ * {@link SessionAffinity} sets.
  *
- * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row, by more than the noise of its samples. A moved session stays for a while. The cluster has a budget of moves, and each move must gain more than it costs. A server from which moves didn't help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but not yet measured count as done, so that stale samples don't cause a second move.
+ * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row,
+ * by more than the noise of its samples. A moved session stays for a while. The cluster has a
+ * budget of moves, and each move must gain more than it costs. A server from which moves didn't
+ * help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but
+ * not yet measured count as done, so that stale samples don't cause a second move.
  */
 final class AdaptivePolicy implements BalancingPolicy {
 
@@ -111,7 +118,8 @@ final class AdaptivePolicy implements BalancingPolicy {
     int compared = numbers.size();
     List<ServerLoad> inZone =
         all.stream()
-            .filter(server -> isIn(request.zone(), server) && attracts(server, anywhere, request, now))
+            .filter(
+                server -> isIn(request.zone(), server) && attracts(server, anywhere, request, now))
             .toList();
     ServerLoad otherwise = inZone.isEmpty() ? anywhere : best(inZone, request, numbers, now);
     ServerLoad best =
@@ -152,7 +160,8 @@ final class AdaptivePolicy implements BalancingPolicy {
   private ServerLoad best(
       List<ServerLoad> all, AllocationRequest request, Map<String, Double> numbers, Instant now) {
     // Not a set, because hashing a load would hash all its clients.
-    List<ServerLoad> compared = new ArrayList<>(CandidateServers.some(all, rules.choices(), random));
+    List<ServerLoad> compared =
+        new ArrayList<>(CandidateServers.some(all, rules.choices(), random));
     for (ServerId local : bestByLocality(request.locality(), null)) {
       all.stream()
           .filter(server -> server.server().equals(local) && !compared.contains(server))
@@ -222,7 +231,8 @@ final class AdaptivePolicy implements BalancingPolicy {
     boolean allLow = servers.stream().allMatch(each -> each.smoothedPressure() < rules.low());
     // Waits tell saturated servers apart, so a difference in them is always worth a move.
     boolean allHigh =
-        servers.stream().allMatch(each -> each.smoothedPressure() > rules.high() && !each.hasWaits());
+        servers.stream()
+            .allMatch(each -> each.smoothedPressure() > rules.high() && !each.hasWaits());
     boolean anyUnequal = false;
     long sessions = 0;
     for (LoadEstimate server : servers) {
@@ -243,7 +253,8 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   /** Sends at most one session back to its home server, or into its host's zone. */
-  private Optional<SessionMove> findReturn(String service, List<LoadEstimate> servers, Instant now) {
+  private Optional<SessionMove> findReturn(
+      String service, List<LoadEstimate> servers, Instant now) {
     double lowest = servers.stream().mapToDouble(this::predicted).min().orElse(0);
     Map<String, LoadEstimate> idlest = idlestByZone(servers, service);
     for (LoadEstimate from : servers) {
@@ -295,8 +306,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     for (LoadEstimate server : servers) {
       String zone = zones.apply(server.load().server());
       if (!zone.isEmpty() && !server.isImpaired() && takesMoves(server, service)) {
-        idlest.merge(
-            zone, server, (one, other) -> predicted(other) < predicted(one) ? other : one);
+        idlest.merge(zone, server, (one, other) -> predicted(other) < predicted(one) ? other : one);
       }
     }
     return idlest;
@@ -316,7 +326,8 @@ final class AdaptivePolicy implements BalancingPolicy {
                         isHome && session.isHostAtHome(), isHome, isIn(session.zone(), home.load()))
                     .orElse("")
                 + ", and has capacity for the session",
-            Map.of("pressure.from", from.smoothedPressure(), "pressure.to", home.smoothedPressure()));
+            Map.of(
+                "pressure.from", from.smoothedPressure(), "pressure.to", home.smoothedPressure()));
     budget.take();
     affinity.noteReturn(session.session(), now);
     pendingMoves.begin(move, weight, weight, now);
@@ -456,7 +467,8 @@ final class AdaptivePolicy implements BalancingPolicy {
               ? server.isStillHot(mean)
               : anyCold && server.smoothedPressure() > mean;
       // A server stays hot, and its average high, for a while after its load has ended.
-      boolean isLoaded = Math.min(server.smoothedPressure(), server.load().pressure().value()) >= rules.low();
+      boolean isLoaded =
+          Math.min(server.smoothedPressure(), server.load().pressure().value()) >= rules.low();
       if (gives
           && isLoaded
           && !done.contains(server)
@@ -522,7 +534,8 @@ final class AdaptivePolicy implements BalancingPolicy {
     MoveCandidate best = null;
     for (SessionLoad session : sample.clients()) {
       double leaving = from.weight(session.session());
-      boolean isNeededForDiagnosis = from.isDiagnosingImpairment() && from.smoothedPressure() < LAST_TWO * leaving;
+      boolean isNeededForDiagnosis =
+          from.isDiagnosingImpairment() && from.smoothedPressure() < LAST_TWO * leaving;
       if (isNeededForDiagnosis
           || SessionAffinity.keeps(from, session)
           || leaving <= rules.minBenefit()
@@ -558,7 +571,8 @@ final class AdaptivePolicy implements BalancingPolicy {
         && !session.since().plus(rules.settle()).isAfter(sample.takenAt());
   }
 
-  private static @Nullable MoveCandidate better(@Nullable MoveCandidate one, @Nullable MoveCandidate other) {
+  private static @Nullable MoveCandidate better(
+      @Nullable MoveCandidate one, @Nullable MoveCandidate other) {
     if (one == null || other == null) {
       return one == null ? other : one;
     }
@@ -608,7 +622,8 @@ final class AdaptivePolicy implements BalancingPolicy {
   /** The server's estimated pressure, including new clients sent there as well as moves. */
   private double predicted(LoadEstimate server) {
     ServerLoad load = server.load();
-    return server.smoothedPressure() + Math.max(0, load.reserved() - pendingMoves.arriving(load.server()));
+    return server.smoothedPressure()
+        + Math.max(0, load.reserved() - pendingMoves.arriving(load.server()));
   }
 
   private @Nullable MoveCandidate evaluateMove(

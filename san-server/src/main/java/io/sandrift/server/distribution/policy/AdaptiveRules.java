@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The configurable parameters of {@link AdaptivePolicy}. Thresholds are relative to the mean pressure of the service's servers.
+ * The configurable parameters of {@link AdaptivePolicy}. Thresholds are relative to the mean
+ * pressure of the service's servers.
  *
  * @param choices how many servers are drawn at random and compared, for a new client and for a move
  * @param enter a server is hot above this many times the mean
@@ -95,7 +96,12 @@ record AdaptiveRules(
           "How long a moved session stays, unless a server is impaired or new.");
   private static final PolicyParameter SETTLE =
       PolicyParameter.number(
-          "settle", 4, 0, 600, "s", "How long a session must be on a server before its load is trusted.");
+          "settle",
+          4,
+          0,
+          600,
+          "s",
+          "How long a session must be on a server before its load is trusted.");
   private static final PolicyParameter MOVES_PER_SECOND =
       PolicyParameter.number(
           "moves-per-second", 3, 0.01, 1000, "/s", "Moves that may begin in the whole cluster.");
@@ -115,13 +121,23 @@ record AdaptiveRules(
           "cost", 0.2, 0, 1000, "s", "What a move costs: seconds of a server's full pressure.");
   private static final PolicyParameter FORWARDING =
       PolicyParameter.number(
-          "forwarding", 0.3, 0, 10, "", "Extra cost of a command whose blocks are on another server.");
+          "forwarding",
+          0.3,
+          0,
+          10,
+          "",
+          "Extra cost of a command whose blocks are on another server.");
   private static final PolicyParameter LOCALITY =
       PolicyParameter.number(
           "locality", 0.5, 0, 10, "", "Bonus for serving a session where its blocks are.");
   private static final PolicyParameter SIBLING =
       PolicyParameter.number(
-          "sibling", 0.5, 0, 10, "", "Penalty for a server that already has a session of this client.");
+          "sibling",
+          0.5,
+          0,
+          10,
+          "",
+          "Penalty for a server that already has a session of this client.");
   private static final PolicyParameter CROWD =
       PolicyParameter.number(
           "crowd", 0.1, 0, 10, "", "Weight of spreading new sessions evenly by number.");

@@ -17,7 +17,10 @@ record AddedPressure(double expected, double atMost) {
   /** Waits vary more than commands in flight do. */
   private static final double SAFETY_FACTOR_FOR_WAITS = 1.5;
 
-  /** Estimates from the two servers' knees (the queue depths at which they saturate). This suits servers whose clients don't wait. */
+  /**
+   * Estimates from the two servers' knees (the queue depths at which they saturate). This suits
+   * servers whose clients don't wait.
+   */
   static AddedPressure byKnees(double leaving, Sample source, Sample destination) {
     double knees = CandidateServers.bounded(source.knee() / destination.knee());
     // A server that was never loaded doesn't know its knee, so don't rely on that knee being

@@ -12,7 +12,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Detects sessions that are slow because of disks or of the links between servers. Moving such a session is useless, because it would wait as long on any other server. Not thread-safe. */
+/**
+ * Detects sessions that are slow because of disks or of the links between servers. Moving such a
+ * session is useless, because it would wait as long on any other server. Not thread-safe.
+ */
 final class BackendWaitDetector {
   /** Shorter waits are those of a healthy disk or link. */
   private static final double LONG_MILLIS = 10;

@@ -10,10 +10,16 @@ import java.util.function.Predicate;
 /** A distribution policy that also moves established sessions between servers. */
 public interface BalancingPolicy extends AllocationPolicy {
 
-  /** Sets the function that returns a server's zone, or the empty string for none. Until then, no server has a zone. */
+  /**
+   * Sets the function that returns a server's zone, or the empty string for none. Until then, no
+   * server has a zone.
+   */
   default void findZonesBy(Function<ServerId, String> zones) {}
 
-  /** Sets the test for servers that are starved of processor time. No session is moved to them, because its host would wait. */
+  /**
+   * Sets the test for servers that are starved of processor time. No session is moved to them,
+   * because its host would wait.
+   */
   default void findStarvedBy(Predicate<ServerId> isStarved) {}
 
   /**

@@ -12,7 +12,11 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Derives from a {@link SystemLoad} what several policies need: which servers may be selected, their relative capacities, and the assumed load of a new session. The result is cached, because a thousand logins may be decided on the same view of the load. */
+/**
+ * Derives from a {@link SystemLoad} what several policies need: which servers may be selected,
+ * their relative capacities, and the assumed load of a new session. The result is cached, because a
+ * thousand logins may be decided on the same view of the load.
+ */
 final class CandidateServers {
 
   /** Minimum load of an unknown session on an average server. */
@@ -53,7 +57,8 @@ final class CandidateServers {
     }
     meanKnee = sampled == 0 ? 1 : knees / sampled;
     meanSessions = sampled == 0 ? 0 : (double) sessions / sampled;
-    typical = sessions == 0 ? MIN_SESSION_LOAD : Math.max(MIN_SESSION_LOAD, work / meanKnee / sessions);
+    typical =
+        sessions == 0 ? MIN_SESSION_LOAD : Math.max(MIN_SESSION_LOAD, work / meanKnee / sessions);
   }
 
   /** Returns the servers that may be selected, by id, without those that refused the request. */

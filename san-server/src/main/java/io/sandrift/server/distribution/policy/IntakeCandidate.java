@@ -3,7 +3,8 @@ package io.sandrift.server.distribution.policy;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * A server that may become the intake (the server that takes a service's new clients), with the load and rating by which it is ranked.
+ * A server that may become the intake (the server that takes a service's new clients), with the
+ * load and rating by which it is ranked.
  *
  * @param server the server's id
  * @param node the machine that it runs on; an intake prefers a successor on its own node

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A proposed change of a service's intake, the server that takes its new clients. The caller applies it by compare-and-set from {@code before}, and then announces it to all servers.
+ * A proposed change of a service's intake, the server that takes its new clients. The caller
+ * applies it by compare-and-set from {@code before}, and then announces it to all servers.
  *
  * @param kind the kind of change
  * @param before the state on which the decision was based

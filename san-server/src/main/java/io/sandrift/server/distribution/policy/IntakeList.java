@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One server's own record of which server is each service's intake, that is, takes its new clients. An announcement changes an entry, and the new intake's confirmation completes it. Messages of older epochs are ignored. Not thread-safe.
+ * One server's own record of which server is each service's intake, that is, takes its new clients.
+ * An announcement changes an entry, and the new intake's confirmation completes it. Messages of
+ * older epochs are ignored. Not thread-safe.
  *
  * <pre>
  *   unknown ──announce(epoch n)──▶ announced n ──confirm(epoch n, by the intake)──▶ confirmed n

@@ -18,9 +18,13 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * A distribution policy that sends all new clients of a service to one server, the intake, until its load passes a threshold. Clients stay where they were sent for as long as they are served. {@link #assume} tells the policy which server is the intake. {@link #review} says whether that should change, and counts the clients already sent to the intake as load.
+ * A distribution policy that sends all new clients of a service to one server, the intake, until
+ * its load passes a threshold. Clients stay where they were sent for as long as they are served.
+ * {@link #assume} tells the policy which server is the intake. {@link #review} says whether that
+ * should change, and counts the clients already sent to the intake as load.
  *
- * <p>While there is no intake, or the intake can't be used, the server with the lowest predicted pressure serves the client. That alone doesn't make it the intake.
+ * <p>While there is no intake, or the intake can't be used, the server with the lowest predicted
+ * pressure serves the client. That alone doesn't make it the intake.
  */
 public final class IntakePolicy implements AllocationPolicy {
 
@@ -118,18 +122,19 @@ public final class IntakePolicy implements AllocationPolicy {
   }
 
   /**
-   * Reviews the intake when several servers may run on one machine. A successor on the same
-   * machine is preferred.
+   * Reviews the intake when several servers may run on one machine. A successor on the same machine
+   * is preferred.
    */
-  public Optional<IntakeChange> review(ServerId self, SystemLoad load, NodeTopology nodes, Instant now) {
+  public Optional<IntakeChange> review(
+      ServerId self, SystemLoad load, NodeTopology nodes, Instant now) {
     return review(self, load, nodes, Instant.EPOCH, now);
   }
 
   /**
    * Reviews the intake, allowing for missed messages.
    *
-   * @param listeningSince since when this server could receive the intake's messages; earlier
-   *     time doesn't count as silence
+   * @param listeningSince since when this server could receive the intake's messages; earlier time
+   *     doesn't count as silence
    */
   public Optional<IntakeChange> review(
       ServerId self, SystemLoad load, NodeTopology nodes, Instant listeningSince, Instant now) {
@@ -218,7 +223,8 @@ public final class IntakePolicy implements AllocationPolicy {
   private Allocation allocateTo(
       ServerLoad server, AllocationRequest request, String reason, Instant now) {
     double predicted = pendingLoad.predicted(server, now);
-    pendingLoad.add(server.server(), candidateServers.expectedAt(server, request.expectedPressure()), now);
+    pendingLoad.add(
+        server.server(), candidateServers.expectedAt(server, request.expectedPressure()), now);
     return new Allocation(
         server.server(),
         reason + String.format(Locale.ROOT, " (load %.2f)", predicted),

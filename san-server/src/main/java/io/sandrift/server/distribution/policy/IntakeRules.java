@@ -16,7 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which server is the intake of a service (the one that takes its new clients), and when that changes. It has no side effects: each server passes in its own view, and carries out the result.
+ * Decides which server is the intake of a service (the one that takes its new clients), and when
+ * that changes. It has no side effects: each server passes in its own view, and carries out the
+ * result.
  *
  * <pre>
  *              TAKE_OVER (the first ever)
@@ -26,9 +28,17 @@ import org.jspecify.annotations.Nullable;
  *         a TAKE_OVER again                    └── TAKE_OVER: the intake is silent
  * </pre>
  *
- * <p>A server takes the role by itself when the role is vacant, or when the intake's status messages have stopped for {@code silence}. Nodes (machines) try one after another: the silent intake's own node first, then the others. Each node is represented by its best-ranked server. With a choice by identifier or rating, a node waits one {@code step} for each node ahead of it. With a choice by timeout, a node waits longer the worse its best rating is. A node's other servers come last, in case its first server fails. The first server to try wins by compare-and-set; the others see the new epoch.
+ * <p>A server takes the role by itself when the role is vacant, or when the intake's status
+ * messages have stopped for {@code silence}. Nodes (machines) try one after another: the silent
+ * intake's own node first, then the others. Each node is represented by its best-ranked server.
+ * With a choice by identifier or rating, a node waits one {@code step} for each node ahead of it.
+ * With a choice by timeout, a node waits longer the worse its best rating is. A node's other
+ * servers come last, in case its first server fails. The first server to try wins by
+ * compare-and-set; the others see the new epoch.
  *
- * <p>The threshold applies to the load of the intake's node. The successor's node must have spare capacity. Only if no node has any does a clearly less loaded server on the intake's node take over.
+ * <p>The threshold applies to the load of the intake's node. The successor's node must have spare
+ * capacity. Only if no node has any does a clearly less loaded server on the intake's node take
+ * over.
  *
  * @param choice how the successor is chosen
  * @param threshold load value above which the intake hands over
@@ -36,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * @param tenure the minimum time as intake before a handover
  * @param silence how long an intake's status messages must have stopped for others to take over;
  *     see {@link #at}
- * @param step the delay between two successive takeover attempts; also the shortest time-out of the best rated
+ * @param step the delay between two successive takeover attempts; also the shortest time-out of the
+ *     best rated
  * @param longest the time-out of a server whose rating is 0
  */
 public record IntakeRules(
@@ -127,7 +138,8 @@ public record IntakeRules(
 
   /**
    * Decides for the intake itself. It hands over, or resigns, when its load is above the threshold
-   * and a fit successor exists, or when it takes no more new clients. It stays while all other servers are as loaded as it is.
+   * and a fit successor exists, or when it takes no more new clients. It stays while all other
+   * servers are as loaded as it is.
    *
    * @param state the current state; no change is proposed unless {@code self} is its intake
    * @param candidates all servers that serve the service, including {@code self}
@@ -182,7 +194,8 @@ public record IntakeRules(
   }
 
   /**
-   * Decides for a server that isn't the intake. It takes the role when the role is vacant or the intake is silent, and its own delay has passed.
+   * Decides for a server that isn't the intake. It takes the role when the role is vacant or the
+   * intake is silent, and its own delay has passed.
    *
    * @param intakeHeardAt when the intake's last status message arrived; before the first intake,
    *     when this server began to take part; ignored while the role is vacant
@@ -213,7 +226,8 @@ public record IntakeRules(
   }
 
   /**
-   * Returns the time at which a server will take over if no message arrives until then, so that the caller can set a timer.
+   * Returns the time at which a server will take over if no message arrives until then, so that the
+   * caller can set a timer.
    *
    * @return empty if the server may not become the intake
    */
@@ -252,7 +266,9 @@ public record IntakeRules(
       if (!own.equals(firsts.get(own.node()))) {
         return timeout(own.effectiveRating()).plus(longest);
       }
-      return onNodeOf(find(candidates, state.intake()), own) ? step : timeout(own.effectiveRating());
+      return onNodeOf(find(candidates, state.intake()), own)
+          ? step
+          : timeout(own.effectiveRating());
     }
     Set<IntakeCandidate> turns = new LinkedHashSet<>(firsts.values());
     turns.addAll(order);
@@ -312,7 +328,8 @@ public record IntakeRules(
               candidate -> last != null && candidate.server().compareTo(last) > 0 ? 0 : 1);
       return largerFirst.thenComparing(IntakeCandidate::server);
     }
-    Comparator<IntakeCandidate> byWorth = Comparator.comparingDouble(each -> -each.effectiveRating());
+    Comparator<IntakeCandidate> byWorth =
+        Comparator.comparingDouble(each -> -each.effectiveRating());
     return byWorth
         .thenComparingDouble(each -> -each.rating())
         .thenComparing(IntakeCandidate::server);

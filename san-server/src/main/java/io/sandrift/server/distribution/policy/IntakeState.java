@@ -5,10 +5,13 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which server is the intake of a type of service, that is, takes its new clients. Each change increments the epoch, and a server that has seen a higher epoch rejects a lower one. Changes use compare-and-set, so an epoch never has two intakes.
+ * Says which server is the intake of a type of service, that is, takes its new clients. Each change
+ * increments the epoch, and a server that has seen a higher epoch rejects a lower one. Changes use
+ * compare-and-set, so an epoch never has two intakes.
  *
  * @param service the type of service
- * @param intake the intake's id; null while the role is vacant, because no server has taken it yet or the last intake has resigned
+ * @param intake the intake's id; null while the role is vacant, because no server has taken it yet
+ *     or the last intake has resigned
  * @param previous the previous intake; null if there was none
  * @param epoch 0 if there has never been an intake, one more with each change
  * @param since the time of the change, by the clock of the server that made it

@@ -11,9 +11,12 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A distribution policy that picks a few servers at random, usually two, and selects the one with the lowest predicted pressure.
+ * A distribution policy that picks a few servers at random, usually two, and selects the one with
+ * the lowest predicted pressure.
  *
- * <p>Two are enough to keep the fullest server within a few sessions of the mean (the power of two choices). Each deciding server picks different candidates, so stale samples don't send a herd of clients to the one server that looked best.
+ * <p>Two are enough to keep the fullest server within a few sessions of the mean (the power of two
+ * choices). Each deciding server picks different candidates, so stale samples don't send a herd of
+ * clients to the one server that looked best.
  */
 final class LeastLoadedPolicy implements AllocationPolicy {
 

@@ -16,7 +16,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The adaptive policy's estimate of one server's load: its smoothed pressure, how much its samples vary, whether it is hot or cold, how much each session contributes, and whether the last moves from it helped.
+ * The adaptive policy's estimate of one server's load: its smoothed pressure, how much its samples
+ * vary, whether it is hot or cold, how much each session contributes, and whether the last moves
+ * from it helped.
  *
  * <pre>
  *            above enter, N windows in a row               below leave
@@ -100,7 +102,8 @@ final class LoadEstimate {
 
   /**
    * @param first a load that has a sample
-   * @param pendingPressure the pressure that unfinished moves will add; negative for load that leaves
+   * @param pendingPressure the pressure that unfinished moves will add; negative for load that
+   *     leaves
    */
   LoadEstimate(AdaptiveRules rules, ServerLoad first, double pendingPressure, Instant now) {
     this.availableSince = now;

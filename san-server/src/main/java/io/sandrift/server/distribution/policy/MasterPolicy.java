@@ -16,14 +16,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A distribution policy under which the elected master selects the server with the lowest score, a weighted sum of many load metrics.
+ * A distribution policy under which the elected master selects the server with the lowest score, a
+ * weighted sum of many load metrics.
  *
  * <pre>
  * score = Σ weight × metric / Σ weight + what the session adds
  *         + sibling penalty × sessions of the same client there − locality weight × its share of the blocks
  * </pre>
  *
- * <p>If the request includes the load of the server that the client contacted, and that is newer than its gossiped load, it is used instead.
+ * <p>If the request includes the load of the server that the client contacted, and that is newer
+ * than its gossiped load, it is used instead.
  */
 final class MasterPolicy implements AllocationPolicy {
 
@@ -42,7 +44,10 @@ final class MasterPolicy implements AllocationPolicy {
   private static final PolicyParameter GC =
       weight("gc-weight", 0.1, "Weight of the share of time in garbage collection pauses.");
   private static final PolicyParameter SIBLING =
-      weight("sibling-penalty", 0.5, "Penalty for a server that already has a session of this client.");
+      weight(
+          "sibling-penalty",
+          0.5,
+          "Penalty for a server that already has a session of this client.");
   private static final PolicyParameter LOCALITY =
       weight("locality-weight", 0.1, "Bonus for a server that owns all blocks of the volume.");
 

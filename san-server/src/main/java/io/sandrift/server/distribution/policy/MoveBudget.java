@@ -3,7 +3,10 @@ package io.sandrift.server.distribution.policy;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A token bucket that limits the rate at which session moves begin. It holds at most two seconds' worth of tokens. */
+/**
+ * A token bucket that limits the rate at which session moves begin. It holds at most two seconds'
+ * worth of tokens.
+ */
 final class MoveBudget {
 
   private static final double SAVED_SECONDS = 2;

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the effect of one session move. It follows the session in the destination's load samples until it can compare its throughput and latency with those before the move. */
+/**
+ * Measures the effect of one session move. It follows the session in the destination's load samples
+ * until it can compare its throughput and latency with those before the move.
+ */
 public final class MoveCheck {
 
   /** The first seconds show the login, and TCP finding its speed. */

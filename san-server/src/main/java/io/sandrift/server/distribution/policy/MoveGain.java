@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A session's throughput, latency and error rate before and after it was moved to another server. */
+/**
+ * A session's throughput, latency and error rate before and after it was moved to another server.
+ */
 public record MoveGain(Performance before, Performance after) {
 
   private static final double LESS_THROUGHPUT = 0.8;
@@ -84,7 +86,8 @@ public record MoveGain(Performance before, Performance after) {
   /** Reads the gain from a decision's numbers; empty if it has none. */
   public static Optional<MoveGain> in(Map<String, Double> numbers) {
     return numbers.containsKey("after.bytesPerSecond")
-        ? Optional.of(new MoveGain(Performance.from("before", numbers), Performance.from("after", numbers)))
+        ? Optional.of(
+            new MoveGain(Performance.from("before", numbers), Performance.from("after", numbers)))
         : Optional.empty();
   }
 }

@@ -13,9 +13,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers recent session moves, in order to rule out moves that would repeat a mistake or oscillate. A moved session stays for a while. After a move that hurt, its session avoids that destination for a day. No other session is then moved between the same two servers in that direction, for a time that doubles with each further harmful move.
+ * Remembers recent session moves, in order to rule out moves that would repeat a mistake or
+ * oscillate. A moved session stays for a while. After a move that hurt, its session avoids that
+ * destination for a day. No other session is then moved between the same two servers in that
+ * direction, for a time that doubles with each further harmful move.
  *
- * <p>Servers often start one after another, and the first then gets too many sessions. So a session may move again early, to a server that wasn't available for its first move. It may do so only once, and never back, so servers that come and go can't make it circle.
+ * <p>Servers often start one after another, and the first then gets too many sessions. So a session
+ * may move again early, to a server that wasn't available for its first move. It may do so only
+ * once, and never back, so servers that come and go can't make it circle.
  */
 final class MoveHistory {
 
@@ -105,7 +110,8 @@ final class MoveHistory {
         .removeIf(
             each -> {
               Optional<MoveGain> gain = each.getValue().check().observe(load);
-              gain.ifPresent(known -> recordOutcome(each.getKey(), each.getValue().way(), known, now));
+              gain.ifPresent(
+                  known -> recordOutcome(each.getKey(), each.getValue().way(), known, now));
               return gain.isPresent() || each.getValue().check().isOverdue(now);
             });
   }
@@ -143,7 +149,10 @@ final class MoveHistory {
         && (isEscape || !hasHurt(session, from.load().server(), to.load().server(), now));
   }
 
-  /** Whether a server fails commands. In that case even a move that once hurt is better than staying. */
+  /**
+   * Whether a server fails commands. In that case even a move that once hurt is better than
+   * staying.
+   */
   private static boolean failsCommands(LoadEstimate server) {
     Impairment impairment = server.load().impairment();
     return impairment != null && impairment.cause() == Bottleneck.ERRORS;

@@ -3,7 +3,10 @@ package io.sandrift.server.distribution.policy;
 import io.sandrift.load.membership.ServerId;
 import java.util.Set;
 
-/** Tells the distribution policies which machine (node) each server runs on, and how that machine's control process rates the server. */
+/**
+ * Tells the distribution policies which machine (node) each server runs on, and how that machine's
+ * control process rates the server.
+ */
 public interface NodeTopology {
 
   /** Each server is a node of its own, and has no rating. */

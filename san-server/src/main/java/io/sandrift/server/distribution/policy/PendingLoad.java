@@ -9,7 +9,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tracks the load that was recently assigned to each server and is not yet in its samples. Without it, all clients that log in between two samples would go to the same server. It holds one entry per second and server, for at most {@link #MAX_AGE}. */
+/**
+ * Tracks the load that was recently assigned to each server and is not yet in its samples. Without
+ * it, all clients that log in between two samples would go to the same server. It holds one entry
+ * per second and server, for at most {@link #MAX_AGE}.
+ */
 final class PendingLoad {
 
   /** The longest time that a session is assumed to be on its way, or not yet active. */

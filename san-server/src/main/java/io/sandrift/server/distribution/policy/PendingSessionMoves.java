@@ -12,7 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks requested session moves that the servers' load samples don't fully show yet. Their expected effect is added to the measured load, so that the same imbalance doesn't cause a second move. */
+/**
+ * Tracks requested session moves that the servers' load samples don't fully show yet. Their
+ * expected effect is added to the measured load, so that the same imbalance doesn't cause a second
+ * move.
+ */
 final class PendingSessionMoves {
 
   /** Moves expire this long after they began. */

@@ -10,7 +10,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * A distribution policy's name and the parameter values that the user has set, as stored and displayed for a type of service. Validated on construction.
+ * A distribution policy's name and the parameter values that the user has set, as stored and
+ * displayed for a type of service. Validated on construction.
  *
  * @param policy the policy's name
  * @param values the values that were set, by parameter name; other parameters have their defaults

@@ -9,7 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A distribution policy that selects the servers in turn, by id, regardless of their load. The master keeps one rotation for the whole cluster. Without a master, each server has its own rotation, which begins with itself, so that clients that arrive at different servers are still spread. */
+/**
+ * A distribution policy that selects the servers in turn, by id, regardless of their load. The
+ * master keeps one rotation for the whole cluster. Without a master, each server has its own
+ * rotation, which begins with itself, so that clients that arrive at different servers are still
+ * spread.
+ */
 public final class RoundRobinPolicy implements AllocationPolicy {
 
   static final PolicyKind KIND =

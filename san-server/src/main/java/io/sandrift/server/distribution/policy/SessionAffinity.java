@@ -9,7 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides when a session should be served by its volume's home server, the primary of most of its partitions. On any other server its commands are forwarded, so the home server still does work for them. The servers in the host's zone are preferred in the same way. A session therefore leaves a home server only if that is loaded, and the conditions for returning are stricter than those for leaving. Not thread-safe.
+ * Decides when a session should be served by its volume's home server, the primary of most of its
+ * partitions. On any other server its commands are forwarded, so the home server still does work
+ * for them. The servers in the host's zone are preferred in the same way. A session therefore
+ * leaves a home server only if that is loaded, and the conditions for returning are stricter than
+ * those for leaving. Not thread-safe.
  *
  * <p>See docs/decisions/0019-home-servers.md.
  */
@@ -64,7 +68,8 @@ final class SessionAffinity {
 
   /** Whether a session stays at a server, although others have less pressure. */
   static boolean keeps(LoadEstimate server, SessionLoad session) {
-    return server.load().server().equals(session.homeServer()) && hasSpareCapacity(server, server.smoothedPressure());
+    return server.load().server().equals(session.homeServer())
+        && hasSpareCapacity(server, server.smoothedPressure());
   }
 
   /** Whether a server at this pressure is neither loaded nor impaired. */
@@ -73,7 +78,8 @@ final class SessionAffinity {
   }
 
   /**
-   * Whether a session may return to its home server: that server's pressure would stay low, or no other server is idle enough to make up for the cost of forwarding.
+   * Whether a session may return to its home server: that server's pressure would stay low, or no
+   * other server is idle enough to make up for the cost of forwarding.
    *
    * @param home the home server's pressure
    * @param elsewhere the lowest pressure of any server, without the session
@@ -83,7 +89,8 @@ final class SessionAffinity {
     Return last = returns.get(session.session());
     return session.operationsPerSecond() >= MIN_OPERATIONS
         && (last == null || !now.isBefore(last.at.plus(last.pause)))
-        && (home + weight <= MAX_PRESSURE_AFTER_RETURN || home + weight <= elsewhere + weight * rules.withForwarding(0));
+        && (home + weight <= MAX_PRESSURE_AFTER_RETURN
+            || home + weight <= elsewhere + weight * rules.withForwarding(0));
   }
 
   void noteReturn(String session, Instant now) {

@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Maintains this server's cache mark for one open volume. A cache mark is a dirty flag in ZooKeeper: it is recorded before a write is acknowledged from the cache, and removed after a flush once the volume is idle. Safe for all threads; nothing here blocks.
+ * Maintains this server's cache mark for one open volume. A cache mark is a dirty flag in
+ * ZooKeeper: it is recorded before a write is acknowledged from the cache, and removed after a
+ * flush once the volume is idle. Safe for all threads; nothing here blocks.
  *
  * <pre>
  *            a write           recorded         a minute
@@ -26,7 +28,9 @@ import java.util.function.Supplier;
  *     └─────────────────── another minute ──────────────────┘
  * </pre>
  *
- * <p>Writes are cached only in USED and UNUSED. Closing and a change to write-through lead from any state to UNMARKED. A mark that is no longer used stays recorded until a later flush has succeeded.
+ * <p>Writes are cached only in USED and UNUSED. Closing and a change to write-through lead from any
+ * state to UNMARKED. A mark that is no longer used stays recorded until a later flush has
+ * succeeded.
  */
 public final class CacheMarker {
 
@@ -197,7 +201,8 @@ public final class CacheMarker {
   private synchronized CompletableFuture<Void> settleWithCache(
       Optional<String> generation, CacheMode now) {
     if (generation.isEmpty()) {
-      // This mark covers older servers that don't set marks, in case the cache mode changes after a power cut.
+      // This mark covers older servers that don't set marks, in case the cache mode changes after a
+      // power cut.
       if (status.state() == State.UNMARKED) {
         beginUse();
       }
@@ -213,7 +218,10 @@ public final class CacheMarker {
         .thenCompose(former -> flushAndRemove(former.stream().filter(this::isOwn).toList(), now));
   }
 
-  /** Until the flush has succeeded, a placeholder mark covers the writes that were cached before this generation. */
+  /**
+   * Until the flush has succeeded, a placeholder mark covers the writes that were cached before
+   * this generation.
+   */
   private CompletableFuture<Void> flushIn(String generation, CacheMode now) {
     Mark standIn = new Mark(self, UUID.randomUUID().toString());
     return formerMarks()
@@ -262,7 +270,9 @@ public final class CacheMarker {
         timer.after(CachedWrites.ANSWER_TIMEOUT),
         marks
             .generation()
-            .thenCompose(generation -> generation.isEmpty() ? completedFuture(IoStatus.UNAVAILABLE) : flush.get())
+            .thenCompose(
+                generation ->
+                    generation.isEmpty() ? completedFuture(IoStatus.UNAVAILABLE) : flush.get())
             .thenCompose(result -> remove(result == IoStatus.OK ? List.of(last) : List.of()))
             .exceptionally(failure -> null));
   }

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The cluster-wide store of cache marks: dirty flags that say which servers may have acknowledged writes to a volume without making them durable. Nothing here blocks, and any call may fail.
+ * The cluster-wide store of cache marks: dirty flags that say which servers may have acknowledged
+ * writes to a volume without making them durable. Nothing here blocks, and any call may fail.
  */
 public interface CacheMarks {
 
@@ -29,7 +30,10 @@ public interface CacheMarks {
 
   CompletableFuture<?> remove(Volume volume, Mark mark);
 
-  /** Returns the current generation: the id of a period in which all servers set cache marks. Empty while a server runs a release that doesn't. */
+  /**
+   * Returns the current generation: the id of a period in which all servers set cache marks. Empty
+   * while a server runs a release that doesn't.
+   */
   CompletableFuture<Optional<String>> generation();
 
   CompletableFuture<Boolean> wasFlushedIn(String generation, VolumeId lineage);

@@ -15,11 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a lineage may have acknowledged writes that aren't durable, and thus whether a power cut counts as a loss of data. Safe for all threads; nothing here blocks.
+ * Decides whether a lineage may have acknowledged writes that aren't durable, and thus whether a
+ * power cut counts as a loss of data. Safe for all threads; nothing here blocks.
  *
- * <p>A server's {@link CacheMarker} marks a volume before a write is acknowledged from the cache, and removes the mark after a flush. No flush succeeds before a loss has been recorded.
+ * <p>A server's {@link CacheMarker} marks a volume before a write is acknowledged from the cache,
+ * and removes the mark after a flush. No flush succeeds before a loss has been recorded.
  *
- * <p>Earlier releases cache writes without a mark. So if a volume's mode allows caching, the absence of marks counts only if the lineage was flushed in the current {@linkplain CacheMarks#generation generation}.
+ * <p>Earlier releases cache writes without a mark. So if a volume's mode allows caching, the
+ * absence of marks counts only if the lineage was flushed in the current {@linkplain
+ * CacheMarks#generation generation}.
  */
 public final class CachedWrites {
 
@@ -77,7 +81,10 @@ public final class CachedWrites {
     return marks
         .generation()
         .thenCompose(
-            generation -> generation.isEmpty() ? completedFuture(false) : marks.wasFlushedIn(generation.get(), lineage))
+            generation ->
+                generation.isEmpty()
+                    ? completedFuture(false)
+                    : marks.wasFlushedIn(generation.get(), lineage))
         .thenApply(was -> !was);
   }
 

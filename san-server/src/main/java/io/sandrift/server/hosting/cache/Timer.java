@@ -5,7 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Provides asynchronous delays in real or simulated time, so that simulations can run the cache marking code.
+ * Provides asynchronous delays in real or simulated time, so that simulations can run the cache
+ * marking code.
  */
 @FunctionalInterface
 public interface Timer {

@@ -32,9 +32,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fences the sessions that a host may have abandoned, before it logs in under a new nexus name.
  *
- * <p>QEMU picks a new ISID at each login, so its login doesn't fence its previous session. Deadlines stop that session's writes within seconds, but QEMU reconnects at once after a reset. So before a new nexus begins, two kinds of logins are revoked and fenced: those at unresponsive servers, and those whose connections are closed while their writes may still arrive. A host that was still using one logs in again.
+ * <p>QEMU picks a new ISID at each login, so its login doesn't fence its previous session.
+ * Deadlines stop that session's writes within seconds, but QEMU reconnects at once after a reset.
+ * So before a new nexus begins, two kinds of logins are revoked and fenced: those at unresponsive
+ * servers, and those whose connections are closed while their writes may still arrive. A host that
+ * was still using one logs in again.
  *
- * <p>That reads every login of the volume. If there are many, they are read only if the cluster's members have changed, a server doesn't answer, or the last read is a minute old; otherwise it is enough that all servers answer.
+ * <p>That reads every login of the volume. If there are many, they are read only if the cluster's
+ * members have changed, a server doesn't answer, or the last read is a minute old; otherwise it is
+ * enough that all servers answer.
  *
  * <p>Safe for all threads; nothing here blocks.
  *
@@ -109,7 +115,10 @@ public final class AbandonedLogins {
     return peers.ask(server, TOPIC, bytes(lineage), ANSWER_TIMEOUT);
   }
 
-  /** Makes servers revoke their logins whose connections are closed; completes with whether there were any. Never fails. */
+  /**
+   * Makes servers revoke their logins whose connections are closed; completes with whether there
+   * were any. Never fails.
+   */
   static CompletableFuture<Boolean> revokeClosedAt(
       PeerRpc peers, Collection<ServerId> servers, VolumeId lineage) {
     return servers.stream()
@@ -140,7 +149,10 @@ public final class AbandonedLogins {
         .thenApply(revoked -> !closed.isEmpty());
   }
 
-  /** If the nexus is new, fences the abandoned logins. Call this just before the nexus's epoch is taken; it fails without ZooKeeper. */
+  /**
+   * If the nexus is new, fences the abandoned logins. Call this just before the nexus's epoch is
+   * taken; it fails without ZooKeeper.
+   */
   public CompletableFuture<Void> fenceBeforeLogin(HostedLineage volume, String nexus) {
     VolumeId lineage = volume.spec().id();
     CompletableFuture<CuratorEvent> own =
@@ -163,7 +175,8 @@ public final class AbandonedLogins {
     if (logins <= FULL_SCAN_THRESHOLD) {
       return readAndEnd(volume, scope, new ConcurrentHashMap<>());
     }
-    BusyTarget busyTarget = busyTargets.computeIfAbsent(new TargetId(volume.spec().id(), scope), this::newBusyTarget);
+    BusyTarget busyTarget =
+        busyTargets.computeIfAbsent(new TargetId(volume.spec().id(), scope), this::newBusyTarget);
     return busyTarget.check.join(
         () ->
             LoginZnodes.ask(zookeeper.getChildren(), Membership.SERVERS)

@@ -19,7 +19,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Computes the cache mark generation: the id of a period in which all servers have set cache marks for their cached writes. The id changes permanently whenever a server starts with an older release that sets none.
+ * Computes the cache mark generation: the id of a period in which all servers have set cache marks
+ * for their cached writes. The id changes permanently whenever a server starts with an older
+ * release that sets none.
  */
 final class CacheMarkGeneration {
 

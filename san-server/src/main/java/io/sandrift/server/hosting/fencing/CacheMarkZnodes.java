@@ -21,7 +21,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * Stores {@link CacheMarks}, the dirty flags of volumes with cached writes, in ZooKeeper. A lineage's znode holds the generation of its last flush. Below it, each volume has a znode whose children are its marks, named {@code SERVER@ID}.
+ * Stores {@link CacheMarks}, the dirty flags of volumes with cached writes, in ZooKeeper. A
+ * lineage's znode holds the generation of its last flush. Below it, each volume has a znode whose
+ * children are its marks, named {@code SERVER@ID}.
  */
 public final class CacheMarkZnodes implements CacheMarks {
 

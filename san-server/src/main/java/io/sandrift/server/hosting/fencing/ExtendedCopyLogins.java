@@ -25,9 +25,12 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * Fences the EXTENDED COPY commands of sessions that were replaced or revoked, so that they stop writing to other volumes.
+ * Fences the EXTENDED COPY commands of sessions that were replaced or revoked, so that they stop
+ * writing to other volumes.
  *
- * <p>An EXTENDED COPY that writes to another volume logs in there, and ties that login to its session in an ephemeral znode. It adds the tie and then checks its session's epoch; a new login takes its epoch and then reads the ties. So at least one of them sees the other.
+ * <p>An EXTENDED COPY that writes to another volume logs in there, and ties that login to its
+ * session in an ephemeral znode. It adds the tie and then checks its session's epoch; a new login
+ * takes its epoch and then reads the ties. So at least one of them sees the other.
  *
  * <p>Safe for all threads; nothing here blocks.
  */
@@ -112,12 +115,13 @@ public final class ExtendedCopyLogins {
   }
 
   /**
-   * Revokes the copies of the lineage's invalid logins, and makes all servers fence them. A
-   * primary that doesn't answer is not waited for: its successor reads the logins.
+   * Revokes the copies of the lineage's invalid logins, and makes all servers fence them. A primary
+   * that doesn't answer is not waited for: its successor reads the logins.
    */
   public CompletableFuture<Void> endOrphans(VolumeId lineage) {
     return revokeOrphans(lineage)
-        .thenCompose(written -> written.isEmpty() ? completedFuture(null) : fenceEverywhere(written))
+        .thenCompose(
+            written -> written.isEmpty() ? completedFuture(null) : fenceEverywhere(written))
         .orTimeout(LoginZnodes.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 

@@ -27,10 +27,12 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
 /**
- * The valid login epochs of a volume's nexuses, as read from ZooKeeper at one time. The static methods read, revoke and delete the znodes of logins.
+ * The valid login epochs of a volume's nexuses, as read from ZooKeeper at one time. The static
+ * methods read, revoke and delete the znodes of logins.
  *
  * @param epochs the epochs by znode name
- * @param lastListChange the transaction that last created or deleted such a znode. A login that isn't listed had ended by then, or begins later
+ * @param lastListChange the transaction that last created or deleted such a znode. A login that
+ *     isn't listed had ended by then, or begins later
  */
 public record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements ValidLogins {
 
@@ -162,7 +164,10 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
         .thenApply(done -> batches.stream().flatMap(batch -> batch.join().stream()).toList());
   }
 
-  /** Retries after a connection loss. Curator retries only its own requests, so a sync through Curator is used to wait for the next connection. */
+  /**
+   * Retries after a connection loss. Curator retries only its own requests, so a sync through
+   * Curator is used to wait for the next connection.
+   */
   private static CompletableFuture<List<ChildData>> readBatch(
       CuratorFramework zookeeper, List<String> paths, int attempts) {
     return readBatch(zookeeper, paths)

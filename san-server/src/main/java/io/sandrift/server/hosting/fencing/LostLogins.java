@@ -11,8 +11,8 @@ import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Detects and revokes lost logins: those whose server can't end them, because it is dead, hung or cut off. The host gets a unit attention for the loss when it logs in again. Safe for all threads; nothing here blocks.
+ * Detects and revokes lost logins: those whose server can't end them, because it is dead, hung or
+ * cut off. The host gets a unit attention for the loss when it logs in again. Safe for all threads;
+ * nothing here blocks.
  */
 public final class LostLogins {
 
@@ -54,8 +56,8 @@ public final class LostLogins {
   }
 
   /**
-   * Starts confirming to other servers that this server's logins are alive. Call it once the volumes are open, which marks those of
-   * an earlier process as lost.
+   * Starts confirming to other servers that this server's logins are alive. Call it once the
+   * volumes are open, which marks those of an earlier process as lost.
    */
   public void start() {
     peers.serve(

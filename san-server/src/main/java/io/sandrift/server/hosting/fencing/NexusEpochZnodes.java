@@ -36,9 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues and stores login epochs, the fencing tokens by which primaries reject the writes of older logins. Each nexus of a lineage has a znode, which every login writes. The epoch is that write's ZooKeeper transaction id (the znode's mzxid), so it increases even if the znode was deleted in between.
+ * Issues and stores login epochs, the fencing tokens by which primaries reject the writes of older
+ * logins. Each nexus of a lineage has a znode, which every login writes. The epoch is that write's
+ * ZooKeeper transaction id (the znode's mzxid), so it increases even if the znode was deleted in
+ * between.
  *
- * <p>The znode is deleted when the session ends cleanly, some time after its login was lost, or with its volume.
+ * <p>The znode is deleted when the session ends cleanly, some time after its login was lost, or
+ * with its volume.
  *
  * <p>See docs/decisions/0006-nexus-epochs-and-gates.md.
  */
@@ -115,8 +119,9 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   /**
-   * Marks as lost the logins that an earlier process of this server left behind when it was killed. Deletes those that were lost long ago, since initiators that use a new name each time would add to them without limit. Called before anybody can log in to the volume here.
-   * Blocks.
+   * Marks as lost the logins that an earlier process of this server left behind when it was killed.
+   * Deletes those that were lost long ago, since initiators that use a new name each time would add
+   * to them without limit. Called before anybody can log in to the volume here. Blocks.
    */
   public void forgetEarlier(VolumeId volume, Instant now) {
     try {

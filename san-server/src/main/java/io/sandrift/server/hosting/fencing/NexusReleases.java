@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the znodes of logins that have ended cleanly, in batches. Logins that end while a batch is in progress share the next one, which takes two ZooKeeper requests. Safe for all threads.
+ * Deletes the znodes of logins that have ended cleanly, in batches. Logins that end while a batch
+ * is in progress share the next one, which takes two ZooKeeper requests. Safe for all threads.
  */
 final class NexusReleases {
   private static final Logger LOG = LoggerFactory.getLogger(NexusReleases.class);

@@ -6,7 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The namespace of one target's nexuses within a lineage. An initiator port may be logged in to a volume, its clone and its snapshot at once, and none of these logins may fence another.
+ * The namespace of one target's nexuses within a lineage. An initiator port may be logged in to a
+ * volume, its clone and its snapshot at once, and none of these logins may fence another.
  *
  * @param suffix is appended to the names of the nexuses and of their znodes
  */

@@ -20,7 +20,10 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Stores in ZooKeeper which nexuses must still be told that unflushed writes were lost; see {@link PendingLossNotices}. The list is the data of the parent of a lineage's nexus znodes, with one name on each line. Earlier versions leave those data empty, and don't read them. {@link WritingHosts} covers the hosts that this list misses.
+ * Stores in ZooKeeper which nexuses must still be told that unflushed writes were lost; see {@link
+ * PendingLossNotices}. The list is the data of the parent of a lineage's nexus znodes, with one
+ * name on each line. Earlier versions leave those data empty, and don't read them. {@link
+ * WritingHosts} covers the hosts that this list misses.
  */
 public final class PendingLossNoticesZnode implements PendingLossNotices {
 

@@ -32,7 +32,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Revokes logins on an administrator's request, and makes sure that none of their writes reaches a disk afterwards, even if the server that has the session doesn't respond. Blocks; safe for all threads.
+ * Revokes logins on an administrator's request, and makes sure that none of their writes reaches a
+ * disk afterwards, even if the server that has the session doesn't respond. Blocks; safe for all
+ * threads.
  */
 public final class Revocations {
 
@@ -141,7 +143,8 @@ public final class Revocations {
    * Makes all primaries fence a lineage's revoked logins, and the copies that these have sent to
    * other volumes.
    *
-   * @return the primaries that haven't confirmed it; if there is none, no write of those logins can reach a disk
+   * @return the primaries that haven't confirmed it; if there is none, no write of those logins can
+   *     reach a disk
    */
   public SortedSet<ServerId> fenceAtPrimaries(VolumeId lineage) {
     Set<VolumeId> lineages = new HashSet<>(await(copies.revokeOrphans(lineage)));

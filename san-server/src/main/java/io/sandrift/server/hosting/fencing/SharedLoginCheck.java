@@ -4,7 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Lets concurrent logins to one target share one check for abandoned logins. Each gets the result of a check that began after it asked, and only one check runs at a time. Safe for all threads.
+ * Lets concurrent logins to one target share one check for abandoned logins. Each gets the result
+ * of a check that began after it asked, and only one check runs at a time. Safe for all threads.
  */
 final class SharedLoginCheck {
 

@@ -19,8 +19,8 @@ import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -39,7 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background task that closes unused volumes, and opens closed volumes that need work such as a rebuild, a few at a time. Public methods are safe for all threads.
+ * The background task that closes unused volumes, and opens closed volumes that need work such as a
+ * rebuild, a few at a time. Public methods are safe for all threads.
  *
  * <p>See docs/decisions/0014-unused-volumes-are-closed.md.
  */
@@ -50,10 +51,16 @@ public final class IdleVolumes implements AutoCloseable {
       Topic.json("volume.open", Open.class, Boolean.class);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The maximum number of volumes that are open only for background work, and also of volumes that are being closed. */
+  /**
+   * The maximum number of volumes that are open only for background work, and also of volumes that
+   * are being closed.
+   */
   private static final int MAX_CONCURRENT = 16;
 
-  /** The maximum number of volumes that are still open after being opened to drop replicas on a lost disk. Limits heap use. */
+  /**
+   * The maximum number of volumes that are still open after being opened to drop replicas on a lost
+   * disk. Limits heap use.
+   */
   private static final int MAX_AFTER_DISK_LOSS = 512;
 
   /** The number of blank volumes that one run reassigns, before it turns to the other work. */
@@ -66,8 +73,8 @@ public final class IdleVolumes implements AutoCloseable {
   private static final Duration STUCK = Duration.ofMinutes(2);
 
   /**
-   * The first of the servers with a volume's replicas closes it. The others try after this delay, since the volume may
-   * already be closed at the first.
+   * The first of the servers with a volume's replicas closes it. The others try after this delay,
+   * since the volume may already be closed at the first.
    */
   private static final Duration HEAD_START = Duration.ofSeconds(10);
 
@@ -144,7 +151,9 @@ public final class IdleVolumes implements AutoCloseable {
                 }));
   }
 
-  /** Starts answering other servers. Background work begins with the first call of {@link #follow}. */
+  /**
+   * Starts answering other servers. Background work begins with the first call of {@link #follow}.
+   */
   public void start() {
     closing.serve();
     opening.serve(
@@ -218,13 +227,16 @@ public final class IdleVolumes implements AutoCloseable {
     try {
       return members.get().containsAll(placer.placeOnPresentServers(volume).servers());
     } catch (CatalogException e) {
-      LOG.debug("Volume '{}' can't be reassigned to running servers: {}", volume.name(), e.getMessage());
+      LOG.debug(
+          "Volume '{}' can't be reassigned to running servers: {}", volume.name(), e.getMessage());
       return false;
     }
   }
 
   /**
-   * Opens the volumes whose replicas on a lost disk must leave their in-sync sets. That copies nothing, and the disk can't be removed before. So it has its own limit: volumes with other work may hold their slots for minutes while they wait for that very disk.
+   * Opens the volumes whose replicas on a lost disk must leave their in-sync sets. That copies
+   * nothing, and the disk can't be removed before. So it has its own limit: volumes with other work
+   * may hold their slots for minutes while they wait for that very disk.
    */
   private void leaveLostDisks() {
     openedAfterDiskLoss
@@ -294,7 +306,8 @@ public final class IdleVolumes implements AutoCloseable {
         others.stream()
             .map(
                 server ->
-                    opening.ask(server, OPEN, new Open(id.value(), time.toMillis()), ANSWER_TIMEOUT))
+                    opening.ask(
+                        server, OPEN, new Open(id.value(), time.toMillis()), ANSWER_TIMEOUT))
             .toArray(CompletableFuture<?>[]::new);
     return openHere(id, time)
         .thenCombine(

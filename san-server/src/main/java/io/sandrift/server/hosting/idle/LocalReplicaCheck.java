@@ -8,20 +8,23 @@ import io.sandrift.server.replication.ledger.LineageMetadata;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Checks this server's replicas of a closed volume against the volume's partition map, to find out whether they are usable and whether the volume must be opened for repair or cleanup. Never waits for the disk.
+ * Checks this server's replicas of a closed volume against the volume's partition map, to find out
+ * whether they are usable and whether the volume must be opened for repair or cleanup. Never waits
+ * for the disk.
  */
 final class LocalReplicaCheck {
 
   /**
    * @param isUsable false if the map relies on a replica that is empty, or can't become primary
    * @param needsWork whether opening the volume would repair or clean up something
-   * @param mustLeaveASet whether opening it would remove a replica on a lost disk from its in-sync set
+   * @param mustLeaveASet whether opening it would remove a replica on a lost disk from its in-sync
+   *     set
    */
   record Finding(boolean isUsable, boolean needsWork, boolean mustLeaveASet) {}
 
@@ -81,7 +84,8 @@ final class LocalReplicaCheck {
   }
 
   /**
-   * Whether the store has extents of partitions that aren't placed here. Takes time for each stripe unit.
+   * Whether the store has extents of partitions that aren't placed here. Takes time for each stripe
+   * unit.
    */
   boolean hasOrphanedExtents(KnownLineage volume) {
     ExtentUsage extents = volume.extents().filter(some -> some.unitLimit() > 0).orElse(null);

@@ -4,13 +4,13 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
+import io.sandrift.volume.placement.PartitionPlacementState;
 import io.sandrift.volume.placement.PlacementStep;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.placement.ReplicaPolicy;
 import io.sandrift.volume.placement.ReplicaShares;
-import io.sandrift.volume.placement.PartitionPlacementState;
-import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
@@ -24,7 +24,10 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether a closed volume must be opened to rebuild or move replicas, by running the placement policy on its partition map. An absent server stays in the in-sync sets of closed volumes until they can be rebuilt, since it misses no write. Does no I/O; for one set of inputs and one thread.
+ * Decides whether a closed volume must be opened to rebuild or move replicas, by running the
+ * placement policy on its partition map. An absent server stays in the in-sync sets of closed
+ * volumes until they can be rebuilt, since it misses no write. Does no I/O; for one set of inputs
+ * and one thread.
  */
 final class PlacementNeeds {
 

@@ -7,8 +7,8 @@ import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.CopySize;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -19,7 +19,8 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * The queue of volumes that need background work at this server, such as a rebuild, a resync or a cleanup. A volume is checked only when something has changed. Used by one thread.
+ * The queue of volumes that need background work at this server, such as a rebuild, a resync or a
+ * cleanup. A volume is checked only when something has changed. Used by one thread.
  */
 final class WorkBacklog {
 
@@ -49,7 +50,8 @@ final class WorkBacklog {
   }
 
   /**
-   * Checks the volumes that have changed or are being worked on. Checks all volumes if the servers, the planned moves or the disk's state have changed.
+   * Checks the volumes that have changed or are being worked on. Checks all volumes if the servers,
+   * the planned moves or the disk's state have changed.
    */
   void follow(Set<VolumeId> changed, ReconcileInputs current, boolean isDiskFailed) {
     Set<VolumeId> concerned = new LinkedHashSet<>();
@@ -72,12 +74,13 @@ final class WorkBacklog {
   /** Checks a volume again, and returns whether it needs work. */
   boolean needsWork(VolumeId id) {
     review(id, true);
-    return due.contains(id) || volumes.known().find(id).filter(copies::hasOrphanedExtents).isPresent();
+    return due.contains(id)
+        || volumes.known().find(id).filter(copies::hasOrphanedExtents).isPresent();
   }
 
   /**
-   * Returns up to this many closed volumes from the head of the queue. They move to the end of the queue
-   * until their work is done.
+   * Returns up to this many closed volumes from the head of the queue. They move to the end of the
+   * queue until their work is done.
    */
   List<VolumeId> next(int most) {
     return next(due, most);

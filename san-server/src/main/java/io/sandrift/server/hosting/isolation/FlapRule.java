@@ -4,12 +4,16 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether this server's out-of-sync replicas should stay out of the in-sync sets because its network link is flapping. If they rejoined, the next outage would stall the hosts again.
+ * Decides whether this server's out-of-sync replicas should stay out of the in-sync sets because
+ * its network link is flapping. If they rejoined, the next outage would stall the hosts again.
  *
  * <p>Time is counted in probe rounds, as in {@link IsolationRule}. Does no I/O; for one thread.
  */
 final class FlapRule {
-  /** After this many rounds the replicas resync anyway, since redundancy is reduced while they stay out. */
+  /**
+   * After this many rounds the replicas resync anyway, since redundancy is reduced while they stay
+   * out.
+   */
   static final long LONGEST_STAY_OUT = Duration.ofMinutes(2).dividedBy(IsolationRule.ROUND);
 
   private static final int RECONNECTING_ROUNDS = 25;
@@ -22,7 +26,8 @@ final class FlapRule {
   /**
    * Ends a round, and returns whether this server's copies stay out.
    *
-   * @param isPair whether the cluster has two servers; both then see the link flap, and both may lose ZooKeeper
+   * @param isPair whether the cluster has two servers; both then see the link flap, and both may
+   *     lose ZooKeeper
    * @param isBehind see {@link IsolationRule#isBehind}
    * @param isSpare see {@link IsolationRule#isSpare}
    */

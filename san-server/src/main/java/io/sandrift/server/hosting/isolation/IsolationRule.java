@@ -9,9 +9,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides whether this server is cut off from the cluster and should stop serving replicated volumes, or whether its peers have died and it should keep serving. It can reach no peer in either case, but a server that is cut off loses its partitions, whereas a survivor becomes their only in-sync replica. A server whose disk hangs is judged in the same way.
+ * Decides whether this server is cut off from the cluster and should stop serving replicated
+ * volumes, or whether its peers have died and it should keep serving. It can reach no peer in
+ * either case, but a server that is cut off loses its partitions, whereas a survivor becomes their
+ * only in-sync replica. A server whose disk hangs is judged in the same way.
  *
- * <p>Time is counted in probe rounds, so a pause of this server, however long, counts as one round. Does no I/O; for one thread.
+ * <p>Time is counted in probe rounds, so a pause of this server, however long, counts as one round.
+ * Does no I/O; for one thread.
  */
 final class IsolationRule {
 
@@ -59,9 +63,9 @@ final class IsolationRule {
   }
 
   /**
-   * Decides whether this server stops serving replicated volumes. It stops only if it has lost more partitions than it
-   * serves alone. So a survivor stays even if it was still joining a few, and of two servers that
-   * remove each other at least one stays.
+   * Decides whether this server stops serving replicated volumes. It stops only if it has lost more
+   * partitions than it serves alone. So a survivor stays even if it was still joining a few, and of
+   * two servers that remove each other at least one stays.
    *
    * @param partitions the entries of all volumes; read only after a silence or a hang
    * @param registered the servers that ZooKeeper lists as running
@@ -92,7 +96,10 @@ final class IsolationRule {
         > 0;
   }
 
-  /** Whether a volume can do without this server: all its other replicas are in sync, and are enough to accept writes. */
+  /**
+   * Whether a volume can do without this server: all its other replicas are in sync, and are enough
+   * to accept writes.
+   */
   boolean isSpare(List<PartitionState> volume, int copies, int minInSync) {
     return volume.stream()
         .filter(entry -> entry.replicas().contains(self))

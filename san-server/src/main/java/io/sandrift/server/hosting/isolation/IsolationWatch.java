@@ -26,7 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops sessions and refuses logins while this server is cut off, has a hung disk, is unstable, or is on the losing side of a network split, so that hosts fail over to another server. {@link IsolationRule} and {@link SplitRule} make the decisions. Any thread may query it.
+ * Drops sessions and refuses logins while this server is cut off, has a hung disk, is unstable, or
+ * is on the losing side of a network split, so that hosts fail over to another server. {@link
+ * IsolationRule} and {@link SplitRule} make the decisions. Any thread may query it.
  */
 public final class IsolationWatch implements AutoCloseable {
 
@@ -95,7 +97,9 @@ public final class IsolationWatch implements AutoCloseable {
     return verdict != Verdict.SERVES;
   }
 
-  /** Why this server has stopped serving replicated volumes, and what to do; empty while it serves. */
+  /**
+   * Why this server has stopped serving replicated volumes, and what to do; empty while it serves.
+   */
   public Optional<String> isolationReason() {
     return switch (verdict) {
       case SERVES -> Optional.empty();
@@ -104,7 +108,10 @@ public final class IsolationWatch implements AutoCloseable {
       case REACHES_NOBODY -> Optional.of(advice("neither another server nor ZooKeeper answers"));
       case SPLIT ->
           Optional.of(
-              advice("it can't reach " + Words.listed(split.splitFrom()) + ", whose side keeps serving"));
+              advice(
+                  "it can't reach "
+                      + Words.listed(split.splitFrom())
+                      + ", whose side keeps serving"));
       case FLAPS -> Optional.of(advice("its link to another server keeps going down"));
       case PAUSES ->
           Optional.of(
@@ -136,7 +143,8 @@ public final class IsolationWatch implements AutoCloseable {
     // A loop can also hang in a mapped page, which the disk's watch doesn't see.
     boolean isLoopBlocked = needsOthers && targets.eventLoops().probe();
     boolean hasHungForLong = disk.hasHungForLong() || isLoopBlocked;
-    rule.endRound(needsOthers ? probes.nextRound(registered) : ProbeResult.A_SERVER, hasHungForLong);
+    rule.endRound(
+        needsOthers ? probes.nextRound(registered) : ProbeResult.A_SERVER, hasHungForLong);
     boolean isUnstable = splits.keepsPausing() && rule.isBehind(partitions()) && isSpare();
     boolean flaps =
         flapRule.staysOut(

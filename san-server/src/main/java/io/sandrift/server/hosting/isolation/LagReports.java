@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Encodes and decodes the overload and pause status that servers exchange in pings and ping replies. The second byte of such a message has the sender's {@link TimeoutStretch}, and the third says whether the sender keeps pausing; see {@link PauseRule}. Safe for all threads.
+ * Encodes and decodes the overload and pause status that servers exchange in pings and ping
+ * replies. The second byte of such a message has the sender's {@link TimeoutStretch}, and the third
+ * says whether the sender keeps pausing; see {@link PauseRule}. Safe for all threads.
  */
 final class LagReports {
   /** The first byte is left to the caller. */
@@ -35,7 +37,8 @@ final class LagReports {
 
   /** Measures at each call, since the first messages after a pause come before any timer. */
   synchronized boolean keepsPausing() {
-    return pauses.staysOut(nanoTime.getAsLong(), paused.getAsLong(), stretch.own() == StretchLevels.MAX);
+    return pauses.staysOut(
+        nanoTime.getAsLong(), paused.getAsLong(), stretch.own() == StretchLevels.MAX);
   }
 
   /**

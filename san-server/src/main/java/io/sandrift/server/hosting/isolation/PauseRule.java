@@ -3,9 +3,14 @@ package io.sandrift.server.hosting.isolation;
 import java.time.Duration;
 
 /**
- * Decides whether this server's process pauses so often (as from swapping or garbage collection) that its replicas should stay out of the in-sync sets. Each pause of an in-sync server stalls the hosts until the others have dropped it, so letting it rejoin at once would stall them again and again.
+ * Decides whether this server's process pauses so often (as from swapping or garbage collection)
+ * that its replicas should stay out of the in-sync sets. Each pause of an in-sync server stalls the
+ * hosts until the others have dropped it, so letting it rejoin at once would stall them again and
+ * again.
  *
- * <p>The rule only keeps replicas from rejoining, and never drops one. It does nothing while another server pauses too, since the hosts would gain nothing. Does no I/O; for one thread at a time.
+ * <p>The rule only keeps replicas from rejoining, and never drops one. It does nothing while
+ * another server pauses too, since the hosts would gain nothing. Does no I/O; for one thread at a
+ * time.
  */
 final class PauseRule {
   /** A shorter pause doesn't let a lease expire. */
@@ -15,7 +20,8 @@ final class PauseRule {
   static final Duration STABLE_AFTER = Duration.ofSeconds(30);
 
   /**
-   * The time for rebuilds to begin elsewhere. Replicas that couldn't be rebuilt elsewhere then get the same time to resync, so that no data stay unreplicated forever.
+   * The time for rebuilds to begin elsewhere. Replicas that couldn't be rebuilt elsewhere then get
+   * the same time to resync, so that no data stay unreplicated forever.
    */
   static final Duration GRACE = Duration.ofMinutes(2);
 

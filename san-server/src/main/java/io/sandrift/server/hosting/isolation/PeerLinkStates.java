@@ -15,15 +15,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the state of this server's links to the other servers, from the results of pings. A link is down if the pings of either end go unanswered. Times are in milliseconds, and the caller advances the clock. Does no I/O; for one thread.
+ * Tracks the state of this server's links to the other servers, from the results of pings. A link
+ * is down if the pings of either end go unanswered. Times are in milliseconds, and the caller
+ * advances the clock. Does no I/O; for one thread.
  */
 final class PeerLinkStates {
-  /** The maximum number of pings in a round. In a larger cluster, the servers are pinged in rotation. */
+  /**
+   * The maximum number of pings in a round. In a larger cluster, the servers are pinged in
+   * rotation.
+   */
   static final int MAX_PINGS = 8;
 
   private static final long SUSPICIOUS = 300;
 
-  /** The silence after which a link is certainly down. A server that starts or resumes is silent for less. */
+  /**
+   * The silence after which a link is certainly down. A server that starts or resumes is silent for
+   * less.
+   */
   private static final long CONFIRMED = 2000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -31,7 +39,8 @@ final class PeerLinkStates {
   /**
    * The answer to a ping.
    *
-   * @param isReady whether ZooKeeper has just answered the server, and the server can reach everyone on its side. A ping from a server that suspects a split makes it query ZooKeeper
+   * @param isReady whether ZooKeeper has just answered the server, and the server can reach
+   *     everyone on its side. A ping from a server that suspects a split makes it query ZooKeeper
    * @param isOlder whether the server runs release 0.5, which reports none of this
    */
   record Reply(boolean missesCaller, boolean lacksZooKeeper, boolean isReady, boolean isOlder) {}
@@ -58,7 +67,9 @@ final class PeerLinkStates {
   }
 
   /**
-   * Discounts most of the time that has just passed from the silence of servers that are short of CPU time, or of all servers if this one is. The same applies to a server's report that it can't reach this one: only its next reply can withdraw the report, and that reply is just as late.
+   * Discounts most of the time that has just passed from the silence of servers that are short of
+   * CPU time, or of all servers if this one is. The same applies to a server's report that it can't
+   * reach this one: only its next reply can withdraw the report, and that reply is just as late.
    */
   void discount(long millis, ToIntFunction<ServerId> stretch) {
     links.forEach(
@@ -153,7 +164,9 @@ final class PeerLinkStates {
     return of(server).passesSmallFrames;
   }
 
-  /** Whether all of the server's replies for the given time have said that it can't reach ZooKeeper. */
+  /**
+   * Whether all of the server's replies for the given time have said that it can't reach ZooKeeper.
+   */
   boolean lacksZooKeeper(ServerId server, long millis) {
     return of(server).lacksSince <= now - millis;
   }

@@ -21,7 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Probes whether this server can reach any other server, or at least ZooKeeper. It pings the server that answered last; only if there is none does it probe a few servers and ZooKeeper. Leases can't show this: they also expire when the disk hangs, or when the few servers that share partitions with this one die. Safe for all threads; never blocks.
+ * Probes whether this server can reach any other server, or at least ZooKeeper. It pings the server
+ * that answered last; only if there is none does it probe a few servers and ZooKeeper. Leases can't
+ * show this: they also expire when the disk hangs, or when the few servers that share partitions
+ * with this one die. Safe for all threads; never blocks.
  */
 public final class PeerProbes {
 

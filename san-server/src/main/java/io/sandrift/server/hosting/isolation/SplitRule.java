@@ -21,13 +21,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, for one server, which side of a network split keeps serving, and what this server must stop serving. A dead server can't be told from one behind a broken link, so both are treated alike:
+ * Decides, for one server, which side of a network split keeps serving, and what this server must
+ * stop serving. A dead server can't be told from one behind a broken link, so both are treated
+ * alike:
  *
  * <ol>
- *   <li>A server that can't reach others of its side <i>claims</i> that side: it moves them to the next side in {@link SplitVerdict}. ZooKeeper accepts only the first of two competing claims.
+ *   <li>A server that can't reach others of its side <i>claims</i> that side: it moves them to the
+ *       next side in {@link SplitVerdict}. ZooKeeper accepts only the first of two competing
+ *       claims.
  *   <li>The side that should keep serving claims sooner; see {@link #claimDelay}.
- *   <li>A server removes an unreachable server's replicas from the in-sync sets only as the sides allow.
- *   <li>A server that finds itself on a losing side records that it is running, and hands over the volumes that it can't serve. It rejoins an earlier side once it can reach all servers there.
+ *   <li>A server removes an unreachable server's replicas from the in-sync sets only as the sides
+ *       allow.
+ *   <li>A server that finds itself on a losing side records that it is running, and hands over the
+ *       volumes that it can't serve. It rejoins an earlier side once it can reach all servers
+ *       there.
  * </ol>
  *
  * <p>Times are in milliseconds. Does no I/O; for one thread.
@@ -108,8 +115,10 @@ final class SplitRule {
   }
 
   /**
-   * @param serving servers that can reach each other, and together have an in-sync replica of each of a volume's partitions
-   * @param leaving the servers that one of them can't reach. They leave even the in-sync sets whose members can reach them, since a host's server must reach every replica
+   * @param serving servers that can reach each other, and together have an in-sync replica of each
+   *     of a volume's partitions
+   * @param leaving the servers that one of them can't reach. They leave even the in-sync sets whose
+   *     members can reach them, since a host's server must reach every replica
    */
   record Group(Set<ServerId> serving, Set<ServerId> leaving) {
     static final Group NONE = new Group(Set.of(), Set.of());
@@ -133,14 +142,19 @@ final class SplitRule {
     others.remove(self);
     links.advance(millis, others);
     if (facts.hasZooKeeper() && withoutZooKeeper >= WITHOUT_ZOOKEEPER) {
-      links.forget(); // The others have only now noticed this server's absence, and should claim first.
+      links
+          .forget(); // The others have only now noticed this server's absence, and should claim
+                     // first.
     }
     withZooKeeper = facts.hasZooKeeper() ? withZooKeeper + millis : 0;
     withoutZooKeeper = facts.hasZooKeeper() ? 0 : withoutZooKeeper + millis;
     readyToRejoin = sideToRejoin(facts.sides()).isPresent() ? readyToRejoin + millis : 0;
   }
 
-  /** Whether a link is down or this server is on a losing side. The clock must then advance in short ticks, not just once per round of pings. */
+  /**
+   * Whether a link is down or this server is on a losing side. The clock must then advance in short
+   * ticks, not just once per round of pings.
+   */
   boolean isTroubled() {
     return facts.sides().of(self) > 0 || !links.where(links::isDown).isEmpty();
   }
@@ -160,7 +174,8 @@ final class SplitRule {
     Set<ServerId> missed = unreachableOnOwnSide(seen);
     OptionalInt earlier = sideToRejoin(seen);
     UnaryOperator<SplitVerdict> change;
-    // During a split, a rejoin can give another side all partitions of a volume. A takeover should have ended by then.
+    // During a split, a rejoin can give another side all partitions of a volume. A takeover should
+    // have ended by then.
     long calm = links.where(links::isDown).isEmpty() ? BEFORE_REJOINING : LONGEST_SEARCH;
     Set<ServerId> older =
         links.where(each -> seen.of(each) > own && links.isOlder(each) && links.works(each));
@@ -179,7 +194,9 @@ final class SplitRule {
     return Optional.of(sides -> sides.of(self) == own ? change.apply(sides) : sides);
   }
 
-  /** The unreachable servers that this one names in the verdict: at most a few, of the first sides. */
+  /**
+   * The unreachable servers that this one names in the verdict: at most a few, of the first sides.
+   */
   private Set<ServerId> unreachableToRecord(SplitVerdict sides) {
     return links.where(links::isConfirmedDown).stream()
         .sorted(sides.order())
@@ -227,8 +244,8 @@ final class SplitRule {
   }
 
   /**
-   * How long this server waits before its claim. A server that has lost only one peer goes first, so a
-   * bad network card costs one server, and a dead server costs no time.
+   * How long this server waits before its claim. A server that has lost only one peer goes first,
+   * so a bad network card costs one server, and a dead server costs no time.
    */
   private long claimDelay(Set<ServerId> missed, SplitVerdict sides) {
     Set<ServerId> heard =
@@ -252,7 +269,10 @@ final class SplitRule {
         + (isAlone && missed.stream().anyMatch(links::passesSmallFrames) ? FOR_NARROW_PORT : 0);
   }
 
-  /** Whether the own side should win. Compares, in order: the volumes that each side can serve alone, the preferred zone, the number of servers, and the lowest server id. */
+  /**
+   * Whether the own side should win. Compares, in order: the volumes that each side can serve
+   * alone, the preferred zone, the number of servers, and the lowest server id.
+   */
   private boolean isFavoured(Set<ServerId> own, Set<ServerId> other, boolean byData) {
     // In a larger cluster, the two sets are only samples.
     boolean knowsAll = facts.servers().size() <= PeerLinkStates.MAX_PINGS + 1;
@@ -268,7 +288,10 @@ final class SplitRule {
 
   private long coveredVolumes(Set<ServerId> side) {
     return facts.volumes().values().stream()
-        .filter(volume -> volume.get(0).isReplicated() && SplitVerdict.coversAllPartitions(volume, side::contains))
+        .filter(
+            volume ->
+                volume.get(0).isReplicated()
+                    && SplitVerdict.coversAllPartitions(volume, side::contains))
         .count();
   }
 
@@ -276,7 +299,9 @@ final class SplitRule {
     return side.stream().anyMatch(facts::isInPreferredZone);
   }
 
-  /** Whether this server may remove another from a volume's in-sync sets. Ping that server first. */
+  /**
+   * Whether this server may remove another from a volume's in-sync sets. Ping that server first.
+   */
   boolean mayRemove(ServerId server, List<PartitionState> volume) {
     Set<ServerId> registered = facts.servers();
     if (!registered.contains(server) || links.works(server)) {
@@ -286,7 +311,8 @@ final class SplitRule {
     Set<ServerId> serving = sides.serving(registered).apply(volume);
     boolean goesFirst =
         !serving.contains(server) && (serving.contains(self) || sides.of(self) < sides.of(server));
-    // Until the servers behind have reported whom they can't reach, it is unknown whether any group can serve.
+    // Until the servers behind have reported whom they can't reach, it is unknown whether any group
+    // can serve.
     long wait =
         serving.isEmpty()
             ? LONGEST_SEARCH + FOR_PROOFS
@@ -298,15 +324,21 @@ final class SplitRule {
   }
 
   /**
-   * A partial takeover stops a volume on both sides. So this side must have an in-sync replica of every partition. If the other side has that too, this side must first have a ready server for every partition.
+   * A partial takeover stops a volume on both sides. So this side must have an in-sync replica of
+   * every partition. If the other side has that too, this side must first have a ready server for
+   * every partition.
    */
   private boolean canTakeAll(List<PartitionState> volume, SplitVerdict sides, int otherSide) {
     return SplitVerdict.coversAllPartitions(volume, each -> sides.of(each) == otherSide)
-        ? SplitVerdict.coversAllPartitions(volume, each -> each.equals(self) || links.isReady(each, 0))
+        ? SplitVerdict.coversAllPartitions(
+            volume, each -> each.equals(self) || links.isReady(each, 0))
         : SplitVerdict.coversAllPartitions(volume, each -> sides.of(each) == sides.of(self));
   }
 
-  /** A primary without ZooKeeper can't remove a lost member, so it hands over to servers that can reach ZooKeeper. */
+  /**
+   * A primary without ZooKeeper can't remove a lost member, so it hands over to servers that can
+   * reach ZooKeeper.
+   */
   Set<ServerId> betterPrimaries() {
     return withoutZooKeeper < WITHOUT_ZOOKEEPER
         ? Set.of()
@@ -322,7 +354,8 @@ final class SplitRule {
     }
     Set<ServerId> registered = new HashSet<>(facts.servers());
     registered.add(self);
-    // A volume of which no group has all partitions can be served only by a server that reaches all its copies.
+    // A volume of which no group has all partitions can be served only by a server that reaches all
+    // its copies.
     boolean mayBeBridged = !isGuess && registered.size() > 2;
     Map<VolumeId, List<PartitionState>> volumes = facts.volumes();
     Map<VolumeId, Group> groups = groups(volumes, sides, registered);
@@ -363,7 +396,10 @@ final class SplitRule {
     return groups;
   }
 
-  /** Without ZooKeeper, this server assumes that the servers it can't reach are running, and keep serving without it. */
+  /**
+   * Without ZooKeeper, this server assumes that the servers it can't reach are running, and keep
+   * serving without it.
+   */
   private SplitVerdict worstCase() {
     Set<ServerId> behind =
         links.where(each -> !links.isDown(each) && !links.isReady(each, LONGEST_SEARCH));

@@ -15,10 +15,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The cluster's recorded decision on a network split. It divides the servers into numbered <i>sides</i>, whose members can reach each other. Side 0 keeps serving. A side with a higher number is <i>behind</i>, and keeps only the volumes that no lower side can serve. Immutable.
+ * The cluster's recorded decision on a network split. It divides the servers into numbered
+ * <i>sides</i>, whose members can reach each other. Side 0 keeps serving. A side with a higher
+ * number is <i>behind</i>, and keeps only the volumes that no lower side can serve. Immutable.
  *
  * @param behind the side of each server that isn't on side 0
- * @param running those of them that have shown that they are cut off rather than dead, each with the servers that it can't reach
+ * @param running those of them that have shown that they are cut off rather than dead, each with
+ *     the servers that it can't reach
  */
 record SplitVerdict(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> running) {
   static final SplitVerdict ONE = new SplitVerdict(Map.of(), Map.of());
@@ -69,8 +72,9 @@ record SplitVerdict(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> 
 
   /**
    * Finds who serves a volume: the first side that has a copy in sync of each partition, or else
-   * servers of several sides that can reach each other. With a-c and b-d cut, the sides may be ab and
-   * cd, and b and c still serve a volume of which only they together have all partitions. Empty if nobody can.
+   * servers of several sides that can reach each other. With a-c and b-d cut, the sides may be ab
+   * and cd, and b and c still serve a volume of which only they together have all partitions. Empty
+   * if nobody can.
    */
   Function<List<PartitionState>, Set<ServerId>> serving(Set<ServerId> registered) {
     Map<Integer, Set<ServerId>> sides =

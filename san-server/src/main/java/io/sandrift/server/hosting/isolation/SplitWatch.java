@@ -24,8 +24,8 @@ import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.replication.SplitBrainGuard;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,9 +50,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects network splits and applies {@link SplitRule} to them. It pings the other servers, with frames as large as those that carry data, and stores the resulting {@link SplitVerdict} in ZooKeeper.
+ * Detects network splits and applies {@link SplitRule} to them. It pings the other servers, with
+ * frames as large as those that carry data, and stores the resulting {@link SplitVerdict} in
+ * ZooKeeper.
  *
- * <p>The thread {@code splits} owns the state, and {@code splits-zk} waits for ZooKeeper. The public methods are safe for all threads, and never block.
+ * <p>The thread {@code splits} owns the state, and {@code splits-zk} waits for ZooKeeper. The
+ * public methods are safe for all threads, and never block.
  */
 public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SplitWatch.class);
@@ -62,7 +65,10 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
   private static final long ROUND = IsolationRule.ROUND.toMillis();
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The time that a server on a winning side gets to remove this one from their shared in-sync sets. */
+  /**
+   * The time that a server on a winning side gets to remove this one from their shared in-sync
+   * sets.
+   */
   private static final Duration HEAD_START = Duration.ofSeconds(10);
 
   /**

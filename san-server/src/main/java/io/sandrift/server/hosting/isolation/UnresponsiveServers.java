@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Finds the registered servers that don't answer pings, so that new partitions aren't placed on them. ZooKeeper lists a dead server for another 10 s, and a partition that is placed there is lost from the start. Safe for all threads that may block.
+ * Finds the registered servers that don't answer pings, so that new partitions aren't placed on
+ * them. ZooKeeper lists a dead server for another 10 s, and a partition that is placed there is
+ * lost from the start. Safe for all threads that may block.
  */
 public final class UnresponsiveServers {
 

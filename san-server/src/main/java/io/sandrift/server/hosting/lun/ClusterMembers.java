@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lists the servers that are members of the cluster, directly from ZooKeeper and without a cache. Nothing here blocks.
+ * Lists the servers that are members of the cluster, directly from ZooKeeper and without a cache.
+ * Nothing here blocks.
  */
 interface ClusterMembers {
 

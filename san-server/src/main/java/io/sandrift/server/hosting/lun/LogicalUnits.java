@@ -34,13 +34,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds this server's open SCSI logical units, and keeps their shared state (reservations, registrations and mode parameters) consistent with the other servers.
+ * Holds this server's open SCSI logical units, and keeps their shared state (reservations,
+ * registrations and mode parameters) consistent with the other servers.
  *
- * <p>A server that is cut off from ZooKeeper serves normally until its {@link MembershipLease} expires, since no other server continues without it before then. After that, a logical unit with a registration or a RESERVE answers BUSY to all commands that a reservation could refuse. That lasts until the membership is confirmed (or a new one has begun) and the unit's state has been read again. A unit with neither continues to serve. So it may miss the <em>first</em> registration, if this server is cut off both from ZooKeeper and from the server that made it, and may admit commands to its own partitions that a reservation excludes. A server that is cut off makes no changes (PERSISTENT RESERVE OUT, RESERVE, RELEASE, MODE SELECT, resets).
+ * <p>A server that is cut off from ZooKeeper serves normally until its {@link MembershipLease}
+ * expires, since no other server continues without it before then. After that, a logical unit with
+ * a registration or a RESERVE answers BUSY to all commands that a reservation could refuse. That
+ * lasts until the membership is confirmed (or a new one has begun) and the unit's state has been
+ * read again. A unit with neither continues to serve. So it may miss the <em>first</em>
+ * registration, if this server is cut off both from ZooKeeper and from the server that made it, and
+ * may admit commands to its own partitions that a reservation excludes. A server that is cut off
+ * makes no changes (PERSISTENT RESERVE OUT, RESERVE, RELEASE, MODE SELECT, resets).
  *
- * <p>In SCSI's terms, a logical unit never loses power: registrations and mode parameters survive a stop of all servers, with or without APTPL. Otherwise a fenced host could write again after such a stop.
+ * <p>In SCSI's terms, a logical unit never loses power: registrations and mode parameters survive a
+ * stop of all servers, with or without APTPL. Otherwise a fenced host could write again after such
+ * a stop.
  *
- * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread. A unit can be opened before {@link #start}, and is BUSY until then.
+ * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread.
+ * A unit can be opened before {@link #start}, and is BUSY until then.
  *
  * <p>See docs/decisions/0013-one-logical-unit.md.
  */
@@ -127,13 +138,15 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
     this.peers.serve(
         POWERED_SINCE, (from, request) -> CompletableFuture.completedFuture(new byte[Long.BYTES]));
     this.renewal = sessionTimeout.dividedBy(8);
-    this.changeTimeout = sessionTimeout.multipliedBy(SESSION_TIMEOUTS_PER_CHANGE).plus(CHANGE_MARGIN);
+    this.changeTimeout =
+        sessionTimeout.multipliedBy(SESSION_TIMEOUTS_PER_CHANGE).plus(CHANGE_MARGIN);
   }
 
   /**
    * Starts synchronizing state with the other servers. The server must be a member already.
    *
-   * @param fence fences the revoked logins of a volume that has partitions open here, but no logical unit
+   * @param fence fences the revoked logins of a volume that has partitions open here, but no
+   *     logical unit
    */
   public void start(Function<VolumeId, CompletableFuture<Void>> fence) {
     isStarted = true;
@@ -144,10 +157,7 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
     thread.every(TICK, this::tick);
   }
 
-  /**
-   * Completes when an open unit's state is known, or on timeout; at once before {@link
-   * #start}.
-   */
+  /** Completes when an open unit's state is known, or on timeout; at once before {@link #start}. */
   public CompletableFuture<Void> whenKnown(VolumeId volume, Duration limit) {
     LunStateSync agreement = units.get(volume);
     return agreement == null || !isStarted
@@ -167,7 +177,10 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
         });
   }
 
-  /** Returns a volume's logical unit, which is valid until it is closed. Its state becomes known a moment later. */
+  /**
+   * Returns a volume's logical unit, which is valid until it is closed. Its state becomes known a
+   * moment later.
+   */
   public SharedUnit open(VolumeId volume, LunName name, LoginFence fence) {
     LunStateSync agreement =
         units.computeIfAbsent(
@@ -279,7 +292,8 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
       }
       throw new AssertionError(message.kind());
     } catch (IllegalArgumentException e) {
-      log.warn("Server {} sent an unreadable message about a logical unit: {}", from, e.getMessage());
+      log.warn(
+          "Server {} sent an unreadable message about a logical unit: {}", from, e.getMessage());
       return CompletableFuture.failedFuture(
           new PeerException(PeerException.Reason.REFUSED, String.valueOf(e.getMessage())));
     }
@@ -288,7 +302,8 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
   private CompletableFuture<Answer> unlessHung(CompletableFuture<Void> quiet) {
     CompletableFuture<Answer> given = quiet.thenApply(done -> Answer.DONE);
     if (!given.isDone()) {
-      CompletableFuture.delayedExecutor(HANG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+      CompletableFuture.delayedExecutor(
+              HANG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
           .execute(
               () -> {
                 if (isDiskHung.getAsBoolean()) {

@@ -14,7 +14,10 @@ public interface LoginFence {
   /** The servers at which the volume's requests are carried out. */
   Set<ServerId> primaries();
 
-  /** Revokes the initiators' logins at all servers except these, by taking new epochs for their nexuses. */
+  /**
+   * Revokes the initiators' logins at all servers except these, by taking new epochs for their
+   * nexuses.
+   */
   CompletableFuture<Void> revokeExceptAt(Set<ServerId> servers);
 
   /**

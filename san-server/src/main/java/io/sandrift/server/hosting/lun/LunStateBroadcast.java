@@ -19,11 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Sends a message about a logical unit's state to every other server, and retries until each has applied it or no longer needs it. A server doesn't need the message if:
+ * Sends a message about a logical unit's state to every other server, and retries until each has
+ * applied it or no longer needs it. A server doesn't need the message if:
  *
  * <ul>
- *   <li>its membership has ended. Its lease expired before that, so it answers BUSY for units with a registration or a reservation;
- *   <li>its membership began after the state was written. It reads the state from ZooKeeper before it relies on it.
+ *   <li>its membership has ended. Its lease expired before that, so it answers BUSY for units with
+ *       a registration or a reservation;
+ *   <li>its membership began after the state was written. It reads the state from ZooKeeper before
+ *       it relies on it.
  * </ul>
  */
 final class LunStateBroadcast {
@@ -77,11 +80,15 @@ final class LunStateBroadcast {
       long changedAt,
       long untilNanos) {
     return all(
-        new LunStateMessage(Kind.TAKE_OVER, volume, revision, content), alsoTo, changedAt, untilNanos);
+        new LunStateMessage(Kind.TAKE_OVER, volume, revision, content),
+        alsoTo,
+        changedAt,
+        untilNanos);
   }
 
   /** Makes all other servers fence a volume's revoked logins. */
-  CompletableFuture<Delivered> fence(VolumeId volume, long revision, long changedAt, long untilNanos) {
+  CompletableFuture<Delivered> fence(
+      VolumeId volume, long revision, long changedAt, long untilNanos) {
     return all(
         new LunStateMessage(Kind.FENCE, volume, revision, new byte[0]),
         Set.of(),
@@ -90,7 +97,8 @@ final class LunStateBroadcast {
   }
 
   /** Tells all others that a volume's state is settled. */
-  CompletableFuture<Delivered> settle(VolumeId volume, long revision, long changedAt, long untilNanos) {
+  CompletableFuture<Delivered> settle(
+      VolumeId volume, long revision, long changedAt, long untilNanos) {
     return all(
         new LunStateMessage(Kind.SETTLE, volume, revision, new byte[0]),
         Set.of(),
@@ -221,7 +229,8 @@ final class LunStateBroadcast {
                   outcome.complete(Answer.NOT_SERVED);
                 } else if (nanoClock.getAsLong() - untilNanos > 0) {
                   outcome.completeExceptionally(
-                      new LunSyncException("server " + server + " has not adopted the new state", why));
+                      new LunSyncException(
+                          "server " + server + " has not adopted the new state", why));
                 } else {
                   thread.after(RETRY_AFTER, () -> attempt(ANSWER_TIMEOUT));
                 }

@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * A message between servers about a logical unit's shared SCSI state. Its encoding is big-endian, with these lengths in bytes: 1 kind | 16 volume id | 8 revision | state. The reply is one byte, an {@link Answer}.
+ * A message between servers about a logical unit's shared SCSI state. Its encoding is big-endian,
+ * with these lengths in bytes: 1 kind | 16 volume id | 8 revision | state. The reply is one byte,
+ * an {@link Answer}.
  *
  * @param content the stored state for {@link Kind#TAKE_OVER}; otherwise empty
  */

@@ -4,7 +4,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The cluster-wide store for the logical units' shared SCSI state, such as reservations. It offers up-to-date reads and compare-and-set. Nothing here blocks.
+ * The cluster-wide store for the logical units' shared SCSI state, such as reservations. It offers
+ * up-to-date reads and compare-and-set. Nothing here blocks.
  */
 interface LunStateStore {
 

@@ -25,16 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Synchronizes one logical unit's shared SCSI state, such as its reservations, between this server and the others. The state is stored in ZooKeeper and distributed in two phases: every server first adopts it as pending, and then settles it (puts it into effect).
+ * Synchronizes one logical unit's shared SCSI state, such as its reservations, between this server
+ * and the others. The state is stored in ZooKeeper and distributed in two phases: every server
+ * first adopts it as pending, and then settles it (puts it into effect).
  *
  * <ul>
- *   <li>A change writes the next state with compare-and-set, runs both phases, and then answers. If another server wrote first, it distributes that server's state and tries again.
- *   <li>A refresh reads the stored state and runs both phases. A unit that is being opened doesn't wait for an unresponsive server, if another server has settled that state already.
+ *   <li>A change writes the next state with compare-and-set, runs both phases, and then answers. If
+ *       another server wrote first, it distributes that server's state and tries again.
+ *   <li>A refresh reads the stored state and runs both phases. A unit that is being opened doesn't
+ *       wait for an unresponsive server, if another server has settled that state already.
  * </ul>
  *
- * <p>A refresh is due when this server's membership begins, when another's ends (that server may have died between writing a state and distributing it), and when a state stays pending for long. A state that aborts tasks needs one more step before it is settled: see {@link LoginFence}.
+ * <p>A refresh is due when this server's membership begins, when another's ends (that server may
+ * have died between writing a state and distributing it), and when a state stays pending for long.
+ * A state that aborts tasks needs one more step before it is settled: see {@link LoginFence}.
  *
- * <p>One change or refresh runs at a time. All methods and callbacks run on {@code thread}, unless noted.
+ * <p>One change or refresh runs at a time. All methods and callbacks run on {@code thread}, unless
+ * noted.
  *
  * <p>See docs/decisions/0013-one-logical-unit.md.
  */
@@ -51,7 +58,10 @@ final class LunStateSync {
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-  /** How long a unit that is being opened waits for all servers, before it asks whether any server has settled the state already. */
+  /**
+   * How long a unit that is being opened waits for all servers, before it asks whether any server
+   * has settled the state already.
+   */
   private static final Duration OPENING_DELAY = Duration.ofMillis(300);
 
   private static final Logger log = LoggerFactory.getLogger(LunStateSync.class);
@@ -90,8 +100,7 @@ final class LunStateSync {
       LongSupplier nanoClock,
       Duration limit) {}
 
-  LunStateSync(
-      VolumeId volume, LunName name, SharedUnit unit, LoginFence fence, Context context) {
+  LunStateSync(VolumeId volume, LunName name, SharedUnit unit, LoginFence fence, Context context) {
     this.volume = volume;
     this.name = name;
     this.unit = unit;
@@ -145,7 +154,10 @@ final class LunStateSync {
     }
   }
 
-  /** Releases a RESERVE whose holder is gone. The holder's own server can't, if it has restarted and not opened the unit since. */
+  /**
+   * Releases a RESERVE whose holder is gone. The holder's own server can't, if it has restarted and
+   * not opened the unit since.
+   */
   private void endIfHolderIsGone(SimpleReservation held, Predicate<String> isMember) {
     Runnable end = () -> submit(UnitRules.end(held), outcome -> {});
     UnitState latest = unit.latest();

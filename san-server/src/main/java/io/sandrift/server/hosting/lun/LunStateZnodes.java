@@ -22,9 +22,13 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Stores the logical units' shared SCSI state in ZooKeeper, and reads the cluster's members from there.
+ * Stores the logical units' shared SCSI state in ZooKeeper, and reads the cluster's members from
+ * there.
  *
- * <p>The state is in the znode {@code unit}, or {@code unit-<number>} for a snapshot, beneath the volume's znode, so that it is deleted with the volume. ZooKeeper acknowledges a write once a majority of its members has it on disk, which is what APTPL requires. Timestamps are ZooKeeper transaction ids.
+ * <p>The state is in the znode {@code unit}, or {@code unit-<number>} for a snapshot, beneath the
+ * volume's znode, so that it is deleted with the volume. ZooKeeper acknowledges a write once a
+ * majority of its members has it on disk, which is what APTPL requires. Timestamps are ZooKeeper
+ * transaction ids.
  */
 final class LunStateZnodes implements LunStateStore, ClusterMembers {
 

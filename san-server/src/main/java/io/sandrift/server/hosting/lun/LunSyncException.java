@@ -1,7 +1,8 @@
 package io.sandrift.server.hosting.lun;
 
 /**
- * Signals that the servers can't agree on a logical unit's state at the moment. It never leaves this package.
+ * Signals that the servers can't agree on a logical unit's state at the moment. It never leaves
+ * this package.
  */
 final class LunSyncException extends RuntimeException {
 

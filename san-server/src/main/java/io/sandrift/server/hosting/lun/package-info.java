@@ -1,7 +1,11 @@
 /**
- * Keeps a logical unit's SCSI state, such as its reservations, consistent across all servers. The state is stored in ZooKeeper, is changed there by compare-and-set, and takes effect when all servers have adopted it.
+ * Keeps a logical unit's SCSI state, such as its reservations, consistent across all servers. The
+ * state is stored in ZooKeeper, is changed there by compare-and-set, and takes effect when all
+ * servers have adopted it.
  *
- * <p>The node creates {@link io.sandrift.server.hosting.lun.LogicalUnits}, which gives each presented volume its {@link io.sandrift.server.scsi.unit.SharedUnit}. Everything here runs on the thread {@code units}, and never blocks it. This package knows neither sessions nor the store.
+ * <p>The node creates {@link io.sandrift.server.hosting.lun.LogicalUnits}, which gives each
+ * presented volume its {@link io.sandrift.server.scsi.unit.SharedUnit}. Everything here runs on the
+ * thread {@code units}, and never blocks it. This package knows neither sessions nor the store.
  *
  * <p>See docs/decisions/0013-one-logical-unit.md.
  */

@@ -17,16 +17,22 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Makes every server merge the data of obsolete branches, which rollbacks and deleted clones leave behind, so that the branches can be removed from their lineage. This is called folding; {@link FoldRules} chooses the branches. Blocks; throws {@link RetryableSnapshotException}.
+ * Makes every server merge the data of obsolete branches, which rollbacks and deleted clones leave
+ * behind, so that the branches can be removed from their lineage. This is called folding; {@link
+ * FoldRules} chooses the branches. Blocks; throws {@link RetryableSnapshotException}.
  *
- * <p>Once a branch has left its lineage, its layers are freed. A store that hadn't merged those layers yet would lose data, so every server is asked, including those without a partition, which may rejoin with their old data. They are asked twice, because a resync can bring a layer back to a store that has already answered:
+ * <p>Once a branch has left its lineage, its layers are freed. A store that hadn't merged those
+ * layers yet would lose data, so every server is asked, including those without a partition, which
+ * may rejoin with their old data. They are asked twice, because a resync can bring a layer back to
+ * a store that has already answered:
  *
  * <ol>
  *   <li>Each server merges the layers, and reports whether none is left.
  *   <li>Each server refuses such layers from now on, checks again, and makes the result durable.
  * </ol>
  *
- * <p>A store forgets that refusal when it restarts. But after a restart it is resynced only if the partition map changes, and then the attempt fails.
+ * <p>A store forgets that refusal when it restarts. But after a restart it is resynced only if the
+ * partition map changes, and then the attempt fails.
  *
  * <p>See docs/decisions/0012-snapshots.md.
  */

@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the background merging (folding) of obsolete branches, and retries it with exponential backoff. It handles the lineages whose first partition has its primary at this server. One run is active at a time.
+ * Schedules the background merging (folding) of obsolete branches, and retries it with exponential
+ * backoff. It handles the lineages whose first partition has its primary at this server. One run is
+ * active at a time.
  */
 final class FoldScheduler {
 

@@ -4,7 +4,8 @@ import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotName;
 
 /**
- * A reason to keep a snapshot: a clone, a standby volume, a job or a backup target that still needs it.
+ * A reason to keep a snapshot: a clone, a standby volume, a job or a backup target that still needs
+ * it.
  *
  * @param holder the name of a volume, an operation or a backup target
  */

@@ -5,8 +5,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.List;
 import java.util.Objects;
@@ -18,11 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out what still needs a snapshot (its {@link Hold}s), and deletes snapshots only if nothing does. Safe for all threads; blocks.
+ * Finds out what still needs a snapshot (its {@link Hold}s), and deletes snapshots only if nothing
+ * does. Safe for all threads; blocks.
  *
- * <p>A hold has no record of its own. A clone, a job or a standby names its snapshot in its own record, so the hold begins and ends with its holder, whichever release wrote that record.
+ * <p>A hold has no record of its own. A clone, a job or a standby names its snapshot in its own
+ * record, so the hold begins and ends with its holder, whichever release wrote that record.
  *
- * <p>A deletion reads the lineage, then the holders, and commits only if the lineage is unchanged. So a holder must exist before its snapshot does, as a job does, or be created in a transaction that changes the lineage, as a clone is.
+ * <p>A deletion reads the lineage, then the holders, and commits only if the lineage is unchanged.
+ * So a holder must exist before its snapshot does, as a job does, or be created in a transaction
+ * that changes the lineage, as a clone is.
  */
 public final class Holds {
 
@@ -58,12 +62,18 @@ public final class Holds {
     return lineages;
   }
 
-  /** Registers a source of holds from a higher layer, such as backups. Call this before any snapshot is swept. */
+  /**
+   * Registers a source of holds from a higher layer, such as backups. Call this before any snapshot
+   * is swept.
+   */
   public void add(Holders holders) {
     others.add(holders);
   }
 
-  /** Whether the servers took the snapshot for their own use, so that it is deleted when its last hold ends. */
+  /**
+   * Whether the servers took the snapshot for their own use, so that it is deleted when its last
+   * hold ends.
+   */
   public static boolean isHelper(SnapshotPoint snapshot) {
     return snapshot.schedule().equals(BACKUP) || isHelperName(snapshot.name(), snapshot.volume());
   }

@@ -7,7 +7,8 @@ import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The operations on this server's open lineages that taking a snapshot needs: holding writes, reading the current partition map, and flushing. Safe for all threads.
+ * The operations on this server's open lineages that taking a snapshot needs: holding writes,
+ * reading the current partition map, and flushing. Safe for all threads.
  */
 interface LineageAccess {
 

@@ -4,8 +4,8 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.SnapshotGate;
-import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.DiskRouter;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.Optional;
@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Gives the snapshot code access to this server's lineages: their write gates, partition maps, stores and flushes.
+ * Gives the snapshot code access to this server's lineages: their write gates, partition maps,
+ * stores and flushes.
  */
 public record LocalLineageAccess(
     HostedLineages volumes, Disks disks, Function<VolumeId, CompletableFuture<IoStatus>> flushes)

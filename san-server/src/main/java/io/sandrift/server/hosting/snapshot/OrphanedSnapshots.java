@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the records of unfinished snapshots whose coordinating server has died or abandoned them, since each would block further snapshots of its lineage. One run is active at a time.
+ * Removes the records of unfinished snapshots whose coordinating server has died or abandoned them,
+ * since each would block further snapshots of its lineage. One run is active at a time.
  */
 final class OrphanedSnapshots {
 

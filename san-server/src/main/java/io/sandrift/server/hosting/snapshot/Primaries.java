@@ -1,8 +1,8 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The primaries of a lineage's partitions in one version of its partition map. Comparing with a later map shows whether a primary has changed or may have lost writes. Immutable.
+ * The primaries of a lineage's partitions in one version of its partition map. Comparing with a
+ * later map shows whether a primary has changed or may have lost writes. Immutable.
  */
 record Primaries(PartitionMap map) {
 

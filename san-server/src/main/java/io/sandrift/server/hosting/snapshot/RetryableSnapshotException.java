@@ -10,7 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /**
- * A failure of a snapshot operation that a retry may avoid, such as a server that doesn't answer or a partition that changes its primary.
+ * A failure of a snapshot operation that a retry may avoid, such as a server that doesn't answer or
+ * a partition that changes its primary.
  */
 final class RetryableSnapshotException extends RuntimeException {
 
@@ -42,8 +43,7 @@ final class RetryableSnapshotException extends RuntimeException {
    *
    * @param failure the start of the error message on timeout
    */
-  static <T> T retry(
-      ServerRuntime runtime, Duration timeout, String failure, Supplier<T> attempt) {
+  static <T> T retry(ServerRuntime runtime, Duration timeout, String failure, Supplier<T> attempt) {
     long deadline = runtime.nanoTime() + timeout.toNanos();
     for (long pause = FIRST_PAUSE.toMillis();
         ;

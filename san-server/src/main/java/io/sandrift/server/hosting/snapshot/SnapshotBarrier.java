@@ -20,7 +20,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One attempt to take a crash-consistent snapshot of some lineages, by briefly holding writes at all their primaries at the same instant. That instant is called the cut. The methods block, and throw {@link RetryableSnapshotException} if the attempt fails.
+ * One attempt to take a crash-consistent snapshot of some lineages, by briefly holding writes at
+ * all their primaries at the same instant. That instant is called the cut. The methods block, and
+ * throw {@link RetryableSnapshotException} if the attempt fails.
  *
  * <pre>
  *   LEARN     each primary reads the new snapshot points from ZooKeeper
@@ -30,7 +32,10 @@ import java.util.stream.Collectors;
  *   CONFIRM   each confirms that it hasn't restarted, so no power cut came before the flush
  * </pre>
  *
- * <p>If every primary was still holding writes at RELEASE, there was an instant at which all held them. The partition maps are then read again. A new primary changes its partition's state before it serves, so unchanged primaries prove that no other server accepted writes. This needs no lease and no clock.
+ * <p>If every primary was still holding writes at RELEASE, there was an instant at which all held
+ * them. The partition maps are then read again. A new primary changes its partition's state before
+ * it serves, so unchanged primaries prove that no other server accepted writes. This needs no lease
+ * and no clock.
  *
  * <p>See docs/decisions/0012-snapshots.md.
  */
@@ -66,7 +71,9 @@ final class SnapshotBarrier {
             .put(lineage.id().value(), lineage.number());
       }
     }
-    require(ask(SnapshotBarrierHandler.LEARN, SnapshotBarrierHandler.Numbers::new), "can't read the change in ZooKeeper");
+    require(
+        ask(SnapshotBarrierHandler.LEARN, SnapshotBarrierHandler.Numbers::new),
+        "can't read the change in ZooKeeper");
   }
 
   /**
@@ -75,7 +82,10 @@ final class SnapshotBarrier {
    * @param limit how long writes may be held
    */
   void make(Duration limit) {
-    var held = ask(SnapshotBarrierHandler.HOLD, its -> new SnapshotBarrierHandler.Hold(its, limit.toMillis()));
+    var held =
+        ask(
+            SnapshotBarrierHandler.HOLD,
+            its -> new SnapshotBarrierHandler.Hold(its, limit.toMillis()));
     Map<ServerId, CompletableFuture<Boolean>> released;
     try {
       require(held, "has just taken partitions over");
@@ -89,7 +99,9 @@ final class SnapshotBarrier {
         throw new RetryableSnapshotException("the flush has ended with " + flushed);
       }
     }
-    require(ask(SnapshotBarrierHandler.CONFIRM, SnapshotBarrierHandler.Numbers::new), "was started again meanwhile");
+    require(
+        ask(SnapshotBarrierHandler.CONFIRM, SnapshotBarrierHandler.Numbers::new),
+        "was started again meanwhile");
     // An added disk can lose power while its server keeps running.
     requireOfMaps(Primaries::keptWritesUntil, "a disk may have lost writes before the flush");
   }

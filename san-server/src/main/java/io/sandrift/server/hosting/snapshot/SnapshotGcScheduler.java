@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the garbage collection that frees data which no volume or snapshot refers to any more. One run is active at a time, and works on all disks in parallel.
+ * Schedules the garbage collection that frees data which no volume or snapshot refers to any more.
+ * One run is active at a time, and works on all disks in parallel.
  */
 final class SnapshotGcScheduler {
 
@@ -66,7 +67,10 @@ final class SnapshotGcScheduler {
   private Map<VolumeId, SnapshotGcTimes> times = Map.of();
 
   SnapshotGcScheduler(
-      LocalLineageAccess lineages, Consumer<Lineage> guard, BooleanSupplier shouldContinue, ServerRuntime runtime) {
+      LocalLineageAccess lineages,
+      Consumer<Lineage> guard,
+      BooleanSupplier shouldContinue,
+      ServerRuntime runtime) {
     this.runtime = runtime;
     this.guard = guard;
     this.lineages = lineages;
@@ -105,7 +109,10 @@ final class SnapshotGcScheduler {
     return !kept.isEmpty();
   }
 
-  /** Returns whether the next run must check the lineage again. A closed lineage needs no routine passes. */
+  /**
+   * Returns whether the next run must check the lineage again. A closed lineage needs no routine
+   * passes.
+   */
   private boolean check(VolumeId id, SnapshotGcTimes its, List<Due> due) {
     HostedLineage open = lineages.volumes().hosted(id).orElse(null);
     if (open != null) {

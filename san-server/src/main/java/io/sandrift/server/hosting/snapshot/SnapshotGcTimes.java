@@ -5,7 +5,8 @@ import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
 
 /**
- * Decides when a lineage is due for garbage collection, which frees the data that no volume or snapshot reads. Does no I/O; times are in nanoseconds.
+ * Decides when a lineage is due for garbage collection, which frees the data that no volume or
+ * snapshot reads. Does no I/O; times are in nanoseconds.
  */
 final class SnapshotGcTimes {
 
@@ -52,6 +53,8 @@ final class SnapshotGcTimes {
   static long ended(Lineage lineage) {
     return lineage.made()
         - lineage.branches().stream().filter(branch -> branch.volume() != null).count()
-        - lineage.points().stream().filter(point -> point.state() != SnapshotPoint.State.NAMELESS).count();
+        - lineage.points().stream()
+            .filter(point -> point.state() != SnapshotPoint.State.NAMELESS)
+            .count();
   }
 }

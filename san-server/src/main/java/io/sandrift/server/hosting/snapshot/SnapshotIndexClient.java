@@ -15,7 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries all primaries of a lineage for snapshots' changed ranges or space usage, and merges their answers. Each primary answers through its {@link SnapshotIndexQueries}. Blocks; throws {@link RetryableSnapshotException}.
+ * Queries all primaries of a lineage for snapshots' changed ranges or space usage, and merges their
+ * answers. Each primary answers through its {@link SnapshotIndexQueries}. Blocks; throws {@link
+ * RetryableSnapshotException}.
  */
 final class SnapshotIndexClient {
 
@@ -79,7 +81,8 @@ final class SnapshotIndexClient {
         .forEach(
             (server, partitions) -> {
               var share =
-                  new SnapshotIndexQueries.Share(lineage.id().value(), lineage.version(), partitions);
+                  new SnapshotIndexQueries.Share(
+                      lineage.id().value(), lineage.version(), partitions);
               asked.add(rpc.ask(server, topic, question.apply(share), ANSWER_TIMEOUT));
             });
     return asked.stream().map(RetryableSnapshotException::await).toList();

@@ -27,7 +27,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers queries for snapshots' changed ranges and space usage from this server's index, for the partitions of which it is primary. Blocks on the disk.
+ * Answers queries for snapshots' changed ranges and space usage from this server's index, for the
+ * partitions of which it is primary. Blocks on the disk.
  */
 final class SnapshotIndexQueries {
 
@@ -83,7 +84,9 @@ final class SnapshotIndexQueries {
   /** Refuses if a disk with one of the partitions is away: an answer without it would be wrong. */
   private <T> List<T> survey(Share share, BiFunction<LineageStore, LongPredicate, T> question) {
     try {
-      return lineages.extents(new VolumeId(share.lineage())).queryLocations(share.partitions(), question);
+      return lineages
+          .extents(new VolumeId(share.lineage()))
+          .queryLocations(share.partitions(), question);
     } catch (UncheckedIOException e) {
       throw refusal(String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
     }

@@ -11,13 +11,18 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Computes the space usage of snapshots, and shares or caches the result, since that scans a lineage's whole index. Concurrent identical requests share one scan. A slow scan outlasts its callers' timeout, so its result is kept for their next request. Safe for all threads.
+ * Computes the space usage of snapshots, and shares or caches the result, since that scans a
+ * lineage's whole index. Concurrent identical requests share one scan. A slow scan outlasts its
+ * callers' timeout, so its result is kept for their next request. Safe for all threads.
  */
 final class SnapshotSizeCache {
 
   private static final Duration SLOW = Duration.ofSeconds(5);
 
-  /** A slow scan's result is cached for this multiple of the scan's duration, which bounds the cost of polling. */
+  /**
+   * A slow scan's result is cached for this multiple of the scan's duration, which bounds the cost
+   * of polling.
+   */
   private static final int KEPT_FOR = 10;
 
   private final Worker threads;

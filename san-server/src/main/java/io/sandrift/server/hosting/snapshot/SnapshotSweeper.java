@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes helper snapshots, which the servers take for their own clones and backups, once nothing needs them. Only the first server of the cluster does so. Runs on the thread {@code sweeper}, which sleeps while there are no helper snapshots.
+ * Deletes helper snapshots, which the servers take for their own clones and backups, once nothing
+ * needs them. Only the first server of the cluster does so. Runs on the thread {@code sweeper},
+ * which sleeps while there are no helper snapshots.
  */
 public final class SnapshotSweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSweeper.class);

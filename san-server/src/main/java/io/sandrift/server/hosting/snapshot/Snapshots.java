@@ -20,8 +20,8 @@ import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
 import io.sandrift.volume.lineage.PendingSnapshots;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.Collection;
@@ -76,7 +76,10 @@ public final class Snapshots implements AutoCloseable {
 
   private static final Duration ROUND = Duration.ofSeconds(2);
 
-  /** The polling interval that notices newly opened volumes, since opening changes nothing in the catalog. */
+  /**
+   * The polling interval that notices newly opened volumes, since opening changes nothing in the
+   * catalog.
+   */
   private static final Duration ROUND_WITHOUT_CHANGE = Duration.ofSeconds(15);
 
   private final ServerRuntime runtime;
@@ -404,7 +407,9 @@ public final class Snapshots implements AutoCloseable {
   private VolumeCatalog.Creation cloneVolume(
       Volume parent, NewClone wanted, Consumer<Volume> guard) {
     Lineage lineage = lineage(parent);
-    lineage.branchOf(parent.id()).ifPresent(branch -> foldIfAtBranchLimit(lineage, branch.number()));
+    lineage
+        .branchOf(parent.id())
+        .ifPresent(branch -> foldIfAtBranchLimit(lineage, branch.number()));
     SnapshotName passing = new SnapshotName(parent.name(), "clone-" + wanted.id());
     return cut(
         List.of(passing),
@@ -431,7 +436,8 @@ public final class Snapshots implements AutoCloseable {
       SnapshotName name, boolean keepsStateBefore, Consumer<Volume> guard) {
     Volume volume = volume(name).requireLive();
     volume.requireUnprotected("rolled back");
-    return purgingTrashIfNeeded(List.of(volume), () -> rollBack(volume, name, keepsStateBefore, guard));
+    return purgingTrashIfNeeded(
+        List.of(volume), () -> rollBack(volume, name, keepsStateBefore, guard));
   }
 
   private Optional<SnapshotPoint> rollBack(
@@ -443,7 +449,8 @@ public final class Snapshots implements AutoCloseable {
     Optional<SnapshotPoint> before =
         keepsStateBefore
             ? Optional.of(
-                takeWithoutSpaceCheck(List.of(kept), List.of(volume), "", Labels.NONE, guard).get(0))
+                takeWithoutSpaceCheck(List.of(kept), List.of(volume), "", Labels.NONE, guard)
+                    .get(0))
             : Optional.empty();
     Lineage restored;
     try {
@@ -541,10 +548,16 @@ public final class Snapshots implements AutoCloseable {
         });
   }
 
-  /** The space that each volume and snapshot of a volume's lineage takes, by {@linkplain Lineage#views view}, for one copy. */
+  /**
+   * The space that each volume and snapshot of a volume's lineage takes, by {@linkplain
+   * Lineage#views view}, for one copy.
+   */
   public Map<Long, ViewUsage> usage(Volume volume) {
     return RetryableSnapshotException.retry(
-        runtime, SIZE_QUERY_TIMEOUT, "sizes aren't known", () -> indexQueries.usage(lineage(volume)));
+        runtime,
+        SIZE_QUERY_TIMEOUT,
+        "sizes aren't known",
+        () -> indexQueries.usage(lineage(volume)));
   }
 
   private Volume volume(SnapshotName name) {

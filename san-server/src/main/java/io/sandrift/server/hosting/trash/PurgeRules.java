@@ -22,10 +22,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses which deleted volumes to purge from the trash: expired ones, those beyond the maximum count, and the oldest when a disk needs space. Does no I/O.
+ * Chooses which deleted volumes to purge from the trash: expired ones, those beyond the maximum
+ * count, and the oldest when a disk needs space. Does no I/O.
  */
 final class PurgeRules {
-  /** The maximum number of volumes in the trash. Each costs the servers as much as a closed volume. */
+  /**
+   * The maximum number of volumes in the trash. Each costs the servers as much as a closed volume.
+   */
   static final int MAX_VOLUMES = 1000;
 
   private PurgeRules() {}
@@ -114,6 +117,8 @@ final class PurgeRules {
   static boolean hasSnapshots(Lineage lineage, Volume volume) {
     return lineage.points().stream()
         .anyMatch(
-            point -> point.volume().equals(volume.id()) && point.state() != SnapshotPoint.State.NAMELESS);
+            point ->
+                point.volume().equals(volume.id())
+                    && point.state() != SnapshotPoint.State.NAMELESS);
   }
 }

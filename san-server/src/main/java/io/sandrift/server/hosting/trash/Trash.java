@@ -24,7 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes volumes into the cluster's trash, from which they can be restored for a retention period, and purges them permanently. Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusedException} or {@link CatalogException}.
+ * Deletes volumes into the cluster's trash, from which they can be restored for a retention period,
+ * and purges them permanently. Safe for all threads; blocks on ZooKeeper, and throws {@link
+ * VolumeRefusedException} or {@link CatalogException}.
  */
 public final class Trash {
   private static final Logger log = LoggerFactory.getLogger(Trash.class);
@@ -117,7 +119,10 @@ public final class Trash {
     }
   }
 
-  /** Selects the deleted volumes that can be purged, because no clone needs a snapshot that would be lost. Doesn't block. */
+  /**
+   * Selects the deleted volumes that can be purged, because no clone needs a snapshot that would be
+   * lost. Doesn't block.
+   */
   public List<Volume> unheld(List<Volume> deleted) {
     Holds.Holders clones = Holds.ofClones(mirror.volumes());
     return deleted.stream()
@@ -151,7 +156,11 @@ public final class Trash {
   public boolean purgeOldestIn(VolumeId lineage) {
     Optional<Volume> oldest =
         unheld(list()).stream().filter(volume -> volume.lineage().equals(lineage)).findFirst();
-    oldest.ifPresent(volume -> purge(volume, "the volumes that share its data have reached a limit of snapshots or clones"));
+    oldest.ifPresent(
+        volume ->
+            purge(
+                volume,
+                "the volumes that share its data have reached a limit of snapshots or clones"));
     return oldest.isPresent();
   }
 

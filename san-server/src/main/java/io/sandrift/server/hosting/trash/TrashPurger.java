@@ -22,7 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background task that purges volumes from the trash. The first server of the cluster purges expired volumes. Every server purges volumes that take space on one of its disks that is nearly full or has refused a write. Runs on the thread {@code trash}, which sleeps while nothing is deleted.
+ * The background task that purges volumes from the trash. The first server of the cluster purges
+ * expired volumes. Every server purges volumes that take space on one of its disks that is nearly
+ * full or has refused a write. Runs on the thread {@code trash}, which sleeps while nothing is
+ * deleted.
  */
 public final class TrashPurger implements VolumeListener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TrashPurger.class);
@@ -31,7 +34,10 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   /** A disk that has refused a write within this time may have writes waiting for it. */
   private static final Duration LATELY = Duration.ofSeconds(5);
 
-  /** The maximum number of expired volumes that one run purges, so that purging for waiting writes isn't delayed. */
+  /**
+   * The maximum number of expired volumes that one run purges, so that purging for waiting writes
+   * isn't delayed.
+   */
   private static final int MAX_EXPIRED = 100;
 
   private final Trash trash;

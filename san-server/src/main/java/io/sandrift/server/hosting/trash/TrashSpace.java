@@ -15,7 +15,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Accounts for the space that deleted volumes take at this server and that recent purges are about to free. It also collects the requests for space of replicas that can't be rebuilt at some server. Safe for all threads; doesn't block.
+ * Accounts for the space that deleted volumes take at this server and that recent purges are about
+ * to free. It also collects the requests for space of replicas that can't be rebuilt at some
+ * server. Safe for all threads; doesn't block.
  */
 public final class TrashSpace {
   /** How long the servers may take to free what was purged. */
@@ -88,8 +90,8 @@ public final class TrashSpace {
   }
 
   /**
-   * Asks for space to rebuild missing replicas. The servers have counted most of the trash as free already,
-   * so only the rest can help.
+   * Asks for space to rebuild missing replicas. The servers have counted most of the trash as free
+   * already, so only the rest can help.
    */
   public void askForCopies(Collection<ServerId> servers) {
     if (mirror.deleted().stream().anyMatch(volume -> isInTheWayOfCopies(volume, servers))) {
@@ -136,7 +138,10 @@ public final class TrashSpace {
     return nanoTime.getAsLong() - purgedNanos > FREEING_TIME.toNanos();
   }
 
-  /** Returns a filter for the deleted volumes whose space replicas have asked for since the last call. */
+  /**
+   * Returns a filter for the deleted volumes whose space replicas have asked for since the last
+   * call.
+   */
   Predicate<Volume> takeRequests() {
     Set<ServerId> servers = Set.copyOf(askedForCopies);
     askedForCopies.removeAll(servers);

@@ -11,9 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts an {@link AccessList} to and from the JSON that is stored in its znode.
- */
+/** Converts an {@link AccessList} to and from the JSON that is stored in its znode. */
 final class AccessListJson {
   private static final int FORMAT = 1;
 

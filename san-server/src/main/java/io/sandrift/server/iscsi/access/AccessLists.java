@@ -46,9 +46,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the access lists of all volumes, and decides from them who may log in and how they must authenticate.
+ * Stores the access lists of all volumes, and decides from them who may log in and how they must
+ * authenticate.
  *
- * <p>Each list is at {@code /sandrift/access/<volume id>} in ZooKeeper, and is changed by compare-and-set. Logins are checked against a copy in memory, without waiting, even while ZooKeeper is unreachable. Safe for all threads; changes block on ZooKeeper.
+ * <p>Each list is at {@code /sandrift/access/<volume id>} in ZooKeeper, and is changed by
+ * compare-and-set. Logins are checked against a copy in memory, without waiting, even while
+ * ZooKeeper is unreachable. Safe for all threads; changes block on ZooKeeper.
  */
 public final class AccessLists implements AutoCloseable {
 

@@ -5,7 +5,8 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One allow or deny rule of a volume's access list. It matches initiators by name and by source network; an omitted criterion matches all.
+ * One allow or deny rule of a volume's access list. It matches initiators by name and by source
+ * network; an omitted criterion matches all.
  *
  * @param isAllowed false for a deny rule, which overrides allow rules
  * @param initiator an {@link InitiatorPattern}; empty for every name

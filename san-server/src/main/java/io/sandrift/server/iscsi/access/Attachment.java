@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A grant that lets one host use one volume, as made by a platform such as Kubernetes. It has its own initiator name, which is never reused, so that detaching can fence the host permanently.
+ * A grant that lets one host use one volume, as made by a platform such as Kubernetes. It has its
+ * own initiator name, which is never reused, so that detaching can fence the host permanently.
  *
  * @param host the name that the platform knows the machine by
  * @param exclusive whether no other host may be attached meanwhile

@@ -1,7 +1,8 @@
 package io.sandrift.server.iscsi.access;
 
 /**
- * Thrown when a host can't be attached to a volume, because that conflicts with an existing attachment.
+ * Thrown when a host can't be attached to a volume, because that conflicts with an existing
+ * attachment.
  */
 public final class AttachmentConflict extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -3,7 +3,8 @@ package io.sandrift.server.iscsi.access;
 import java.time.Instant;
 
 /**
- * Temporary iSCSI credentials with which an administrator's command copies a volume, regardless of the volume's access list.
+ * Temporary iSCSI credentials with which an administrator's command copies a volume, regardless of
+ * the volume's access list.
  *
  * @param initiator the name to log in under
  * @param user the CHAP name

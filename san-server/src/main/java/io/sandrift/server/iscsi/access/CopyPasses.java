@@ -18,8 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Issues and verifies temporary iSCSI credentials (passes) with which an administrator's command copies a volume that its access list would
- * deny. The list doesn't change, and no other initiator gains access.
+ * Issues and verifies temporary iSCSI credentials (passes) with which an administrator's command
+ * copies a volume that its access list would deny. The list doesn't change, and no other initiator
+ * gains access.
  *
  * <p>A pass is an initiator name and a CHAP user with its secret. Both are derived from the
  * cluster's secret, the volume and the hour. So every server can verify a pass without storing it,

@@ -4,12 +4,14 @@ import io.sandrift.volume.catalog.VolumeName;
 import java.time.Instant;
 
 /**
- * A record that marks a volume as incomplete, because an import has begun to write it and hasn't finished.
+ * A record that marks a volume as incomplete, because an import has begun to write it and hasn't
+ * finished.
  *
  * @param id tells this import from a later one
  * @param source what is imported, for people to read
  * @param initiator the normalised name under which the importing command may log in
- * @param lineageNumber the number of the volume's lineage when the import began; snapshots up to this number contain none of the imported data
+ * @param lineageNumber the number of the volume's lineage when the import began; snapshots up to
+ *     this number contain none of the imported data
  */
 public record ImportMark(
     String id,
@@ -19,7 +21,10 @@ public record ImportMark(
     String initiator,
     long lineageNumber) {
 
-  /** Returns this mark as the replacement for that of an unfinished import. The volume has been incomplete since the earlier import began. */
+  /**
+   * Returns this mark as the replacement for that of an unfinished import. The volume has been
+   * incomplete since the earlier import began.
+   */
   public ImportMark after(ImportMark earlier) {
     return new ImportMark(id, volume, source, began, initiator, earlier.lineageNumber);
   }

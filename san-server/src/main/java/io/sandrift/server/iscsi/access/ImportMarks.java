@@ -18,7 +18,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Stores which volumes have an unfinished import, so that hosts can be kept away from their incomplete data. Each {@link ImportMark} is at {@code /sandrift/imports/<volume id>} in ZooKeeper, and logins are checked against a copy in memory. A mark outlives the command that made it.
+ * Stores which volumes have an unfinished import, so that hosts can be kept away from their
+ * incomplete data. Each {@link ImportMark} is at {@code /sandrift/imports/<volume id>} in
+ * ZooKeeper, and logins are checked against a copy in memory. A mark outlives the command that made
+ * it.
  *
  * <p>Safe for all threads; methods that ask ZooKeeper block, and throw {@link CatalogException}.
  */
@@ -86,7 +89,10 @@ public final class ImportMarks implements AutoCloseable {
             .put("lineageNumber", mark.lineageNumber()));
   }
 
-  /** Accepts any format version, and even a damaged record: ignoring a mark would open its volume to hosts. */
+  /**
+   * Accepts any format version, and even a damaged record: ignoring a mark would open its volume to
+   * hosts.
+   */
   private static ImportMark decode(ChildData znode) {
     try {
       return decode(Json.MAPPER.readTree(znode.getData()));

@@ -8,7 +8,9 @@ import java.security.SecureRandom;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * A random salt in ZooKeeper from which, together with the cluster's secret, the key for {@link CopyPass} credentials is derived. Replacing it invalidates all passes, and someone who has stolen only the cluster's secret can then create none.
+ * A random salt in ZooKeeper from which, together with the cluster's secret, the key for {@link
+ * CopyPass} credentials is derived. Replacing it invalidates all passes, and someone who has stolen
+ * only the cluster's secret can then create none.
  */
 public final class PassSalt {
 

@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authentication that a target requires of an initiator at login: none, CHAP, or CHAP only if the initiator insists on it.
+ * The authentication that a target requires of an initiator at login: none, CHAP, or CHAP only if
+ * the initiator insists on it.
  */
 public sealed interface Authentication {
 
@@ -20,7 +21,8 @@ public sealed interface Authentication {
    * @param initiators the names and secrets, one of which it must prove; at least one. A name may
    *     have several secrets, while a secret is being rotated
    * @param target the target's credentials for mutual CHAP; null if it has none
-   * @param tied the initiator patterns that each CHAP name is restricted to; a name without an entry is unrestricted
+   * @param tied the initiator patterns that each CHAP name is restricted to; a name without an
+   *     entry is unrestricted
    */
   record Chap(
       List<ChapCredentials> initiators,

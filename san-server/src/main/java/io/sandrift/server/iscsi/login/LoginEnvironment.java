@@ -1,7 +1,8 @@
 package io.sandrift.server.iscsi.login;
 
 /**
- * The interface through which a login looks up its target: whether it exists, which server serves it, and which authentication it requires.
+ * The interface through which a login looks up its target: whether it exists, which server serves
+ * it, and which authentication it requires.
  */
 public interface LoginEnvironment {
 

@@ -7,7 +7,8 @@ import io.sandrift.iscsi.text.SessionType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a successful login: the identities, negotiated parameters and sequence numbers from which the session is created.
+ * The result of a successful login: the identities, negotiated parameters and sequence numbers from
+ * which the session is created.
  *
  * @param targetName null in a discovery session
  * @param requestedTsih 0 for a new session, else the session that the initiator wants to add this

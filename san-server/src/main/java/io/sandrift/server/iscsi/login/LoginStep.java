@@ -11,7 +11,8 @@ import io.sandrift.iscsi.text.TextPairs;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells the connection what to do after a login request: continue, wait for routing, redirect, fail, or start the session. The caller owns the response's data.
+ * Tells the connection what to do after a login request: continue, wait for routing, redirect,
+ * fail, or start the session. The caller owns the response's data.
  */
 public sealed interface LoginStep {
 

@@ -4,9 +4,7 @@ import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.iscsi.text.TargetAddress;
 import java.util.List;
 
-/**
- * Lists the targets that an initiator may see, for SendTargets discovery.
- */
+/** Lists the targets that an initiator may see, for SendTargets discovery. */
 public interface TargetDirectory {
 
   /**

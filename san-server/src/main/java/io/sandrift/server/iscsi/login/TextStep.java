@@ -12,7 +12,8 @@ public sealed interface TextStep {
    *
    * @param last the F bit: the exchange is over
    * @param more the C bit: the text continues in the next response
-   * @param targetTransferTag for the initiator to continue with, or the reserved tag when it is over
+   * @param targetTransferTag for the initiator to continue with, or the reserved tag when it is
+   *     over
    * @param data owned by the caller
    */
   record Reply(boolean last, boolean more, int targetTransferTag, ByteBuf data)

@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the QoS limits of service classes, which apply to volumes that don't set their own. They are at {@code /sandrift/limits/<class>} in ZooKeeper, and a copy in memory applies while ZooKeeper is unreachable. Safe for all threads.
+ * Stores the QoS limits of service classes, which apply to volumes that don't set their own. They
+ * are at {@code /sandrift/limits/<class>} in ZooKeeper, and a copy in memory applies while
+ * ZooKeeper is unreachable. Safe for all threads.
  */
 public final class ClassLimits implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClassLimits.class);

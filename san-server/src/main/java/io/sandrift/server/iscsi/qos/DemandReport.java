@@ -3,7 +3,8 @@ package io.sandrift.server.iscsi.qos;
 import java.util.Objects;
 
 /**
- * One server's report of its demand for a volume's IOPS and throughput limits. Sent between servers as JSON.
+ * One server's report of its demand for a volume's IOPS and throughput limits. Sent between servers
+ * as JSON.
  *
  * @param limitsHash distinguishes reports from before a change of the limits from those after it
  */

@@ -4,9 +4,13 @@ import io.sandrift.volume.catalog.Burst;
 import java.util.List;
 
 /**
- * Computes this server's share of one cluster-wide QoS limit of a volume, once per interval. All rates are fractions of the limit. Does no I/O; not thread-safe.
+ * Computes this server's share of one cluster-wide QoS limit of a volume, once per interval. All
+ * rates are fractions of the limit. Does no I/O; not thread-safe.
  *
- * <p>Shares are max-min fair: a server that needs less than an equal share leaves the rest to the others. They are based on the last interval's demand, so their sum can be too high or too low. Each server therefore counts what all have used beyond the limit, and corrects the total by that. A burst is an excess that is allowed.
+ * <p>Shares are max-min fair: a server that needs less than an equal share leaves the rest to the
+ * others. They are based on the last interval's demand, so their sum can be too high or too low.
+ * Each server therefore counts what all have used beyond the limit, and corrects the total by that.
+ * A burst is an excess that is allowed.
  */
 final class LimitShare {
 

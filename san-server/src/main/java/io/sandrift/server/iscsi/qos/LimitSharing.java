@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Periodically exchanges the demand for rate-limited volumes with the other servers, and makes each active {@link Limiter} recompute its share. It makes at most one call to each server in an interval, and never waits for an answer, so a server that hangs or doesn't know the topic is merely left out. Confined to its thread, except for {@link #wake}.
+ * Periodically exchanges the demand for rate-limited volumes with the other servers, and makes each
+ * active {@link Limiter} recompute its share. It makes at most one call to each server in an
+ * interval, and never waits for an answer, so a server that hangs or doesn't know the topic is
+ * merely left out. Confined to its thread, except for {@link #wake}.
  */
 final class LimitSharing {
 

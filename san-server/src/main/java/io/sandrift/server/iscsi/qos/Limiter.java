@@ -12,9 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The rate limiter for one volume at this server: it throttles the volume's sessions to this server's share of the IOPS and throughput limits. Safe for all threads; has no thread or timer of its own.
+ * The rate limiter for one volume at this server: it throttles the volume's sessions to this
+ * server's share of the IOPS and throughput limits. Safe for all threads; has no thread or timer of
+ * its own.
  *
- * <p>It is inactive until a command arrives. Then it asks for {@linkplain #endInterval periodic updates} of its share, until the volume has been idle here for a while.
+ * <p>It is inactive until a command arrives. Then it asks for {@linkplain #endInterval periodic
+ * updates} of its share, until the volume has been idle here for a while.
  */
 final class Limiter {
 

@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The QoS state of one volume or published snapshot at this server: its sessions, its limiter, and its measured traffic. Safe for all threads.
+ * The QoS state of one volume or published snapshot at this server: its sessions, its limiter, and
+ * its measured traffic. Safe for all threads.
  */
 final class MountedVolume {
 

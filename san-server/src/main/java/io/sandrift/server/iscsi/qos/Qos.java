@@ -23,9 +23,13 @@ import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Enforces the IOPS and throughput limits of the volumes that have sessions at this server, and measures their traffic. It keeps no state for other volumes, and has a timer only while a limited volume is in use. Safe for all threads; never blocks.
+ * Enforces the IOPS and throughput limits of the volumes that have sessions at this server, and
+ * measures their traffic. It keeps no state for other volumes, and has a timer only while a limited
+ * volume is in use. Safe for all threads; never blocks.
  *
- * <p>Volumes are identified here by the last part of their target names, which a rename doesn't change. A published snapshot, such as {@code db:monday}, is counted separately from its volume, with the same maximums.
+ * <p>Volumes are identified here by the last part of their target names, which a rename doesn't
+ * change. A published snapshot, such as {@code db:monday}, is counted separately from its volume,
+ * with the same maximums.
  */
 public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable {
 

@@ -1,7 +1,9 @@
 package io.sandrift.server.iscsi.session;
 
 /**
- * Receives the latency and the transferred bytes of all sessions' SCSI commands, for the server's metrics. Called on their event loops for every command, so it takes no lock and allocates nothing.
+ * Receives the latency and the transferred bytes of all sessions' SCSI commands, for the server's
+ * metrics. Called on their event loops for every command, so it takes no lock and allocates
+ * nothing.
  */
 public interface CommandMeter {
 

@@ -7,9 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session's iSCSI command window (RFC 7143 clause 4.2.2.1). It puts commands in CmdSN order, and limits how far ahead the initiator may send. Confined to the session's event loop.
+ * A session's iSCSI command window (RFC 7143 clause 4.2.2.1). It puts commands in CmdSN order, and
+ * limits how far ahead the initiator may send. Confined to the session's event loop.
  *
- * <p>The window closes as tasks pile up and opens as they end; its upper end never moves back, as the clause demands.
+ * <p>The window closes as tasks pile up and opens as they end; its upper end never moves back, as
+ * the clause demands.
  */
 final class CommandWindow {
 
@@ -87,7 +89,10 @@ final class CommandWindow {
     }
   }
 
-  /** Shrinks the window to at most this many commands. Only before the initiator is told of the window. */
+  /**
+   * Shrinks the window to at most this many commands. Only before the initiator is told of the
+   * window.
+   */
   void narrow(int commands) {
     maxCmdSn = expCmdSn + Math.min(commands - 1, maxCmdSn - expCmdSn);
   }

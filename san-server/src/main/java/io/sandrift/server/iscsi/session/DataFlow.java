@@ -9,12 +9,16 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Flow control for one session's data: it keeps the session within its {@linkplain DataShare share} of the server's memory budget. Confined to the session's event loop.
+ * Flow control for one session's data: it keeps the session within its {@linkplain DataShare share}
+ * of the server's memory budget. Confined to the session's event loop.
  *
  * <ul>
  *   <li>Reads and R2Ts start only when the share has free memory. Until then the task waits here.
- *   <li>Unsolicited data are limited by the command window, which is sized by the mean amount per command.
- *   <li>If too much arrives anyway, reading from the socket pauses briefly so that the store can catch up. Then it resumes, since pings must be answered, and commands whose data don't fit get TASK SET FULL.
+ *   <li>Unsolicited data are limited by the command window, which is sized by the mean amount per
+ *       command.
+ *   <li>If too much arrives anyway, reading from the socket pauses briefly so that the store can
+ *       catch up. Then it resumes, since pings must be answered, and commands whose data don't fit
+ *       get TASK SET FULL.
  * </ul>
  */
 final class DataFlow {

@@ -92,7 +92,8 @@ final class DataInTransfer {
   }
 
   /**
-   * Reads and sends until everything is sent, the channel is full, the read-ahead limit is reached, or the session's memory share is used up.
+   * Reads and sends until everything is sent, the channel is full, the read-ahead limit is reached,
+   * or the session's memory share is used up.
    */
   void pump() {
     if (task.isOver()) {

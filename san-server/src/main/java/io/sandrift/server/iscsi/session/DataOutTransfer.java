@@ -116,7 +116,9 @@ final class DataOutTransfer {
     proceed();
   }
 
-  /** Frees the memory reserved for outstanding R2Ts, and discards the sink unless it has answered. */
+  /**
+   * Frees the memory reserved for outstanding R2Ts, and discards the sink unless it has answered.
+   */
   void close() {
     session.flow().giveBack(awaited);
     await(-awaited);

@@ -11,11 +11,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the time until which a host is certain not to have abandoned its connection. Writes may begin only before then, so that a delayed write can't overwrite what the host has since written through another path. Hosts wait at least 15 s for a silent server before they fail over.
+ * Tracks the time until which a host is certain not to have abandoned its connection. Writes may
+ * begin only before then, so that a delayed write can't overwrite what the host has since written
+ * through another path. Hosts wait at least 15 s for a silent server before they fail over.
  *
- * <p>While data arrive from the host at least every {@link #TERM}, they are at most that old, and extend the lease by another term. After a longer silence, arriving data may have waited for any time, in the network or in this server's socket. They don't extend the lease, and the host is pinged before the next write.
+ * <p>While data arrive from the host at least every {@link #TERM}, they are at most that old, and
+ * extend the lease by another term. After a longer silence, arriving data may have waited for any
+ * time, in the network or in this server's socket. They don't extend the lease, and the host is
+ * pinged before the next write.
  *
- * <p>A ping breaks some simple initiators. They have one path, and log in again under the same ISID, which fences their old session. So unless a host has several paths or sends pings itself, it is enough that its connection stays open for a moment.
+ * <p>A ping breaks some simple initiators. They have one path, and log in again under the same
+ * ISID, which fences their old session. So unless a host has several paths or sends pings itself,
+ * it is enough that its connection stays open for a moment.
  *
  * <p>Confined to the connection's event loop, except where a method says otherwise.
  */

@@ -1,15 +1,20 @@
 package io.sandrift.server.iscsi.session;
 
 /**
- * Estimates a session's round-trip time to its host from the ExpStatSN that each command carries. That needs no ping, which some initiators can't handle.
+ * Estimates a session's round-trip time to its host from the ExpStatSN that each command carries.
+ * That needs no ping, which some initiators can't handle.
  *
- * <p>One response at a time is tracked. A command that doesn't acknowledge it left the host before the response arrived there. So the response's age at the last such command is a lower bound of the round trip, and includes no time in which the host had nothing to send.
+ * <p>One response at a time is tracked. A command that doesn't acknowledge it left the host before
+ * the response arrived there. So the response's age at the last such command is a lower bound of
+ * the round trip, and includes no time in which the host had nothing to send.
  *
  * <p>Written by the session's event loop; any thread may read the totals.
  */
 public final class RoundTripEstimator {
 
-  /** The minimum time between tracked responses, which keeps the cost per command to a comparison. */
+  /**
+   * The minimum time between tracked responses, which keeps the cost per command to a comparison.
+   */
   private static final long PAUSE_NANOS = 5_000_000;
 
   private boolean isFollowing;

@@ -51,8 +51,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * An iSCSI session in its full feature phase, with its one connection (MaxConnections is 1). It orders the initiator's PDUs, runs its SCSI commands as tasks, and sends the responses. All but the
- * methods that say otherwise are confined to the connection's event loop.
+ * An iSCSI session in its full feature phase, with its one connection (MaxConnections is 1). It
+ * orders the initiator's PDUs, runs its SCSI commands as tasks, and sends the responses. All but
+ * the methods that say otherwise are confined to the connection's event loop.
  *
  * <pre>
  *   OPEN ──logout──▶ LEAVING ──response sent──▶ CLOSED ──last I/O ended──▶ ended
@@ -381,7 +382,9 @@ public final class Session {
     flow.setCongested(false);
   }
 
-  /** Pings an idle initiator, and closes the session if it doesn't answer. Call this periodically. */
+  /**
+   * Pings an idle initiator, and closes the session if it doesn't answer. Call this periodically.
+   */
   public void checkAlive() {
     long silence = clock.nanoTime() - lastHeardNanos;
     if (state != State.OPEN) {
@@ -546,7 +549,9 @@ public final class Session {
 
   private int runningReadsAndWrites() {
     return (int)
-        tasks.all().stream().filter(task -> !task.isBlocked() && ThrottledTasks.mayHold(task)).count();
+        tasks.all().stream()
+            .filter(task -> !task.isBlocked() && ThrottledTasks.mayHold(task))
+            .count();
   }
 
   /** Counts the time that commands have waited, if the volume has a limit. */
@@ -556,7 +561,10 @@ public final class Session {
     }
   }
 
-  /** Starts a task that has waited for its limit. That wait doesn't count as this server's load or latency. */
+  /**
+   * Starts a task that has waited for its limit. That wait doesn't count as this server's load or
+   * latency.
+   */
   void startHeld(Task task) {
     task.beganNanos = clock.nanoTime();
     updateWindow();

@@ -5,7 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A session's I/O statistics: commands, bytes, latency and queue depth. Written by its event loop, read by any thread.
+ * A session's I/O statistics: commands, bytes, latency and queue depth. Written by its event loop,
+ * read by any thread.
  */
 public final class SessionCounters {
 
@@ -39,7 +40,8 @@ public final class SessionCounters {
   }
 
   /**
-   * The total time that the answered commands were in flight, in nanoseconds. By Little's law, its growth over an interval, divided by that interval, is the mean number of commands in flight.
+   * The total time that the answered commands were in flight, in nanoseconds. By Little's law, its
+   * growth over an interval, divided by that interval, is the mean number of commands in flight.
    */
   public long busyNanos() {
     return busyNanos.sum();

@@ -15,8 +15,8 @@ public record SessionLimits(
     int commands, int immediateCommands, Duration nopInterval, Duration nopTimeout) {
 
   /**
-   * Heap for each slot in a command window. A command takes about 400 bytes, and earlier sessions keep
-   * their larger windows.
+   * Heap for each slot in a command window. A command takes about 400 bytes, and earlier sessions
+   * keep their larger windows.
    */
   private static final int HEAP_BYTES_PER_COMMAND = 8192;
 

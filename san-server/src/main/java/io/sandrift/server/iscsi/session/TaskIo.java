@@ -6,7 +6,8 @@ import io.sandrift.server.scsi.task.ResponseListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The completion callback for one I/O of a task. It passes the result from whichever thread completes the I/O to the session's event loop.
+ * The completion callback for one I/O of a task. It passes the result from whichever thread
+ * completes the I/O to the session's event loop.
  *
  * <p>Most I/Os end within the call that begins them. {@link #endedAtOnce} then gives the response,
  * and nothing more happens; otherwise {@link #later} runs on the event loop when the response has

@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The queue of a session's throttled reads and writes, which wait for their volume's QoS limit or their {@link FairShare}, oldest first. Confined to the session's event loop.
+ * The queue of a session's throttled reads and writes, which wait for their volume's QoS limit or
+ * their {@link FairShare}, oldest first. Confined to the session's event loop.
  *
- * <p>The command window keeps the queue short. Further commands wait at the host, where they take none of this server's memory and run into no command timeout. The connection is still read, so pings, task management and all other commands pass.
+ * <p>The command window keeps the queue short. Further commands wait at the host, where they take
+ * none of this server's memory and run into no command timeout. The connection is still read, so
+ * pings, task management and all other commands pass.
  */
 final class ThrottledTasks {
 
@@ -30,7 +33,9 @@ final class ThrottledTasks {
   private final Throttle throttle;
   private final Deque<Task> queue = new ArrayDeque<>();
 
-  /** The last command's size, and how much of it was unsolicited; the next ones are likely alike. */
+  /**
+   * The last command's size, and how much of it was unsolicited; the next ones are likely alike.
+   */
   private long lastBytes;
 
   private long lastUnsolicited;
@@ -62,7 +67,8 @@ final class ThrottledTasks {
       return false;
     }
     lastBytes = bytes(task);
-    lastUnsolicited = Math.min(task.command.dataOutLength(), session.parameters().firstBurstLength());
+    lastUnsolicited =
+        Math.min(task.command.dataOutLength(), session.parameters().firstBurstLength());
     if (queue.isEmpty()) {
       long delay = throttle.delayNanos(lastBytes);
       if (delay == 0) {

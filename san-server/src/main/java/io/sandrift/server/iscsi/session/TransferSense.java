@@ -4,7 +4,8 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ScsiStatus;
 
 /**
- * The responses for a command whose data transfer violated the iSCSI protocol: ABORTED COMMAND, with the additional sense that RFC 7143 clause 11.4.7.2 names.
+ * The responses for a command whose data transfer violated the iSCSI protocol: ABORTED COMMAND,
+ * with the additional sense that RFC 7143 clause 11.4.7.2 names.
  */
 final class TransferSense {
 

@@ -11,16 +11,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a connection's PDUs in batches: several PDUs share one buffer, and all responses to one batch of received PDUs go out in one system call. Confined to the connection's event loop.
+ * Sends a connection's PDUs in batches: several PDUs share one buffer, and all responses to one
+ * batch of received PDUs go out in one system call. Confined to the connection's event loop.
  *
- * <p>A task that has data to send {@linkplain #region reserves a region} of the batch buffer, and the store reads straight into it. Usually the data are there when the read returns, and {@link #commit} makes them part of the batch. Otherwise {@link #detach} leaves the region to the task, which hands it back with {@link #sendDetached} or {@link #dropDetached}, and the batch continues behind it:
+ * <p>A task that has data to send {@linkplain #region reserves a region} of the batch buffer, and
+ * the store reads straight into it. Usually the data are there when the read returns, and {@link
+ * #commit} makes them part of the batch. Otherwise {@link #detach} leaves the region to the task,
+ * which hands it back with {@link #sendDetached} or {@link #dropDetached}, and the batch continues
+ * behind it:
  *
  * <pre>
  *   batch  | PDU | PDU | PDU | header ? | data .............. | trailer ? | free ....
  *                            ^ writer index = start of the region
  * </pre>
  *
- * <p>Data that wait, and data that the initiator hasn't read yet, count against the connection's {@linkplain DataShare share} of the server's memory. A {@link Slab} of memory counts in full as long as it has a detached region.
+ * <p>Data that wait, and data that the initiator hasn't read yet, count against the connection's
+ * {@linkplain DataShare share} of the server's memory. A {@link Slab} of memory counts in full as
+ * long as it has a detached region.
  */
 final class Transmitter {
 
@@ -38,7 +45,9 @@ final class Transmitter {
     }
   }
 
-  /** A region of a batch buffer that was left to a task; the reference to the buffer is the task's. */
+  /**
+   * A region of a batch buffer that was left to a task; the reference to the buffer is the task's.
+   */
   static final class Region {
 
     private final ByteBuf buffer;
@@ -102,9 +111,9 @@ final class Transmitter {
   }
 
   /**
-   * Reserves a region of the batch for a PDU with {@code dataLength} bytes of data. It begins at the
-   * buffer's writer index; the data belong {@link #headerSize} bytes further on. To be followed by
-   * {@link #commit}, {@link #detach}, or nothing at all.
+   * Reserves a region of the batch for a PDU with {@code dataLength} bytes of data. It begins at
+   * the buffer's writer index; the data belong {@link #headerSize} bytes further on. To be followed
+   * by {@link #commit}, {@link #detach}, or nothing at all.
    */
   ByteBuf region(int dataLength) {
     int size = encoder.sizeOf(dataLength);
@@ -127,8 +136,8 @@ final class Transmitter {
   }
 
   /**
-   * Sets whether the region from {@link #region} is being filled: nothing else may go
-   * into the batch meanwhile.
+   * Sets whether the region from {@link #region} is being filled: nothing else may go into the
+   * batch meanwhile.
    */
   void setRegionInUse(boolean isTaken) {
     isRegionInUse = isTaken;
@@ -155,8 +164,8 @@ final class Transmitter {
   }
 
   /**
-   * Hands the caller the region that {@link #region} gave for {@code dataLength} bytes. The batch keeps
-   * the rest of the buffer, because reads that wait for other servers are mostly short and
+   * Hands the caller the region that {@link #region} gave for {@code dataLength} bytes. The batch
+   * keeps the rest of the buffer, because reads that wait for other servers are mostly short and
    * numerous.
    */
   Region detach(int dataLength) {
@@ -213,7 +222,9 @@ final class Transmitter {
     return detachedBytes;
   }
 
-  /** Called when a batch of received PDUs begins: nothing is flushed until {@link #endReceiveBatch}. */
+  /**
+   * Called when a batch of received PDUs begins: nothing is flushed until {@link #endReceiveBatch}.
+   */
   void beginReceiveBatch() {
     isInReceiveBatch = true;
   }

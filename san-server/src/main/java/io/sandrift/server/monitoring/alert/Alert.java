@@ -9,7 +9,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * An open alert: a problem of one server or of the cluster that has been raised and not yet cleared.
+ * An open alert: a problem of one server or of the cluster that has been raised and not yet
+ * cleared.
  *
  * @param name of its {@link AlertType}, or of a type that only a newer version knows
  * @param server the server that it concerns; empty for an alert of the cluster

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns the findings of one server, or of the cluster, into alerts without flapping. An alert is raised only after its problem has lasted for the type's delay, and cleared only after the problem has been gone for a while. Does no I/O; for one thread.
+ * Turns the findings of one server, or of the cluster, into alerts without flapping. An alert is
+ * raised only after its problem has lasted for the type's delay, and cleared only after the problem
+ * has been gone for a while. Does no I/O; for one thread.
  */
 final class AlertDebouncer {
   /** How long a problem must be gone before its alert is cleared. */

@@ -18,9 +18,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The cluster-wide monitoring record that is stored in ZooKeeper: which servers are running, the open alerts, and the latest events.
+ * The cluster-wide monitoring record that is stored in ZooKeeper: which servers are running, the
+ * open alerts, and the latest events.
  *
- * <p>It is immutable and does no I/O. Changes are idempotent, so each event is recorded once, however many servers report it.
+ * <p>It is immutable and does no I/O. Changes are idempotent, so each event is recorded once,
+ * however many servers report it.
  *
  * @param events entries for the audit log, the oldest first
  */
@@ -64,7 +66,8 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
         (id, was) -> {
           if (!next.containsKey(id) && was.state() == State.RUNNING) {
             next.put(id, new Presence(State.LOST, was.startedMillis(), now));
-            newEvents.add(serverEvent(now, id, "lost", "was lost: it left the cluster without notice"));
+            newEvents.add(
+                serverEvent(now, id, "lost", "was lost: it left the cluster without notice"));
           } else {
             next.putIfAbsent(id, was);
           }
@@ -170,7 +173,8 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   /**
    * An alert for each server that has been stopped or lost for a while.
    *
-   * @param absentMillis how long a server has been absent by the caller's uptime; the recorded time may come from a wrong clock
+   * @param absentMillis how long a server has been absent by the caller's uptime; the recorded time
+   *     may come from a wrong clock
    */
   Stream<Alert> serversDown(long now, ToLongFunction<String> absentMillis) {
     return new TreeMap<>(servers)

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the {@link AlertState} in one znode, watches it, and updates it by compare-and-set. Safe for all threads.
+ * Stores the {@link AlertState} in one znode, watches it, and updates it by compare-and-set. Safe
+ * for all threads.
  */
 final class AlertStateZnode implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AlertStateZnode.class);

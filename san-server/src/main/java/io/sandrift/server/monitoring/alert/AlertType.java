@@ -3,8 +3,9 @@ package io.sandrift.server.monitoring.alert;
 import java.time.Duration;
 
 /**
- * The types of alert that servers raise, each with its name, severity and delay. Each needs a row in docs/troubleshooting/operating.md, and a rule
- * in observability/alerts.yaml that passes it on; tests check both.
+ * The types of alert that servers raise, each with its name, severity and delay. Each needs a row
+ * in docs/troubleshooting/operating.md, and a rule in observability/alerts.yaml that passes it on;
+ * tests check both.
  */
 public enum AlertType {
   SERVER_DOWN("ServerDown", "critical", Duration.ofSeconds(10)),
@@ -61,7 +62,9 @@ public enum AlertType {
   STANDBY_BEHIND("StandbyBehind", "warning", Duration.ZERO),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ofSeconds(10));
 
-  /** Skips the alerts' delays of up to half an hour, so that system tests see them within seconds. */
+  /**
+   * Skips the alerts' delays of up to half an hour, so that system tests see them within seconds.
+   */
   public static final boolean SKIP_DELAYS = Boolean.getBoolean("sandrift.hurry-alerts");
 
   private final String title;

@@ -26,8 +26,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raises and clears alerts in the cluster's shared state in ZooKeeper, lists the open ones, and copies alert and membership events to this server's audit log. Each server reports its own problems. One
- * server also reports the cluster's problems and the running servers.
+ * Raises and clears alerts in the cluster's shared state in ZooKeeper, lists the open ones, and
+ * copies alert and membership events to this server's audit log. Each server reports its own
+ * problems. One server also reports the cluster's problems and the running servers.
  *
  * <p>The reports block on ZooKeeper, and may be repeated after a failure. For one thread, unless a
  * method says otherwise.
@@ -188,8 +189,8 @@ public final class Alerts implements AutoCloseable {
   }
 
   /**
-   * Makes this server's starvation visible locally at once, since a starved server is slow to record it in ZooKeeper. On
-   * any thread; doesn't block.
+   * Makes this server's starvation visible locally at once, since a starved server is slow to
+   * record it in ZooKeeper. On any thread; doesn't block.
    */
   public void noteStarvation(Optional<Finding> finding) {
     long now = clock.millis();
@@ -246,8 +247,8 @@ public final class Alerts implements AutoCloseable {
   }
 
   /**
-   * Whether ZooKeeper has been unreachable for longer than a leader election or a member's restart takes. On any
-   * thread.
+   * Whether ZooKeeper has been unreachable for longer than a leader election or a member's restart
+   * takes. On any thread.
    */
   public boolean isOutage(Instant awaySince) {
     return Duration.between(awaySince, clock.instant())

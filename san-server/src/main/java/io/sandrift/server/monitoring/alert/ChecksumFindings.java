@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Produces the finding for the alert {@code ChecksumErrors}, which names the disks that have returned corrupt blocks within the last hour. Does no I/O; for one thread.
+ * Produces the finding for the alert {@code ChecksumErrors}, which names the disks that have
+ * returned corrupt blocks within the last hour. Does no I/O; for one thread.
  */
 public final class ChecksumFindings {
   private static final Duration OPEN_FOR = Duration.ofHours(1);

@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * Turns a server's unexpected exceptions into the alert {@code InternalError}. The alert stays open
- * for a day, so that an administrator sees even a single error that happened overnight. Pure; for one thread.
+ * for a day, so that an administrator sees even a single error that happened overnight. Pure; for
+ * one thread.
  */
 public final class FaultFindings {
   static final Duration OPEN_FOR = Duration.ofDays(1);

@@ -35,7 +35,10 @@ public record Finding(AlertType type, String summary, List<String> volumes) {
         .toList();
   }
 
-  /** How long before its expiry a token or certificate is reported: a third of its lifetime, but at most 30 days. */
+  /**
+   * How long before its expiry a token or certificate is reported: a third of its lifetime, but at
+   * most 30 days.
+   */
   public static Duration noticeOfExpiry(Duration lifetime) {
     return Collections.min(List.of(lifetime.dividedBy(3), Duration.ofDays(30)));
   }

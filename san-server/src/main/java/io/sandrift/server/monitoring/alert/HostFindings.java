@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Produces the finding for the alert {@code HostNeverFlushes}: hosts that keep writing without a cache flush, and so would lose writes in a power cut.
+ * Produces the finding for the alert {@code HostNeverFlushes}: hosts that keep writing without a
+ * cache flush, and so would lose writes in a power cut.
  */
 public final class HostFindings {
 

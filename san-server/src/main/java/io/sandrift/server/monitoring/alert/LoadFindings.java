@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks load samples against thresholds, and produces alert findings for saturation, high latency, slow flushes, low heap and an imbalanced cluster. Does no I/O.
+ * Checks load samples against thresholds, and produces alert findings for saturation, high latency,
+ * slow flushes, low heap and an imbalanced cluster. Does no I/O.
  */
 public final class LoadFindings {
   private static final double MAX_PRESSURE = 0.9;

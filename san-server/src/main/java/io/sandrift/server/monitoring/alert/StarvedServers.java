@@ -12,13 +12,17 @@ import java.util.stream.Collectors;
 /**
  * The set of servers that are starved, that is, short of processor time or swapping.
  *
- * <p>Everything that such a server does is late, so its disks and links seem slow too. This class suppresses those misleading findings and alerts. Does no I/O.
+ * <p>Everything that such a server does is late, so its disks and links seem slow too. This class
+ * suppresses those misleading findings and alerts. Does no I/O.
  */
 public record StarvedServers(Set<ServerId> ids) {
 
   public static final StarvedServers NONE = new StarvedServers(Set.of());
 
-  /** The alerts that are based on measured durations. {@code DiskHung} isn't among them, because its timeout grows instead. */
+  /**
+   * The alerts that are based on measured durations. {@code DiskHung} isn't among them, because its
+   * timeout grows instead.
+   */
   private static final Set<AlertType> SYMPTOMS =
       EnumSet.of(
           AlertType.LINK_FAULTY,

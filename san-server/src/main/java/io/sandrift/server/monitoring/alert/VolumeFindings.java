@@ -20,11 +20,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Produces the alert findings for volumes that lack replicas: one finding for each kind of problem, however many volumes have it. A healthy cluster is polled only after a change. For one thread.
+ * Produces the alert findings for volumes that lack replicas: one finding for each kind of problem,
+ * however many volumes have it. A healthy cluster is polled only after a change. For one thread.
  */
 public final class VolumeFindings {
   /**
-   * While a problem lasts, the servers are polled in each of this many runs after a change, and then once in this many runs.
+   * While a problem lasts, the servers are polled in each of this many runs after a change, and
+   * then once in this many runs.
    */
   private static final int RUNS_PER_POLL = 6;
 

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes and searches one series of rotated audit log files, which hold one JSON object per line: {@code NAME.jsonl}, then {@code NAME.1.jsonl}
- * and so on. Safe for all threads; a search doesn't hold up writers.
+ * Writes and searches one series of rotated audit log files, which hold one JSON object per line:
+ * {@code NAME.jsonl}, then {@code NAME.1.jsonl} and so on. Safe for all threads; a search doesn't
+ * hold up writers.
  */
 final class AuditFiles {
   private static final Logger log = LoggerFactory.getLogger(AuditFiles.class);
@@ -44,7 +45,8 @@ final class AuditFiles {
   }
 
   /**
-   * Never throws, so that the admin requests that free a full disk still work. Entries wait in memory until they can be written.
+   * Never throws, so that the admin requests that free a full disk still work. Entries wait in
+   * memory until they can be written.
    */
   synchronized void record(JsonNode entry) {
     if (unwritten.size() == MAX_UNWRITTEN) {

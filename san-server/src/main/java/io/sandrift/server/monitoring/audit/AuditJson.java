@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds and parses the JSON of audit log entries, and writes their readable summaries. Entries of every kind have the same fields as a change request, though these may be empty.
+ * Builds and parses the JSON of audit log entries, and writes their readable summaries. Entries of
+ * every kind have the same fields as a change request, though these may be empty.
  */
 public final class AuditJson {
   private static final Pattern VOLUME_IN_PATH =

@@ -30,7 +30,8 @@ public record AuditQuery(
     Instant until,
     int limit) {
   /**
-   * Anybody can cause refused requests, so at most one in this many results may be a refusal that displaces another entry.
+   * Anybody can cause refused requests, so at most one in this many results may be a refusal that
+   * displaces another entry.
    */
   public static final int ENTRIES_PER_REFUSAL = 5;
 

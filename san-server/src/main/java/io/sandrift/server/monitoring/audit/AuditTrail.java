@@ -40,7 +40,8 @@ public final class AuditTrail {
 
   /** Writes an entry. */
   public void record(JsonNode entry) {
-    (AuditJson.isUnauthenticated(entry) ? unauthenticated : filesOf(AuditKind.of(entry))).record(entry);
+    (AuditJson.isUnauthenticated(entry) ? unauthenticated : filesOf(AuditKind.of(entry)))
+        .record(entry);
   }
 
   /** Notes a refused login for the next {@link #flush}. Doesn't block. */

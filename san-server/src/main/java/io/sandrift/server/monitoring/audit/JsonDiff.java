@@ -14,7 +14,8 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /**
- * Compares two JSON objects field by field, so that the audit log can show what a request changed: {@code [{"field":"sizeBytes","from":1,"to":2}]}. The values of secrets are hidden. Does no I/O.
+ * Compares two JSON objects field by field, so that the audit log can show what a request changed:
+ * {@code [{"field":"sizeBytes","from":1,"to":2}]}. The values of secrets are hidden. Does no I/O.
  */
 public final class JsonDiff {
   /** The names of fields whose values are never recorded. */

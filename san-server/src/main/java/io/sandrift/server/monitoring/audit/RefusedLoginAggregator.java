@@ -10,7 +10,9 @@ import java.util.List;
 /**
  * Aggregates refused logins into a few audit entries, so that a flood of them can't fill the log.
  *
- * <p>A new kind of refusal is written at once. Its repetitions are counted, and written once a minute. Beyond the limits on distinct refusals, they are only counted. Safe for all threads; does no I/O.
+ * <p>A new kind of refusal is written at once. Its repetitions are counted, and written once a
+ * minute. Beyond the limits on distinct refusals, they are only counted. Safe for all threads; does
+ * no I/O.
  */
 final class RefusedLoginAggregator {
   static final int MAX_DISTINCT = 20;

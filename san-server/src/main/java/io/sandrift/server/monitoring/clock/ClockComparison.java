@@ -14,16 +14,24 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
- * Detects a wrong wall clock on this server, by comparing it with the other servers' clocks and with its own earlier readings. It gives the earliest and latest plausible time, so that a wrong clock doesn't expire data early. Does no I/O; safe for all threads.
+ * Detects a wrong wall clock on this server, by comparing it with the other servers' clocks and
+ * with its own earlier readings. It gives the earliest and latest plausible time, so that a wrong
+ * clock doesn't expire data early. Does no I/O; safe for all threads.
  *
- * <p>Each clock is represented by its offset ({@code lead}) from this machine's uptime, which nobody can set. A clock that runs normally keeps its offset, so a new offset means a jump. The clock from before a jump is remembered and keeps running: after a jump of 30 days, a volume with an hour left in the trash still has that hour.
+ * <p>Each clock is represented by its offset ({@code lead}) from this machine's uptime, which
+ * nobody can set. A clock that runs normally keeps its offset, so a new offset means a jump. The
+ * clock from before a jump is remembered and keeps running: after a jump of 30 days, a volume with
+ * an hour left in the trash still has that hour.
  */
 public final class ClockComparison implements CheckedClock {
 
   /** Clocks that differ by less agree. */
   public static final Duration TOLERANCE = Duration.ofSeconds(30);
 
-  /** The longest time for which a clock is distrusted after a jump, and the longest downtime that is assumed for a machine. */
+  /**
+   * The longest time for which a clock is distrusted after a jump, and the longest downtime that is
+   * assumed for a machine.
+   */
   private static final long DAY = Duration.ofDays(1).toMillis();
 
   private static final int MAX_JUMPS = 16;
@@ -201,7 +209,10 @@ public final class ClockComparison implements CheckedClock {
     return now;
   }
 
-  /** How far each plausible clock is ahead of this one: this clock itself, its values before jumps, and the median of all servers. */
+  /**
+   * How far each plausible clock is ahead of this one: this clock itself, its values before jumps,
+   * and the median of all servers.
+   */
   private LongStream differences() {
     long[] all =
         LongStream.concat(LongStream.of(lead), others.stream().mapToLong(Reading::lead))

@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically asks the other servers for their time, passes the answers to a {@link ClockComparison}, and saves its state to a file. Runs on the thread {@code clocks}.
+ * Periodically asks the other servers for their time, passes the answers to a {@link
+ * ClockComparison}, and saves its state to a file. Runs on the thread {@code clocks}.
  */
 public final class ClockWatch implements AutoCloseable {
 
@@ -78,7 +79,9 @@ public final class ClockWatch implements AutoCloseable {
     }
     rpc.serve(TIME, (from, theirs) -> CompletableFuture.completedFuture(comparison.answer()));
     thread.execute(this::compareOnce);
-    thread.whileNeeded(() -> comparison.isCompared() ? PAUSE : FIRST_PAUSE, this::compareOnce).wake();
+    thread
+        .whileNeeded(() -> comparison.isCompared() ? PAUSE : FIRST_PAUSE, this::compareOnce)
+        .wake();
     return comparison;
   }
 

@@ -2,9 +2,7 @@ package io.sandrift.server.monitoring.diagnosis;
 
 import java.util.Locale;
 
-/**
- * The possible causes of a volume's latency, among which a diagnosis divides the volume's time.
- */
+/** The possible causes of a volume's latency, among which a diagnosis divides the volume's time. */
 public enum Cause {
   /** The volume's own limit, or a temporary one. */
   LIMIT,

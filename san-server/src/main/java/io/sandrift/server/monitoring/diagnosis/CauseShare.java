@@ -1,7 +1,8 @@
 package io.sandrift.server.monitoring.diagnosis;
 
 /**
- * One result of diagnosing a slow volume: a cause, the share of the volume's time that it accounts for, and advice.
+ * One result of diagnosing a slow volume: a cause, the share of the volume's time that it accounts
+ * for, and advice.
  *
  * @param share of the volume's time, 0 to 1
  * @param subject the neighbour, the server, or the two servers; empty if there is none

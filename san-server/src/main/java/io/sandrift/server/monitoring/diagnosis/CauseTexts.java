@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the summary and the advice that an administrator reads for each cause of a slow volume. Each returned {@link CauseShare} has the share 1.
+ * Writes the summary and the advice that an administrator reads for each cause of a slow volume.
+ * Each returned {@link CauseShare} has the share 1.
  */
 record CauseTexts(String volume, Limits limits, PlannerFacts planner, Traffic traffic) {
 

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Collects the measurements for diagnosing a slow volume. It asks all servers to measure the volume over the same few seconds, and serves such requests on this server. Safe for all threads.
+ * Collects the measurements for diagnosing a slow volume. It asks all servers to measure the volume
+ * over the same few seconds, and serves such requests on this server. Safe for all threads.
  */
 public final class ClusterProfiler implements AutoCloseable {
 

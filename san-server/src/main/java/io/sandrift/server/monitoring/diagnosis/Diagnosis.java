@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Explains why a volume is slow, by dividing its I/O time among causes such as limits, disks, networks and the host. The shares are estimated from all servers' observations, in this order:
+ * Explains why a volume is slow, by dividing its I/O time among causes such as limits, disks,
+ * networks and the host. The shares are estimated from all servers' observations, in this order:
  *
  * <ol>
  *   <li>Measured waits come first: the limit, links to hosts, disks, round trips between servers.

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a volume's diagnosis that says how many of its reads are forwarded to another server or cross the network, and why.
+ * The part of a volume's diagnosis that says how many of its reads are forwarded to another server
+ * or cross the network, and why.
  *
  * @param homeServer null if the volume is striped
  * @param forwardedShare from 0 to 1; null if no read was counted

@@ -7,8 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The measurements that one server took during the diagnosis of a volume. Amounts are rates, so a time is in seconds
- * per second, which equals the mean number of waiting requests. Sent between servers as JSON.
+ * The measurements that one server took during the diagnosis of a volume. Amounts are rates, so a
+ * time is in seconds per second, which equals the mean number of waiting requests. Sent between
+ * servers as JSON.
  *
  * @param sessions the volume's sessions on this server
  * @param underWay their commands in flight at the end, without those that wait for the limit

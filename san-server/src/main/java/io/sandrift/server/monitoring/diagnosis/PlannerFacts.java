@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the data planner knows that may explain a slow volume: slow disks or links, and a temporary IOPS limit.
+ * What the data planner knows that may explain a slow volume: slow disks or links, and a temporary
+ * IOPS limit.
  *
  * @param slow the slow disks and links of the servers that have the volume's copies
  * @param limit the temporary limit that the planner has put on the volume, if any

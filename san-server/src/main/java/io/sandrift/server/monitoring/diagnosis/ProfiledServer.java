@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Gives a volume diagnosis read access to this server's sessions, counters and partition maps. Answers from memory; safe for all threads.
+ * Gives a volume diagnosis read access to this server's sessions, counters and partition maps.
+ * Answers from memory; safe for all threads.
  */
 public interface ProfiledServer {
 

@@ -10,7 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the store's requests, bytes and disk waits for each volume while a diagnosis is measuring. Safe for all threads.
+ * Counts the store's requests, bytes and disk waits for each volume while a diagnosis is measuring.
+ * Safe for all threads.
  */
 final class StoreRequestCounts implements RequestLatencies.Listener {
 

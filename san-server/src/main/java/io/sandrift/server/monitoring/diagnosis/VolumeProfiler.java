@@ -29,7 +29,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Measures one volume's I/O on this server for a diagnosis. It reads the counters of sessions, disks and threads when it is created, and {@link #end} returns their changes as an {@link Observation}. Used by one thread.
+ * Measures one volume's I/O on this server for a diagnosis. It reads the counters of sessions,
+ * disks and threads when it is created, and {@link #end} returns their changes as an {@link
+ * Observation}. Used by one thread.
  */
 final class VolumeProfiler {
 

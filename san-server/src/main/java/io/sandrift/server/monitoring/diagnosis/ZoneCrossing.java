@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a volume's diagnosis that says how much of its read traffic crosses zones, and in which zones its hosts, their servers and its primaries are.
+ * The part of a volume's diagnosis that says how much of its read traffic crosses zones, and in
+ * which zones its hosts, their servers and its primaries are.
  *
  * @param primaries how many partitions each zone leads
  * @param crossingShare of the bytes read, from 0 to 1; null if no read was counted

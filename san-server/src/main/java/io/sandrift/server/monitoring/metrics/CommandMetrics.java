@@ -9,8 +9,8 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * Counts the SCSI commands and bytes of all sessions, and records the commands' latency. Counting is a few additions on the
- * event loop; {@link ServerSampler} reads the counts.
+ * Counts the SCSI commands and bytes of all sessions, and records the commands' latency. Counting
+ * is a few additions on the event loop; {@link ServerSampler} reads the counts.
  */
 public final class CommandMetrics implements CommandMeter {
 

@@ -6,8 +6,9 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * A Dropwizard reservoir that records every latency of the last ten sampling windows. It uses HDR histograms with two significant digits, so the tail
- * is as accurate as the median. Values are nanoseconds, clamped to the range from 1 µs to 100 s.
+ * A Dropwizard reservoir that records every latency of the last ten sampling windows. It uses HDR
+ * histograms with two significant digits, so the tail is as accurate as the median. Values are
+ * nanoseconds, clamped to the range from 1 µs to 100 s.
  *
  * <p>{@link #update} is wait-free and allocates nothing, on any thread. {@link #endWindow} ends a
  * window; one thread calls it.

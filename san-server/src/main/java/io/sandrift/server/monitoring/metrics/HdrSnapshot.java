@@ -7,7 +7,8 @@ import java.nio.charset.StandardCharsets;
 import org.HdrHistogram.Histogram;
 
 /**
- * Adapts a finished HDR histogram to Dropwizard's {@code Snapshot}, for its reporters. The histogram must no longer change.
+ * Adapts a finished HDR histogram to Dropwizard's {@code Snapshot}, for its reporters. The
+ * histogram must no longer change.
  */
 final class HdrSnapshot extends Snapshot {
 

@@ -17,9 +17,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Registers the metrics for server load, load gossip, data in flight and the JVM.
- */
+/** Registers the metrics for server load, load gossip, data in flight and the JVM. */
 public final class LoadGauges {
 
   private static final double MICROS_PER_SECOND = 1e6;

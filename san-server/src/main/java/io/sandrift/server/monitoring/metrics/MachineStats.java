@@ -13,7 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads resource statistics of this process and its machine: processor use, garbage collection time, direct memory and network speed.
+ * Reads resource statistics of this process and its machine: processor use, garbage collection
+ * time, direct memory and network speed.
  */
 public final class MachineStats {
 

@@ -7,7 +7,8 @@ import io.sandrift.server.store.StoreUsage;
 import java.util.List;
 
 /**
- * Supplies the counters of sessions, partitions and the store that {@link ServerSampler} reads once in each sampling window. Must not block.
+ * Supplies the counters of sessions, partitions and the store that {@link ServerSampler} reads once
+ * in each sampling window. Must not block.
  */
 public interface MeasuredServer {
 

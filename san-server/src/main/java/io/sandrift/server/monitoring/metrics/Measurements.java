@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one server's metric values, in a Dropwizard registry. Callers get counters by their declaration
- * in {@link ServerMetrics}, and register gauges as functions. Safe for all threads.
+ * Holds one server's metric values, in a Dropwizard registry. Callers get counters by their
+ * declaration in {@link ServerMetrics}, and register gauges as functions. Safe for all threads.
  */
 public final class Measurements implements AutoCloseable {
 

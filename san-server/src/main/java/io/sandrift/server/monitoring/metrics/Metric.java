@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of one server metric: its name, type, unit, label and description. All metrics are declared in {@link ServerMetrics}.
+ * The definition of one server metric: its name, type, unit, label and description. All metrics are
+ * declared in {@link ServerMetrics}.
  *
  * @param name the name in Prometheus and JMX, including the unit: {@code sandrift_…}; a counter's
  *     name omits the {@code _total} that Prometheus adds

@@ -24,7 +24,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Renders the server's metrics in the Prometheus text format, each with the type and description from its declaration. Called on the admin API's threads.
+ * Renders the server's metrics in the Prometheus text format, each with the type and description
+ * from its declaration. Called on the admin API's threads.
  */
 public final class PrometheusPage {
 

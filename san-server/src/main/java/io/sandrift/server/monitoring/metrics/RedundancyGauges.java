@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Exports the volumes' redundancy as metrics. Computing it takes a call to each server, so it is computed for each Prometheus scrape, and isn't in JMX.
+ * Exports the volumes' redundancy as metrics. Computing it takes a call to each server, so it is
+ * computed for each Prometheus scrape, and isn't in JMX.
  */
 public final class RedundancyGauges {
 

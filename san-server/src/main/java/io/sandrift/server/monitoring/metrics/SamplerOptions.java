@@ -1,7 +1,8 @@
 package io.sandrift.server.monitoring.metrics;
 
 /**
- * The administrator's overrides for values that {@link ServerSampler} otherwise determines at run time.
+ * The administrator's overrides for values that {@link ServerSampler} otherwise determines at run
+ * time.
  *
  * @param knee commands in flight from which latency climbs; 0: learned
  * @param unloadedP99Micros 99th percentile under light load; 0: learned

@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares every metric that a server exports, in the order of the reference page. A metric that isn't declared here is not exported.
+ * Declares every metric that a server exports, in the order of the reference page. A metric that
+ * isn't declared here is not exported.
  */
 public final class ServerMetrics {
 
@@ -75,7 +76,11 @@ public final class ServerMetrics {
           "Mean pressure of the servers that are alive, as this one sees them.");
 
   public static final Metric SYSTEM_MAX =
-      gauge("sandrift_system_pressure_max_ratio", "ratio", null, "Highest pressure among the live servers.");
+      gauge(
+          "sandrift_system_pressure_max_ratio",
+          "ratio",
+          null,
+          "Highest pressure among the live servers.");
 
   public static final Metric IMBALANCE =
       gauge(
@@ -93,7 +98,11 @@ public final class ServerMetrics {
       gauge("sandrift_store_used_bytes", "bytes", null, "Space that volumes use at this server.");
 
   public static final Metric STORE_CAPACITY =
-      gauge("sandrift_store_capacity_bytes", "bytes", null, "Space that volumes may use at this server.");
+      gauge(
+          "sandrift_store_capacity_bytes",
+          "bytes",
+          null,
+          "Space that volumes may use at this server.");
 
   public static final Metric DISK_WORKING =
       gauge(
@@ -131,7 +140,10 @@ public final class ServerMetrics {
       gauge("sandrift_disk_used_bytes", "bytes", "disk", "Space that volumes use on the disk.");
   public static final Metric DISK_CAPACITY =
       gauge(
-          "sandrift_disk_capacity_bytes", "bytes", "disk", "Space that volumes may use on the disk.");
+          "sandrift_disk_capacity_bytes",
+          "bytes",
+          "disk",
+          "Space that volumes may use on the disk.");
   public static final Metric STORE_PROMISED =
       gauge(
           "sandrift_store_promised_bytes",
@@ -213,7 +225,11 @@ public final class ServerMetrics {
   // ---- Machine and process.
 
   public static final Metric CPU =
-      gauge("sandrift_cpu_ratio", "ratio", null, "Share of the machine's processors that the server uses.");
+      gauge(
+          "sandrift_cpu_ratio",
+          "ratio",
+          null,
+          "Share of the machine's processors that the server uses.");
 
   public static final Metric NETWORK =
       gauge(
@@ -348,10 +364,18 @@ public final class ServerMetrics {
           "Servers that are in maintenance, and don't run.");
 
   public static final Metric VOLUME_MIN_IN_SYNC =
-      gauge("sandrift_volume_min_in_sync", "", "volume", "In-sync copies below which the volume's writes wait.");
+      gauge(
+          "sandrift_volume_min_in_sync",
+          "",
+          "volume",
+          "In-sync copies below which the volume's writes wait.");
 
   public static final Metric VOLUME_ONLINE =
-      gauge("sandrift_volume_online", "", "volume", "1 if all the volume's data can be reached, else 0.");
+      gauge(
+          "sandrift_volume_online",
+          "",
+          "volume",
+          "1 if all the volume's data can be reached, else 0.");
 
   public static final Metric VOLUME_SHARING_A_ZONE =
       gauge(
@@ -557,7 +581,8 @@ public final class ServerMetrics {
       counter("sandrift_gossip_writes", "", null, "Load samples that this server has published.");
 
   public static final Metric GOSSIP_BYTES_WRITTEN =
-      counter("sandrift_gossip_written_bytes", "bytes", null, "Bytes of the published load samples.");
+      counter(
+          "sandrift_gossip_written_bytes", "bytes", null, "Bytes of the published load samples.");
 
   public static final Metric GOSSIP_READS =
       counter(

@@ -28,8 +28,9 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes this server's load {@link Sample} for each window, from the change in its counters since the previous one. It also estimates the server's unloaded latency and its knee, the queue depth above which latency rises. Confined to {@code load-monitor}; any thread may read {@link
- * #last}.
+ * Computes this server's load {@link Sample} for each window, from the change in its counters since
+ * the previous one. It also estimates the server's unloaded latency and its knee, the queue depth
+ * above which latency rises. Confined to {@code load-monitor}; any thread may read {@link #last}.
  */
 public final class ServerSampler implements Sampler {
 

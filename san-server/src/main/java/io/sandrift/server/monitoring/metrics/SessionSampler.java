@@ -2,8 +2,8 @@ package io.sandrift.server.monitoring.metrics;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SessionLoad;
-import io.sandrift.server.monitoring.waits.ConnectionWait;
 import io.sandrift.server.monitoring.waits.BaselineRtt;
+import io.sandrift.server.monitoring.waits.ConnectionWait;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers notifications to their channels in parallel, and encrypts and decrypts the channels' secrets. Safe for all threads.
+ * Delivers notifications to their channels in parallel, and encrypts and decrypts the channels'
+ * secrets. Safe for all threads.
  */
 public final class ChannelSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChannelSender.class);

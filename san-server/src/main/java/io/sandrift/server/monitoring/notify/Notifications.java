@@ -10,9 +10,9 @@ import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Notifier;
 import io.sandrift.server.monitoring.notify.policy.NotifierEnvironment;
+import io.sandrift.server.monitoring.notify.policy.NotifierStatus;
 import io.sandrift.server.monitoring.notify.policy.Outbox;
 import io.sandrift.server.monitoring.notify.policy.Silence;
-import io.sandrift.server.monitoring.notify.policy.NotifierStatus;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -30,7 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The service that sends alert notifications. It runs this server's {@link Notifier} periodically, and connects it to ZooKeeper, the other servers and the mail and webhook transports. Safe for all threads.
+ * The service that sends alert notifications. It runs this server's {@link Notifier} periodically,
+ * and connects it to ZooKeeper, the other servers and the mail and webhook transports. Safe for all
+ * threads.
  */
 public final class Notifications implements AutoCloseable {
 
@@ -188,7 +190,8 @@ public final class Notifications implements AutoCloseable {
     }
 
     @Override
-    public Map<ServerId, NotifierStatus> share(List<ServerId> servers, Map<String, Outbox> outboxes) {
+    public Map<ServerId, NotifierStatus> share(
+        List<ServerId> servers, Map<String, Outbox> outboxes) {
       return peers.askAll(servers, SHARE, new Offer(outboxes), REPLY_TIMEOUT).join();
     }
 

@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the notification channels, the silences and each channel's outbox in ZooKeeper. Safe for all threads; changes block.
+ * Stores the notification channels, the silences and each channel's outbox in ZooKeeper. Safe for
+ * all threads; changes block.
  */
 public final class NotifyTables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NotifyTables.class);
@@ -108,7 +109,9 @@ public final class NotifyTables implements AutoCloseable {
     return outboxes.cached();
   }
 
-  /** Heartbeats alone are not worth a write, so an outbox without any reported alert isn't stored. */
+  /**
+   * Heartbeats alone are not worth a write, so an outbox without any reported alert isn't stored.
+   */
   void store(String channelId, Outbox outbox) {
     if (outbox.told().isEmpty() || outboxes.cached(channelId).equals(Optional.of(outbox))) {
       return;

@@ -1,7 +1,8 @@
 package io.sandrift.server.monitoring.starvation;
 
 /**
- * A snapshot of the counters that show whether this process is short of processor time or memory. All times are totals in seconds; what the system doesn't report is 0.
+ * A snapshot of the counters that show whether this process is short of processor time or memory.
+ * All times are totals in seconds; what the system doesn't report is 0.
  *
  * @param at the time on the monotonic clock
  * @param paused how long the whole process stood still, garbage collection aside

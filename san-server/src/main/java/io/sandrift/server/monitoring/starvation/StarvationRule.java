@@ -65,7 +65,8 @@ final class StarvationRule {
     boolean isThrottled() {
       return waitsCount()
           && rate(each -> each.throttling().periods()) >= MIN_WAITING
-          && rate(each -> each.throttling().waited()) >= Math.max(MIN_WAITING, rate(StarvationReading::used));
+          && rate(each -> each.throttling().waited())
+              >= Math.max(MIN_WAITING, rate(StarvationReading::used));
     }
 
     boolean isCrowdedOut() {

@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically checks whether this server is short of processor time or is swapping. It provides the finding for the alert {@code ServerStarved}, and the related metrics.
+ * Periodically checks whether this server is short of processor time or is swapping. It provides
+ * the finding for the alert {@code ServerStarved}, and the related metrics.
  */
 public final class StarvationWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StarvationWatch.class);
@@ -88,7 +89,8 @@ public final class StarvationWatch implements AutoCloseable {
     double paused = (stopped - stoppedNanos) / 1e9 - (collecting - collectingMillis) / 1e3;
     stoppedNanos = stopped;
     collectingMillis = collecting;
-    StarvationReading now = kernel.read(System.nanoTime() / 1e9, last.paused() + Math.max(0, paused));
+    StarvationReading now =
+        kernel.read(System.nanoTime() / 1e9, last.paused() + Math.max(0, paused));
     last = now;
     return now;
   }

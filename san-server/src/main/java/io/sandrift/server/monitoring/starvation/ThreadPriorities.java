@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lowers the priority of all non-urgent threads once the server lags under a cgroup CPU limit, so that leases and heartbeats run first. All threads that can run compete for the limit. So while volumes
- * open and the JIT compiler works, each step of a lease renewal would wait for several periods of
- * the limit. The leases would expire, and all hosts' commands would wait.
+ * Lowers the priority of all non-urgent threads once the server lags under a cgroup CPU limit, so
+ * that leases and heartbeats run first. All threads that can run compete for the limit. So while
+ * volumes open and the JIT compiler works, each step of a lease renewal would wait for several
+ * periods of the limit. The leases would expire, and all hosts' commands would wait.
  *
  * <p>Only a privileged process could raise a priority again. So priorities change only if the
  * server is alone in its cgroup, where its threads yield to no other program.

@@ -23,7 +23,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Collects this server's diagnostic files for a support bundle, with secrets removed: its settings, system information, log, internal errors and thread dump. The dashboard shows some of the same data. Safe for all threads.
+ * Collects this server's diagnostic files for a support bundle, with secrets removed: its settings,
+ * system information, log, internal errors and thread dump. The dashboard shows some of the same
+ * data. Safe for all threads.
  */
 public final class ServerReport {
   private static final int MAX_FRAMES = 64;

@@ -22,7 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Reports the cluster's used, free and provisioned space, with warnings and a forecast of when this server will be full. It uses the load samples that this server already has, and asks no other server. Safe for all threads.
+ * Reports the cluster's used, free and provisioned space, with warnings and a forecast of when this
+ * server will be full. It uses the load samples that this server already has, and asks no other
+ * server. Safe for all threads.
  */
 public final class Capacity {
   /** Less is too little for a new file system. */
@@ -97,7 +99,8 @@ public final class Capacity {
    * space.
    */
   public Optional<Finding> overcommit(long moreBytes) {
-    // A server that is down, or whose disks are missing, counts with neither its space nor its copies.
+    // A server that is down, or whose disks are missing, counts with neither its space nor its
+    // copies.
     Map<ServerId, Space> present = servers();
     present.values().removeIf(space -> space.capacityBytes() == 0);
     long promised = provisionedBytes() - provisioned.bytesBeside(present.keySet());

@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Tracks the space of each disk and each disk class on this server, and warns when one is filling up, which can happen while the server as a whole has free space. One thread calls {@link #check}, and any thread {@link #classes}.
+ * Tracks the space of each disk and each disk class on this server, and warns when one is filling
+ * up, which can happen while the server as a whole has free space. One thread calls {@link #check},
+ * and any thread {@link #classes}.
  */
 public final class DiskSpaces {
 
@@ -44,7 +46,10 @@ public final class DiskSpaces {
     this.clock = clock;
   }
 
-  /** The disk classes as of the last check, the fastest first. Empty unless the server has several classes. */
+  /**
+   * The disk classes as of the last check, the fastest first. Empty unless the server has several
+   * classes.
+   */
   public List<OfClass> classes() {
     return classes;
   }
@@ -82,7 +87,10 @@ public final class DiskSpaces {
     return new OfClass(name, space, forecast);
   }
 
-  /** Data is moved off a disk automatically once it is filling up, so its trend means nothing below that level. */
+  /**
+   * Data is moved off a disk automatically once it is filling up, so its trend means nothing below
+   * that level.
+   */
   private void checkDisk(Disk disk, boolean isAlreadyReported, List<Finding> findings) {
     String where = "disk %s:%s (%s)".formatted(self, disk.name, disk.diskClass);
     Space space = new Space(disk.fullness.capacityBytes(), disk.fullness.usedBytes(), 0);

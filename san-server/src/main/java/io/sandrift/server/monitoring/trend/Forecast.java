@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Predicts when a server or disk will be full, from the rate at which its free space shrinks for any reason. The rate is the median of the slopes
- * between all pairs of readings (Theil-Sen), so that one import or deletion isn't mistaken for a
- * trend. Capacity counts only if it shrinks repeatedly, as when another program fills the disk, and
- * not when a disk is taken away. Pure.
+ * Predicts when a server or disk will be full, from the rate at which its free space shrinks for
+ * any reason. The rate is the median of the slopes between all pairs of readings (Theil-Sen), so
+ * that one import or deletion isn't mistaken for a trend. Capacity counts only if it shrinks
+ * repeatedly, as when another program fills the disk, and not when a disk is taken away. Pure.
  *
  * @param bytesPerSecond below 0 if space is being freed
  * @param basis the period over which the rate was measured

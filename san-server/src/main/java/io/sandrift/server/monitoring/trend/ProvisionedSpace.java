@@ -13,8 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks provisioned space: what the thin volumes and their replicas would take if they were fully written, in total and for each server and disk class. Keeps running totals, so a
- * change costs the same however many volumes there are. Safe for all threads.
+ * Tracks provisioned space: what the thin volumes and their replicas would take if they were fully
+ * written, in total and for each server and disk class. Keeps running totals, so a change costs the
+ * same however many volumes there are. Safe for all threads.
  */
 public final class ProvisionedSpace implements VolumeListener {
   private final Function<VolumeId, Optional<PackedMap>> maps;
@@ -88,7 +89,8 @@ public final class ProvisionedSpace implements VolumeListener {
     Provision before = byLineage.get(map.volume());
     if (before != null) {
       replace(
-          map.volume(), new Provision(before.bytes(), before.partitions(), before.diskClass(), map));
+          map.volume(),
+          new Provision(before.bytes(), before.partitions(), before.diskClass(), map));
     }
   }
 

@@ -3,8 +3,8 @@ package io.sandrift.server.monitoring.trend;
 import java.util.List;
 
 /**
- * The quantities, such as used space and IOPS, that are recorded in the history of a server or the cluster. Their order is part of the files' format and of the servers'
- * protocol.
+ * The quantities, such as used space and IOPS, that are recorded in the history of a server or the
+ * cluster. Their order is part of the files' format and of the servers' protocol.
  */
 public enum Quantity {
   USED("usedBytes", Rule.LAST, Rule.SUM),

@@ -4,8 +4,8 @@ import io.sandrift.volume.space.Fullness;
 import java.util.Collection;
 
 /**
- * The capacity, used space and provisioned space of one server, or of several together. Without capacity, as when disks are missing, it
- * counts as neither full nor overcommitted.
+ * The capacity, used space and provisioned space of one server, or of several together. Without
+ * capacity, as when disks are missing, it counts as neither full nor overcommitted.
  */
 public record Space(long capacityBytes, long usedBytes, long promisedBytes) {
   public static Space total(Collection<Space> servers, long promisedBytes) {

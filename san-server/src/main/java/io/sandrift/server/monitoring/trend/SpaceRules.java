@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides when space is overcommitted, filling up or soon full, and writes the texts of these alerts. Does no I/O.
+ * Decides when space is overcommitted, filling up or soon full, and writes the texts of these
+ * alerts. Does no I/O.
  */
 final class SpaceRules {
   private static final Duration SOON = Duration.ofDays(7);

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores one time series of load and space in a round-robin file of 119 KiB: a row for each minute of a day, then one for each
- * hour of 31 days. A row is a {@link TrendReading} and its CRC-32C, and its time gives its place. So the
- * file never grows, needs no sync, and damage costs only the rows that it hits.
+ * Stores one time series of load and space in a round-robin file of 119 KiB: a row for each minute
+ * of a day, then one for each hour of 31 days. A row is a {@link TrendReading} and its CRC-32C, and
+ * its time gives its place. So the file never grows, needs no sync, and damage costs only the rows
+ * that it hits.
  *
  * <p>Safe for all threads. Only the constructor and {@link #save} touch the disk.
  */

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * One data point in the history of load and space: the value of every {@link Quantity} over one time interval. Immutable.
+ * One data point in the history of load and space: the value of every {@link Quantity} over one
+ * time interval. Immutable.
  */
 public final class TrendReading {
   /** Encoded: its end, its length, and a float for each quantity. */
@@ -69,7 +70,8 @@ public final class TrendReading {
     return new TrendReading(in.getLong(), in.getFloat(), quantity -> in.getFloat());
   }
 
-  private static double combine(List<TrendReading> readings, Quantity quantity, Quantity.Rule rule) {
+  private static double combine(
+      List<TrendReading> readings, Quantity quantity, Quantity.Rule rule) {
     double result = 0;
     double weights = 0;
     for (TrendReading reading : readings) {

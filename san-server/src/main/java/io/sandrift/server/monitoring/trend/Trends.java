@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records the history of load and space for this server and for the cluster, from the load samples that servers exchange anyway.
- * Safe for all threads.
+ * Records the history of load and space for this server and for the cluster, from the load samples
+ * that servers exchange anyway. Safe for all threads.
  */
 public final class Trends {
   /**

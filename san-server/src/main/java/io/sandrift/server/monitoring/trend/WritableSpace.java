@@ -16,7 +16,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Estimates how much more data hosts can write for each replica count, and how much of that is safe, meaning that a lost server's copies could still be rebuilt. Safe for all threads that may block.
+ * Estimates how much more data hosts can write for each replica count, and how much of that is
+ * safe, meaning that a lost server's copies could still be rebuilt. Safe for all threads that may
+ * block.
  */
 public final class WritableSpace {
   private static final long SHARES_KNOWN_NANOS = Duration.ofMinutes(1).toNanos();

@@ -6,9 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tracks the baseline round-trip time to the hosts of each subnet: the lowest one seen, when nothing is queued.
+ * Tracks the baseline round-trip time to the hosts of each subnet: the lowest one seen, when
+ * nothing is queued.
  *
- * <p>It is kept for each subnet because a connection that began on a congested link has never seen its baseline, and would mistake queueing for distance. Confined to one thread.
+ * <p>It is kept for each subnet because a connection that began on a congested link has never seen
+ * its baseline, and would mistake queueing for distance. Confined to one thread.
  */
 public final class BaselineRtt {
 

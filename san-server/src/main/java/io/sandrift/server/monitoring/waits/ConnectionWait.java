@@ -3,7 +3,8 @@ package io.sandrift.server.monitoring.waits;
 import io.sandrift.server.net.TcpState;
 
 /**
- * Estimates from TCP statistics how long one session's commands waited for the network in one sampling window. Pure.
+ * Estimates from TCP statistics how long one session's commands waited for the network in one
+ * sampling window. Pure.
  *
  * @param linkSeconds how long a command waited for the network, in either direction. Neither the
  *     distance to the host counts, nor a host that is slow to read or to send

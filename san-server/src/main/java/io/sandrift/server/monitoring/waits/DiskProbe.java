@@ -5,7 +5,8 @@ import io.sandrift.server.store.RequestLatencies;
 import io.sandrift.volume.catalog.VolumeId;
 
 /**
- * Measures disk latency by timing the store's first requests in each sampling window. Timing all of them would cost a fast server too much. Safe for all threads.
+ * Measures disk latency by timing the store's first requests in each sampling window. Timing all of
+ * them would cost a fast server too much. Safe for all threads.
  */
 final class DiskProbe implements RequestLatencies.Listener {
 

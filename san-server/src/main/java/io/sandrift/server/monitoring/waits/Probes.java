@@ -1,6 +1,9 @@
 package io.sandrift.server.monitoring.waits;
 
-/** Samples the latency of a server's disks, event loops and links to other servers, once in each window. */
+/**
+ * Samples the latency of a server's disks, event loops and links to other servers, once in each
+ * window.
+ */
 @FunctionalInterface
 public interface Probes {
 

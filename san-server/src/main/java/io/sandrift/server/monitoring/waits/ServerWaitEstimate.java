@@ -8,7 +8,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * Estimates a server's link delay and failure rate from the delays and failures that its hosts share. A fault of the server affects all its hosts, so a symptom that only one host has is attributed to that host. Does no I/O.
+ * Estimates a server's link delay and failure rate from the delays and failures that its hosts
+ * share. A fault of the server affects all its hosts, so a symptom that only one host has is
+ * attributed to that host. Does no I/O.
  */
 final class ServerWaitEstimate {
 
@@ -24,7 +26,8 @@ final class ServerWaitEstimate {
   private final List<List<SessionLoad>> sessionsByHost;
 
   /**
-   * Hosts are identified by address, because a platform's node has an initiator name for each volume. If all have one address, it may be a proxy's, so they are identified by name instead.
+   * Hosts are identified by address, because a platform's node has an initiator name for each
+   * volume. If all have one address, it may be a proxy's, so they are identified by name instead.
    */
   ServerWaitEstimate(Collection<SessionLoad> sessions, Function<SessionLoad, String> addresses) {
     List<SessionLoad> active = sessions.stream().filter(ServerWaitEstimate::isActive).toList();
@@ -32,7 +35,8 @@ final class ServerWaitEstimate {
         active.stream().map(addresses).distinct().count() > 1 ? addresses : SessionLoad::client;
     Collection<List<SessionLoad>> hosts =
         active.stream().collect(Collectors.groupingBy(host)).values();
-    this.sessionsByHost = hosts.size() > 1 ? List.copyOf(hosts) : active.stream().map(List::of).toList();
+    this.sessionsByHost =
+        hosts.size() > 1 ? List.copyOf(hosts) : active.stream().map(List::of).toList();
   }
 
   /**
@@ -68,7 +72,10 @@ final class ServerWaitEstimate {
 
   private double[] sorted(
       ToDoubleFunction<SessionLoad> figure, ToDoubleFunction<SessionLoad> weight) {
-    return sessionsByHost.stream().mapToDouble(each -> mean(each, figure, weight)).sorted().toArray();
+    return sessionsByHost.stream()
+        .mapToDouble(each -> mean(each, figure, weight))
+        .sorted()
+        .toArray();
   }
 
   private static double mean(

@@ -3,7 +3,8 @@ package io.sandrift.server.monitoring.waits;
 import java.util.Arrays;
 
 /**
- * A moving average of a probe's readings. It averages the median of the last five, so it ignores a spike of up to two windows.
+ * A moving average of a probe's readings. It averages the median of the last five, so it ignores a
+ * spike of up to two windows.
  */
 final class SmoothedReading {
 

@@ -9,7 +9,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes a server's {@link Waits} for each sampling window, from its sessions and probes: how long commands wait for the hosts' link, other servers, the disks and the processors. Confined to one thread.
+ * Computes a server's {@link Waits} for each sampling window, from its sessions and probes: how
+ * long commands wait for the hosts' link, other servers, the disks and the processors. Confined to
+ * one thread.
  */
 public final class WaitSampler {
 

@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves host names for the path monitor without blocking it. Names are looked up again in each round of pings, so the addresses are as fresh as those that connections get from Java's cache. It is used by one thread; the lookups run on the thread {@code paths-dns}.
+ * Resolves host names for the path monitor without blocking it. Names are looked up again in each
+ * round of pings, so the addresses are as fresh as those that connections get from Java's cache. It
+ * is used by one thread; the lookups run on the thread {@code paths-dns}.
  */
 final class HostNameResolver implements AutoCloseable {
 

@@ -1,8 +1,6 @@
 package io.sandrift.server.net.path;
 
-/**
- * The kinds of fault that a network path can have. The constants' names are stored.
- */
+/** The kinds of fault that a network path can have. The constants' names are stored. */
 public enum PathFault {
   DOWN("is down; check its cables, switch ports and firewalls"),
   LARGE_FRAMES("drops large frames, and carries small ones; give its ports the same MTU"),

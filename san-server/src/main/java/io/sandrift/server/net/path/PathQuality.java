@@ -6,7 +6,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies one network path as healthy, down, flapping, lossy or dropping large frames, from a small and a large ping in each round. Time is counted in rounds, so a pause of this server is no outage. It does no I/O, and is used by one thread.
+ * Classifies one network path as healthy, down, flapping, lossy or dropping large frames, from a
+ * small and a large ping in each round. Time is counted in rounds, so a pause of this server is no
+ * outage. It does no I/O, and is used by one thread.
  */
 final class PathQuality {
 

@@ -12,7 +12,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Combines the running servers' {@link PathReport}s to say which network links are faulty, and which servers a host should avoid. Immutable.
+ * Combines the running servers' {@link PathReport}s to say which network links are faulty, and
+ * which servers a host should avoid. Immutable.
  */
 public final class PathView {
 

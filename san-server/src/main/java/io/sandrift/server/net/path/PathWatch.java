@@ -36,9 +36,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the network paths from this server by pinging a few servers, portals and hosts, and publishes the result in ZooKeeper when it changes. Silence alone means nothing, since a machine may be off or ignore pings: a path is down only if another path to that machine works.
+ * Monitors the network paths from this server by pinging a few servers, portals and hosts, and
+ * publishes the result in ZooKeeper when it changes. Silence alone means nothing, since a machine
+ * may be off or ignore pings: a path is down only if another path to that machine works.
  *
- * <p>The thread {@code paths} owns the state, and {@code paths-zk} waits for ZooKeeper. Any thread may call {@link #view}.
+ * <p>The thread {@code paths} owns the state, and {@code paths-zk} waits for ZooKeeper. Any thread
+ * may call {@link #view}.
  */
 public final class PathWatch implements AutoCloseable {
 

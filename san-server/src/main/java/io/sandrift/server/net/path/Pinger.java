@@ -28,7 +28,9 @@ final class Pinger implements AutoCloseable {
   private static final int SMALL_BYTES = HEADER_BYTES + Long.BYTES;
   private static final int MAX_READS = 256;
 
-  /** This many pings in a row under new ids go unanswered behind a firewall, and seldom by chance. */
+  /**
+   * This many pings in a row under new ids go unanswered behind a firewall, and seldom by chance.
+   */
   private static final int NEW_IDS = 3;
 
   private final boolean isV6;

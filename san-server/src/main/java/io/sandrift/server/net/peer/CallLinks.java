@@ -16,7 +16,8 @@ import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.server.Handler;
 
 /**
- * Sends remote procedure calls to other servers over dedicated connections. Their event loop carries no block requests, so calls and block requests don't delay each other.
+ * Sends remote procedure calls to other servers over dedicated connections. Their event loop
+ * carries no block requests, so calls and block requests don't delay each other.
  */
 public final class CallLinks implements PeerCalls {
 

@@ -10,7 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The features that a server of the previous release lacks, each with the peer protocol version that introduced it. To add a feature, add a constant with a version that no release has yet. This server then speaks and announces that version.
+ * The features that a server of the previous release lacks, each with the peer protocol version
+ * that introduced it. To add a feature, add a constant with a version that no release has yet. This
+ * server then speaks and announces that version.
  */
 public enum Feature {
   /** Servers agree in ZooKeeper on which side of a network split keeps serving. */

@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads and writes the header fields that all frames of the peer protocol share, in all versions. They are big-endian.
+ * Reads and writes the header fields that all frames of the peer protocol share, in all versions.
+ * They are big-endian.
  *
  * <pre>
  *    0  kind            1  the frame's own, 1 byte      2  zero, 2 bytes

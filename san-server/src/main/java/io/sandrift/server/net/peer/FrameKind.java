@@ -3,9 +3,7 @@ package io.sandrift.server.net.peer;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/**
- * The frame types of the peer protocol, each with its number on the wire and its decoder.
- */
+/** The frame types of the peer protocol, each with its number on the wire and its decoder. */
 enum FrameKind {
   HELLO(0, HelloFrame::read),
   WELCOME(1, WelcomeFrame::read),

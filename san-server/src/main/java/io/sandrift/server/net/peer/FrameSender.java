@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encodes frames onto one channel. The frames of one iteration of the event loop share a system call;
- * headers and short data share a buffer. Confined to the channel's event loop, except {@link
+ * Encodes frames onto one channel. The frames of one iteration of the event loop share a system
+ * call; headers and short data share a buffer. Confined to the channel's event loop, except {@link
  * #onLoop} and {@link #later}.
  */
 final class FrameSender {

@@ -1,7 +1,8 @@
 package io.sandrift.server.net.peer;
 
 /**
- * The round-trip time and TCP retransmissions that a probe has measured on one connection to a peer.
+ * The round-trip time and TCP retransmissions that a probe has measured on one connection to a
+ * peer.
  *
  * @param roundTripNanos of a ping that was sent behind the block requests
  * @param sentSegments TCP segments since the last probe

@@ -48,7 +48,9 @@ final class PeerBackpressure {
     updateReading();
   }
 
-  /** Refunds data. The caller then calls {@link #resumeWaiting}, unless the connection has ended. */
+  /**
+   * Refunds data. The caller then calls {@link #resumeWaiting}, unless the connection has ended.
+   */
   void giveBack(int bytes) {
     heldBytes -= bytes;
     share.giveBack(bytes);

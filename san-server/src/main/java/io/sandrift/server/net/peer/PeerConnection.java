@@ -28,14 +28,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One outgoing connection to another server: it performs the handshake, sends requests, matches their answers, and detects a silent peer. Confined to its event loop.
+ * One outgoing connection to another server: it performs the handshake, sends requests, matches
+ * their answers, and detects a silent peer. Confined to its event loop.
  *
  * <pre>
  *   CONNECTING ──▶ GREETED ──▶ PROVEN ──READY──▶ OPEN ──▶ CLOSED
  *       └──────────────┴──────────┴───────────────────────┘
  * </pre>
  *
- * <p>If requests are unanswered and the peer is silent for a while, it is pinged, and then the connection is closed: all requests in flight end with CUT_OFF. So a request in a stopped peer's socket can never be followed by a later one of the same nexus over this connection. Over another connection the nexus must be opened again, which waits for the requests of this one to end.
+ * <p>If requests are unanswered and the peer is silent for a while, it is pinged, and then the
+ * connection is closed: all requests in flight end with CUT_OFF. So a request in a stopped peer's
+ * socket can never be followed by a later one of the same nexus over this connection. Over another
+ * connection the nexus must be opened again, which waits for the requests of this one to end.
  *
  * <p>See docs/decisions/0009-tcp-between-servers.md.
  */
@@ -150,7 +154,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Closes the connection, or aborts the attempt to connect. Requests in flight end with CUT_OFF. */
+  /**
+   * Closes the connection, or aborts the attempt to connect. Requests in flight end with CUT_OFF.
+   */
   void close(String why) {
     end(why, state == State.OPEN);
   }
@@ -177,7 +183,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     if (idleReadings != null) {
       idleReadings.cancel(false);
     }
-    // TLS sends close_notify first. Data that arrive meanwhile must not be decoded, since the failed requests are retried with the same buffers.
+    // TLS sends close_notify first. Data that arrive meanwhile must not be decoded, since the
+    // failed requests are retried with the same buffers.
     decoder.stop();
     channel.close();
     if (isLoss) {
@@ -192,8 +199,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Notes that other servers have declared the peer lost. For a while it has less time to answer, and pings don't
-   * excuse a request that could go elsewhere: a server whose disk hangs still answers those.
+   * Notes that other servers have declared the peer lost. For a while it has less time to answer,
+   * and pings don't excuse a request that could go elsewhere: a server whose disk hangs still
+   * answers those.
    */
   void suspect() {
     if (state == State.OPEN) {
@@ -410,7 +418,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     long waited = inFlight.longestWait(now);
     int factor = stretch.of(peer);
     // A closed connection would cost an overloaded server all its other copies, too.
-    long suspectTimeout = SUSPECT_TIMEOUT_NANOS * factor * (StretchLevels.isOverloaded(factor) ? 3 : 1);
+    long suspectTimeout =
+        SUSPECT_TIMEOUT_NANOS * factor * (StretchLevels.isOverloaded(factor) ? 3 : 1);
     // The suspicion lasts for as long as a request from its time is unanswered.
     boolean isSuspected = suspectedUntil - (now - waited) > 0;
     if (silence > factor * limits.silence().toNanos()

@@ -1,7 +1,8 @@
 package io.sandrift.server.net.peer;
 
 /**
- * Signals that a call to another server failed or was refused. Its reason says whether the peer may have acted.
+ * Signals that a call to another server failed or was refused. Its reason says whether the peer may
+ * have acted.
  */
 public final class PeerException extends RuntimeException {
 

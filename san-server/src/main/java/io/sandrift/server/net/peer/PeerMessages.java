@@ -13,9 +13,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and serves the replication messages between servers: calls of one topic that have no timeout of their own, and fail only when their connection ends. Thread-safe.
+ * Sends and serves the replication messages between servers: calls of one topic that have no
+ * timeout of their own, and fail only when their connection ends. Thread-safe.
  *
- * <p>They are answered on one of the {@link Lanes}, or by its helpers. A session's event loop sends over its own connection to that lane, and gets the answer itself. It can't share the connection of its block requests: those may be waiting for these messages, and stop that connection from being read.
+ * <p>They are answered on one of the {@link Lanes}, or by its helpers. A session's event loop sends
+ * over its own connection to that lane, and gets the answer itself. It can't share the connection
+ * of its block requests: those may be waiting for these messages, and stop that connection from
+ * being read.
  */
 public final class PeerMessages {
   private final PeerServer server;

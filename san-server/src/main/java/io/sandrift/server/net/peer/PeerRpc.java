@@ -12,7 +12,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Typed remote procedure calls between servers: sends and serves requests by {@link Topic}. Requests and responses arrive on one executor. The data path uses {@link PeerMessages} instead. Thread-safe.
+ * Typed remote procedure calls between servers: sends and serves requests by {@link Topic}.
+ * Requests and responses arrive on one executor. The data path uses {@link PeerMessages} instead.
+ * Thread-safe.
  */
 public final class PeerRpc {
 

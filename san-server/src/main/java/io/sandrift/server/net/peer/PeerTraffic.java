@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * Counts the bytes on this server's existing connections to other servers, from its creation until it is closed. So the data path pays for the counting only during a test. Thread-safe.
+ * Counts the bytes on this server's existing connections to other servers, from its creation until
+ * it is closed. So the data path pays for the counting only during a test. Thread-safe.
  */
 @ChannelHandler.Sharable
 public final class PeerTraffic extends ChannelDuplexHandler implements AutoCloseable {

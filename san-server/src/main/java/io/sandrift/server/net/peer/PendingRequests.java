@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unanswered requests of one connection to a peer, by their number. Confined to the connection's event loop.
+ * The unanswered requests of one connection to a peer, by their number. Confined to the
+ * connection's event loop.
  */
 final class PendingRequests implements PeerFrameDecoder.Destination {
 

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Serves the block requests that another server forwards over one connection, and tracks the nexuses (host sessions) that it has opened for them. Confined to the connection's event loop.
+ * Serves the block requests that another server forwards over one connection, and tracks the
+ * nexuses (host sessions) that it has opened for them. Confined to the connection's event loop.
  */
 final class ServedNexuses {
 

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /**
- * The name, protocol version and codecs of one remote procedure between servers. Released topics keep their names and their encodings.
+ * The name, protocol version and codecs of one remote procedure between servers. Released topics
+ * keep their names and their encodings.
  *
  * @param name such as {@code distribution.reserve}
  * @param version of the peer protocol that both servers must speak

@@ -14,7 +14,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Records the peer protocol versions that a server speaks beneath its persistent znode, and checks that no running server is too old for one that starts. Servers of earlier releases read these records to learn what an absent server supports. Its methods block on ZooKeeper.
+ * Records the peer protocol versions that a server speaks beneath its persistent znode, and checks
+ * that no running server is too old for one that starts. Servers of earlier releases read these
+ * records to learn what an absent server supports. Its methods block on ZooKeeper.
  */
 public final class ClusterVersions {
 
@@ -55,7 +57,8 @@ public final class ClusterVersions {
 
   /**
    * Says which running servers are too old for this one to start beside them. A server that has run
-   * this release before starts anyway, so that one outdated server can't keep all others from restarting.
+   * this release before starts anyway, so that one outdated server can't keep all others from
+   * restarting.
    *
    * @param timeout how long the registration of a killed server may outlast it
    */

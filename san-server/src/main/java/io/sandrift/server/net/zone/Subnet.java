@@ -7,9 +7,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An IP subnet: the addresses whose first {@code bits} bits equal those of {@code address}.
- */
+/** An IP subnet: the addresses whose first {@code bits} bits equal those of {@code address}. */
 public record Subnet(InetAddress address, int bits) {
 
   /** Reads {@code 10.1.0.0/25}, or a single address. */

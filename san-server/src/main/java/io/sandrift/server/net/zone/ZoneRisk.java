@@ -14,7 +14,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Explains which volumes would stop, and whether ZooKeeper would lose its quorum, if a zone failed now. It does no I/O.
+ * Explains which volumes would stop, and whether ZooKeeper would lose its quorum, if a zone failed
+ * now. It does no I/O.
  */
 public final class ZoneRisk {
 

@@ -18,7 +18,9 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Looks up the zone (failure domain) of a running server or a host, and keeps the {@link ZoneSettings} in ZooKeeper. The empty name means no zone. Thread-safe; only {@link #change} blocks.
+ * Looks up the zone (failure domain) of a running server or a host, and keeps the {@link
+ * ZoneSettings} in ZooKeeper. The empty name means no zone. Thread-safe; only {@link #change}
+ * blocks.
  */
 public final class Zones implements AutoCloseable {
   private static final int FORMAT = 1;

@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the ZooKeeper leader's member list to the machines that are not connected to the ensemble. Their {@link RestoreGuard} needs it to notice that they were restored from a backup. Safe for all threads; connects on the threads {@code absent-*}.
+ * Sends the ZooKeeper leader's member list to the machines that are not connected to the ensemble.
+ * Their {@link RestoreGuard} needs it to notice that they were restored from a backup. Safe for all
+ * threads; connects on the threads {@code absent-*}.
  */
 final class AbsentMemberNotifier implements AutoCloseable {
 

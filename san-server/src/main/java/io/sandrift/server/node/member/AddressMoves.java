@@ -1,8 +1,8 @@
 package io.sandrift.server.node.member;
 
+import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
-import io.sandrift.load.ensemble.roster.QuorumMember;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
@@ -16,9 +16,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A change of machines' IP addresses, as a map from old address to new, which can be applied to the ZooKeeper configuration and the roster.
+ * A change of machines' IP addresses, as a map from old address to new, which can be applied to the
+ * ZooKeeper configuration and the roster.
  *
- * <p>Members keep their numbers, votes and data, so two quorums can't form, however many machines know of the change. Pending changes are kept in a file until the roster has them. Applying them is idempotent.
+ * <p>Members keep their numbers, votes and data, so two quorums can't form, however many machines
+ * know of the change. Pending changes are kept in a file until the roster has them. Applying them
+ * is idempotent.
  */
 public record AddressMoves(Map<String, String> addresses) {
   private static final int FORMAT = 1;
@@ -78,7 +81,9 @@ public record AddressMoves(Map<String, String> addresses) {
     return new AddressMoves(left);
   }
 
-  /** Drops the waiting moves, which don't apply to a machine that creates or joins a cluster again. */
+  /**
+   * Drops the waiting moves, which don't apply to a machine that creates or joins a cluster again.
+   */
   public static void forget(ClusterDirectory directory) throws IOException {
     Files.deleteIfExists(file(directory));
   }
@@ -99,7 +104,12 @@ public record AddressMoves(Map<String, String> addresses) {
       directory.write(
           list,
           Files.readAllLines(list).stream()
-              .map(line -> moved(QuorumMember.parse(line)).stream().map(QuorumMember::line).findAny().orElse(line))
+              .map(
+                  line ->
+                      moved(QuorumMember.parse(line)).stream()
+                          .map(QuorumMember::line)
+                          .findAny()
+                          .orElse(line))
               .collect(Collectors.joining("\n", "", "\n")));
     }
     directory.saveMembers(moved(directory.seats()));

@@ -13,7 +13,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption keys and data ids with which a reinstalled machine unlocks and recognises its old disks, before it knows which server it was.
+ * The encryption keys and data ids with which a reinstalled machine unlocks and recognises its old
+ * disks, before it knows which server it was.
  *
  * @param dataIds those of the servers whose machines are down; null while the catalog is lost
  */

@@ -35,7 +35,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
 /**
- * Issues the X.509 certificates (RFC 5280) of the cluster's certificate authority and its machines. A "name" here is a host name or an IP address.
+ * Issues the X.509 certificates (RFC 5280) of the cluster's certificate authority and its machines.
+ * A "name" here is a host name or an IP address.
  */
 final class Certificates {
   private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(30 * 365);
@@ -58,11 +59,13 @@ final class Certificates {
   }
 
   /**
-   * Returns another certificate of the same authority, with name constraints that permit only these names.
+   * Returns another certificate of the same authority, with name constraints that permit only these
+   * names.
    *
    * @param names at least one host name and one address, since a kind that is absent isn't limited
    */
-  static X509Certificate withNameConstraints(KeyStore.PrivateKeyEntry authority, Collection<String> names)
+  static X509Certificate withNameConstraints(
+      KeyStore.PrivateKeyEntry authority, Collection<String> names)
       throws IOException, GeneralSecurityException {
     X509Certificate own = (X509Certificate) authority.getCertificate();
     GeneralSubtree[] permitted =

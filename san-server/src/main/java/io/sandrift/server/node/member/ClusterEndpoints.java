@@ -18,7 +18,8 @@ import java.util.TreeSet;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The ZooKeeper record of how users reach the cluster: its shared addresses, each machine's names and addresses, and the dashboard's certificate. Each member adds its own machine's part.
+ * The ZooKeeper record of how users reach the cluster: its shared addresses, each machine's names
+ * and addresses, and the dashboard's certificate. Each member adds its own machine's part.
  *
  * @param names what each machine's certificate is for, by the machine's name
  * @param dashboard the administrator's own certificate and key, in PEM; empty if none
@@ -41,7 +42,8 @@ public record ClusterEndpoints(
   }
 
   /** What one machine knows, for a ZooKeeper that has no record yet. */
-  public static ClusterEndpoints of(ClusterDirectory directory, MachineState state) throws IOException {
+  public static ClusterEndpoints of(ClusterDirectory directory, MachineState state)
+      throws IOException {
     Path file = directory.dashboardCertificate();
     return new ClusterEndpoints(
         state.cluster(), Map.of(), Files.exists(file) ? Files.readString(file) : "", Map.of());
@@ -67,7 +69,10 @@ public record ClusterEndpoints(
     return profiles.getOrDefault(machine.name(), MachineProfile.UNKNOWN);
   }
 
-  /** Returns all names that the certificate authority's name constraints must permit. A machine of an older version reports no names. */
+  /**
+   * Returns all names that the certificate authority's name constraints must permit. A machine of
+   * an older version reports no names.
+   */
   public Set<String> allNames(Roster roster) {
     Set<String> all = new TreeSet<>(cluster.names());
     for (Machine each : roster.machines()) {

@@ -12,7 +12,9 @@ import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Synchronises a machine with the cluster's {@link ClusterEndpoints} record. It publishes the machine's names and profile, and updates the local state and certificates when the record changes. Safe for all threads.
+ * Synchronises a machine with the cluster's {@link ClusterEndpoints} record. It publishes the
+ * machine's names and profile, and updates the local state and certificates when the record
+ * changes. Safe for all threads.
  */
 final class ClusterEndpointsSync {
   private final ClusterDirectory directory;
@@ -48,7 +50,9 @@ final class ClusterEndpointsSync {
     if (!site.with(state, profile).equals(site)) {
       site =
           table
-              .update(ClusterEndpoints.KEY, found -> Optional.of(found.orElse(own).with(state, profile)))
+              .update(
+                  ClusterEndpoints.KEY,
+                  found -> Optional.of(found.orElse(own).with(state, profile)))
               .orElseThrow();
     }
     if (!site.cluster().equals(state.cluster())) {

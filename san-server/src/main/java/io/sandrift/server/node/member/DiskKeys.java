@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The keys of the cluster's encrypted disks. They are stored in ZooKeeper and on every machine, and are synchronised in both directions, so one surviving machine is enough to keep them. No key is ever deleted.
+ * The keys of the cluster's encrypted disks. They are stored in ZooKeeper and on every machine, and
+ * are synchronised in both directions, so one surviving machine is enough to keep them. No key is
+ * ever deleted.
  *
  * @param keys the first one encrypts new disks
  * @param holders the numbers of the machines that have stored all the keys

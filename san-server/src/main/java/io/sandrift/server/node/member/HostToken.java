@@ -11,7 +11,9 @@ import java.util.List;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The token with which a host attaches one volume: the volume's name, the access mode, a secret, and the URLs of the admin API. Unlike a {@link JoinToken}, it holds the certificate authority's whole certificate, because the admin API doesn't send that in its handshake.
+ * The token with which a host attaches one volume: the volume's name, the access mode, a secret,
+ * and the URLs of the admin API. Unlike a {@link JoinToken}, it holds the certificate authority's
+ * whole certificate, because the admin API doesn't send that in its handshake.
  *
  * <pre>
  * "sdh1_" base64url(VOLUME " " ("r" | "w") ["x"] " " SECRET (" " URL)+ "\n" certificate CRC32)
@@ -34,7 +36,10 @@ public record HostToken(
     }
   }
 
-  /** Whether the text has a host token's prefix. It can't be a volume's name, since those have no underscore. */
+  /**
+   * Whether the text has a host token's prefix. It can't be a volume's name, since those have no
+   * underscore.
+   */
   public static boolean looksLikeToken(String typed) {
     return PastedToken.unwrapped(typed).startsWith(PREFIX);
   }

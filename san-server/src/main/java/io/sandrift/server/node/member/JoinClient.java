@@ -25,7 +25,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The client side of the join protocol: asks a cluster to admit this machine. It sends the token's secret only to a server whose certificate authority has the token's fingerprint.
+ * The client side of the join protocol: asks a cluster to admit this machine. It sends the token's
+ * secret only to a server whose certificate authority has the token's fingerprint.
  */
 public final class JoinClient {
 
@@ -105,7 +106,10 @@ public final class JoinClient {
 
   /** How far this machine's clock is ahead of another's. */
   public record ClockDifference(String address, Duration ahead) {
-    /** Whether the difference is a day or more. Certificates are backdated, so a smaller one does no harm. */
+    /**
+     * Whether the difference is a day or more. Certificates are backdated, so a smaller one does no
+     * harm.
+     */
     public boolean breaksTls() {
       return ahead.abs().toDays() >= 1;
     }

@@ -20,7 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS server on a machine's join port. It accepts join requests from new machines, and the member list that the ZooKeeper leader sends to a disconnected member. Of these callers, only the leader has a certificate of the cluster. Anybody may connect, so the number and duration of connections are limited.
+ * The TLS server on a machine's join port. It accepts join requests from new machines, and the
+ * member list that the ZooKeeper leader sends to a disconnected member. Of these callers, only the
+ * leader has a certificate of the cluster. Anybody may connect, so the number and duration of
+ * connections are limited.
  */
 final class JoinListener implements AutoCloseable {
 

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of the protocol by which a machine joins the cluster. Each is sent over TLS, as a length followed by JSON.
+ * The messages of the protocol by which a machine joins the cluster. Each is sent over TLS, as a
+ * length followed by JSON.
  */
 public final class JoinMessages {
 
@@ -66,7 +67,10 @@ public final class JoinMessages {
    * @param machine the joiner, with its number
    */
   public record Welcome(
-      Machine machine, MachineState.Cluster cluster, MachineKeys.Shared keys, List<QuorumMember> seats) {}
+      Machine machine,
+      MachineState.Cluster cluster,
+      MachineKeys.Shared keys,
+      List<QuorumMember> seats) {}
 
   /**
    * A request for a {@link Briefing} before the join. It doesn't use up the token.

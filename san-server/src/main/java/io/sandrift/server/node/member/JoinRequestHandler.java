@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles a new machine's request to join the cluster: validates its token and its data, adds it to the roster, and returns the cluster's keys. Safe for all threads; blocks on ZooKeeper.
+ * Handles a new machine's request to join the cluster: validates its token and its data, adds it to
+ * the roster, and returns the cluster's keys. Safe for all threads; blocks on ZooKeeper.
  */
 final class JoinRequestHandler {
 
@@ -44,7 +45,8 @@ final class JoinRequestHandler {
   private final MachineKeys keys;
   private final InstantSource clock;
 
-  JoinRequestHandler(CuratorFramework zookeeper, MachineState own, MachineKeys keys, InstantSource clock) {
+  JoinRequestHandler(
+      CuratorFramework zookeeper, MachineState own, MachineKeys keys, InstantSource clock) {
     this.zookeeper = zookeeper;
     this.znodes = new RosterZnodes(zookeeper);
     this.cluster = own.cluster();
@@ -96,7 +98,8 @@ final class JoinRequestHandler {
   private JoinMessages.Briefing brief(Machine joiner, JoinMessages.Inquiry inquiry)
       throws Exception {
     EnsembleState state = requireInvited(JoinToken.hash(inquiry.secret()), joiner);
-    ClusterEndpoints site = ClusterEndpoints.table(zookeeper).read(ClusterEndpoints.KEY).orElseThrow();
+    ClusterEndpoints site =
+        ClusterEndpoints.table(zookeeper).read(ClusterEndpoints.KEY).orElseThrow();
     return new JoinMessages.Briefing(
         address,
         site.cluster(),

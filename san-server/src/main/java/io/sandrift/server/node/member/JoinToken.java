@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * The token with which a new machine joins the cluster: the addresses to contact, the fingerprint of the cluster's certificate authority, and a secret. Its text ends in a checksum, so that a typing error can be told apart from a refusal.
+ * The token with which a new machine joins the cluster: the addresses to contact, the fingerprint
+ * of the cluster's certificate authority, and a secret. Its text ends in a checksum, so that a
+ * typing error can be told apart from a refusal.
  *
  * @param addresses IP addresses of some machines
  * @param fingerprint the SHA-256 of the authority's certificate
@@ -58,7 +60,10 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
         HexFormat.of().formatHex(bytes, FINGERPRINT_BYTES, HEAD_BYTES));
   }
 
-  /** Decodes a token, verifies its checksum, and returns the bytes before that. There must be more than {@code headBytes}. */
+  /**
+   * Decodes a token, verifies its checksum, and returns the bytes before that. There must be more
+   * than {@code headBytes}.
+   */
   static byte[] decoded(String encoded, int headBytes) {
     byte[] bytes;
     try {

@@ -11,7 +11,9 @@ import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The state of a rotation of the cluster's certificate authority, stored in ZooKeeper while it is in progress. All machines finish each step before the next begins, so any two always accept each other's certificates.
+ * The state of a rotation of the cluster's certificate authority, stored in ZooKeeper while it is
+ * in progress. All machines finish each step before the next begins, so any two always accept each
+ * other's certificates.
  *
  * @param oldCertificate that of the authority that is replaced
  */

@@ -15,7 +15,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Finds the IP addresses and host names under which clients may reach this machine, so that its TLS certificate can include them. May block on DNS.
+ * Finds the IP addresses and host names under which clients may reach this machine, so that its TLS
+ * certificate can include them. May block on DNS.
  */
 public final class LocalNames {
   private static final Pattern HOST_NAME =

@@ -20,10 +20,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Manages the files of the cluster's certificate authority, and the machine's own TLS certificate, in {@code cluster.dir}. Every machine holds the
- * authority's key, so it renews its own certificate, even after a long time switched off.
+ * Manages the files of the cluster's certificate authority, and the machine's own TLS certificate,
+ * in {@code cluster.dir}. Every machine holds the authority's key, so it renews its own
+ * certificate, even after a long time switched off.
  *
- * <p>The authority has two certificates with one key. The one in {@code authority.key} never changes, and join tokens carry its fingerprint. The one in {@code authority.pem} is for users: its name constraints permit only the cluster's names, and it is reissued when they change. Java ignores the name constraints of a trusted certificate, so the machines accept each other even while their files differ.
+ * <p>The authority has two certificates with one key. The one in {@code authority.key} never
+ * changes, and join tokens carry its fingerprint. The one in {@code authority.pem} is for users:
+ * its name constraints permit only the cluster's names, and it is reissued when they change. Java
+ * ignores the name constraints of a trusted certificate, so the machines accept each other even
+ * while their files differ.
  */
 public final class MachineKeys {
 
@@ -66,7 +71,8 @@ public final class MachineKeys {
       throws IOException, GeneralSecurityException {
     KeyStore.PrivateKeyEntry made = Certificates.newAuthority(clock.instant());
     return new Authority(
-        PemFiles.text(Certificates.withNameConstraints(made, withLoopback(names))), PemFiles.text(made));
+        PemFiles.text(Certificates.withNameConstraints(made, withLoopback(names))),
+        PemFiles.text(made));
   }
 
   /** Limits {@code authority.pem} to these names. No rotation may be running. */

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Lists the TCP ports that a firewall must leave open between the cluster's machines, and probes them.
+ * Lists the TCP ports that a firewall must leave open between the cluster's machines, and probes
+ * them.
  */
 public final class MachinePorts {
   public static final List<Integer> BETWEEN_MACHINES =

@@ -11,7 +11,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A machine's network addresses, host names and user id, as stored in ZooKeeper. Machines that join later derive their defaults from it, and the machine itself gets it back after a reinstall.
+ * A machine's network addresses, host names and user id, as stored in ZooKeeper. Machines that join
+ * later derive their defaults from it, and the machine itself gets it back after a reinstall.
  *
  * @param hosts its portals' addresses; empty if hosts use the machine's address
  * @param admin likewise for the admin API; at most one

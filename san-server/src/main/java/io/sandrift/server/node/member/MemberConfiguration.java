@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes {@code zoo.cfg} and the member list that this machine's ZooKeeper member reads when it starts, and reads the list that ZooKeeper has saved.
+ * Writes {@code zoo.cfg} and the member list that this machine's ZooKeeper member reads when it
+ * starts, and reads the list that ZooKeeper has saved.
  *
  * <p>See docs/decisions/0015-sandrift-runs-its-zookeeper.md, which explains the timeouts.
  */
@@ -117,7 +118,8 @@ final class MemberConfiguration {
   /** The files in which ZooKeeper has its present list of members, and any proposed one. */
   static List<Path> lists(ClusterDirectory directory) throws IOException {
     return Stream.of(
-            savedDynamicConfig(file(directory)), directory.zookeeper().resolve(INITIAL_DYNAMIC_CONFIG + ".next"))
+            savedDynamicConfig(file(directory)),
+            directory.zookeeper().resolve(INITIAL_DYNAMIC_CONFIG + ".next"))
         .filter(Files::exists)
         .toList();
   }
@@ -131,7 +133,8 @@ final class MemberConfiguration {
     if (Files.exists(file)) {
       before.load(new ByteArrayInputStream(Files.readAllBytes(file)));
     }
-    return file.resolveSibling(Path.of(before.getProperty(DYNAMIC_CONFIG_KEY, INITIAL_DYNAMIC_CONFIG)).getFileName());
+    return file.resolveSibling(
+        Path.of(before.getProperty(DYNAMIC_CONFIG_KEY, INITIAL_DYNAMIC_CONFIG)).getFileName());
   }
 
   /**
@@ -141,7 +144,8 @@ final class MemberConfiguration {
   private static Path seats(ClusterDirectory directory, Path file, Machine self)
       throws IOException {
     Path kept = savedDynamicConfig(file);
-    List<QuorumMember> known = Files.exists(kept) ? QuorumMember.parse(Files.readString(kept)) : directory.seats();
+    List<QuorumMember> known =
+        Files.exists(kept) ? QuorumMember.parse(Files.readString(kept)) : directory.seats();
     if (Files.exists(kept) && known.stream().anyMatch(seat -> seat.number() == self.number())) {
       return kept;
     }
@@ -153,7 +157,9 @@ final class MemberConfiguration {
     List<QuorumMember> seats = new ArrayList<>(known);
     // A reinstalled machine's former member may still be listed.
     seats.removeIf(seat -> seat.number() == self.number() || seat.address().equals(self.address()));
-    seats.add(new QuorumMember(self.number(), self.address(), seats.stream().noneMatch(QuorumMember::voter)));
+    seats.add(
+        new QuorumMember(
+            self.number(), self.address(), seats.stream().noneMatch(QuorumMember::voter)));
     Path first = file.resolveSibling(INITIAL_DYNAMIC_CONFIG);
     Files.deleteIfExists(file.resolveSibling(INITIAL_DYNAMIC_CONFIG + ".next"));
     directory.write(

@@ -4,8 +4,8 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.MemberStatus;
-import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.QuorumMember;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.VoterPlan;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
@@ -31,7 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The maintenance that a ZooKeeper member's process runs every second. It announces that the member is alive, saves the member list, synchronises the machine's files and keys, and applies a key rotation. On the leader, it also reconfigures the ensemble to match the roster, and notifies disconnected members. Confined to one thread.
+ * The maintenance that a ZooKeeper member's process runs every second. It announces that the member
+ * is alive, saves the member list, synchronises the machine's files and keys, and applies a key
+ * rotation. On the leader, it also reconfigures the ensemble to match the roster, and notifies
+ * disconnected members. Confined to one thread.
  */
 final class MemberMaintenance {
 
@@ -128,7 +131,9 @@ final class MemberMaintenance {
     VoterPlan.next(ensemble, away)
         .filter(seats -> znodes.reconfigure(seats, ensemble.version()))
         .ifPresent(
-            seats -> LOG.info("The members are now {}", seats.stream().map(QuorumMember::line).toList()));
+            seats ->
+                LOG.info(
+                    "The members are now {}", seats.stream().map(QuorumMember::line).toList()));
   }
 
   /** Forgets who was away, since this member can't see the others now. */

@@ -38,7 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this machine's ZooKeeper member, together with the join listener and certificate renewal. It has a process to itself, because ZooKeeper's settings are global to a JVM. It needs no graceful shutdown: ZooKeeper syncs every change before it answers.
+ * Runs this machine's ZooKeeper member, together with the join listener and certificate renewal. It
+ * has a process to itself, because ZooKeeper's settings are global to a JVM. It needs no graceful
+ * shutdown: ZooKeeper syncs every change before it answers.
  */
 public final class MemberProcess {
 
@@ -97,7 +99,8 @@ public final class MemberProcess {
       keys.renewIfDue(state);
       serve();
       if (guard.dropOutdatedData()) {
-        throw new SetupException("the ZooKeeper member has set aside its outdated data; start it again");
+        throw new SetupException(
+            "the ZooKeeper member has set aside its outdated data; start it again");
       }
       if (!isRemoved) {
         throw new SetupException("the ZooKeeper member has stopped; the lines above say why");
@@ -154,7 +157,8 @@ public final class MemberProcess {
 
   private void onLeaderConfiguration(QuorumConfiguration leaders) {
     QuorumPeer now = peer;
-    guard.onLeaderConfiguration(leaders, now != null && now.getPeerState() == QuorumPeer.ServerState.LEADING);
+    guard.onLeaderConfiguration(
+        leaders, now != null && now.getPeerState() == QuorumPeer.ServerState.LEADING);
   }
 
   private void runZooKeeper(Path configuration) throws IOException, SetupException {

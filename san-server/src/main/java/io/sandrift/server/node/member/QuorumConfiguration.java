@@ -5,7 +5,8 @@ import io.sandrift.load.ensemble.roster.QuorumMember;
 import java.util.List;
 
 /**
- * One version of ZooKeeper's dynamic configuration: the list of the ensemble's voters and observers.
+ * One version of ZooKeeper's dynamic configuration: the list of the ensemble's voters and
+ * observers.
  *
  * @param version rises with each change of the list; 0 until a leader has confirmed it
  */

@@ -12,9 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prevents a split brain in ZooKeeper after a member's directory was restored from an old backup. Safe for all threads.
+ * Prevents a split brain in ZooKeeper after a member's directory was restored from an old backup.
+ * Safe for all threads.
  *
- * <p>The first machine was once the only voter, and a backup of its directory from that time lists no other machine. The restored member therefore can't ask anybody, and the real leader contacts it instead ({@link AbsentMemberNotifier}). A member that has a quorum under an older member list than the leader's sets its data aside, and copies the leader's. That loses nothing, because the leader has a quorum without it.
+ * <p>The first machine was once the only voter, and a backup of its directory from that time lists
+ * no other machine. The restored member therefore can't ask anybody, and the real leader contacts
+ * it instead ({@link AbsentMemberNotifier}). A member that has a quorum under an older member list
+ * than the leader's sets its data aside, and copies the leader's. That loses nothing, because the
+ * leader has a quorum without it.
  */
 final class RestoreGuard {
 
@@ -57,8 +62,8 @@ final class RestoreGuard {
   }
 
   /**
-   * Handles the member list from a leader to which this member isn't connected. A member that has only missed a change
-   * keeps its data: ZooKeeper brings it up to date.
+   * Handles the member list from a leader to which this member isn't connected. A member that has
+   * only missed a change keeps its data: ZooKeeper brings it up to date.
    */
   void onLeaderConfiguration(QuorumConfiguration leaders, boolean isLeading) {
     try {

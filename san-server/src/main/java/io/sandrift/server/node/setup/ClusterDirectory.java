@@ -19,10 +19,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Gives access to the files in the directory {@code cluster.dir}: a machine's keys, its state, and its ZooKeeper member's data.
+ * Gives access to the files in the directory {@code cluster.dir}: a machine's keys, its state, and
+ * its ZooKeeper member's data.
  *
- * <p>Only its owner can read it. Files are replaced atomically, and belong to that owner even if root
- * writes them. Safe for all threads, if no two write the same file.
+ * <p>Only its owner can read it. Files are replaced atomically, and belong to that owner even if
+ * root writes them. Safe for all threads, if no two write the same file.
  */
 public record ClusterDirectory(Path path) {
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server's data directory, locked for this process, with the server's identity in {@code
- * server.json}. The store and the embedded ZooKeeper have subdirectories in it. Opened and
- * closed by the node's thread.
+ * server.json}. The store and the embedded ZooKeeper have subdirectories in it. Opened and closed
+ * by the node's thread.
  */
 public final class DataDirectory implements AutoCloseable {
 
@@ -31,7 +31,8 @@ public final class DataDirectory implements AutoCloseable {
   private static final int FORMAT_WITH_DISKS = 2;
 
   /**
-   * The free space that startup needs for its writes to the extent index and the embedded ZooKeeper, with a margin.
+   * The free space that startup needs for its writes to the extent index and the embedded
+   * ZooKeeper, with a margin.
    */
   private static final long MIN_FREE_BYTES = 8L << 20;
 
@@ -126,7 +127,10 @@ public final class DataDirectory implements AutoCloseable {
     return path;
   }
 
-  /** Durably raises the directory's format, so that older versions, which don't know added disks, refuse to start on it. */
+  /**
+   * Durably raises the directory's format, so that older versions, which don't know added disks,
+   * refuse to start on it.
+   */
   public void noteAddedDisks() {
     Path file = path.resolve("server.json");
     try {

@@ -18,7 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks at startup that a server has the same data directory as before. A persistent znode for each server records the id of its directory. With another directory, such as an empty one because a disk isn't mounted, the server would find none of its partitions and answer reads with zeros, so its start is refused.
+ * Checks at startup that a server has the same data directory as before. A persistent znode for
+ * each server records the id of its directory. With another directory, such as an empty one because
+ * a disk isn't mounted, the server would find none of its partitions and answer reads with zeros,
+ * so its start is refused.
  */
 public final class DataIdentity {
 

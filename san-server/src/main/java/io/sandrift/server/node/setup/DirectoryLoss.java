@@ -8,8 +8,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Works out which volumes lose data when a server's data directory is lost. It describes the loss for the administrator, and records it in ZooKeeper.
+ * Works out which volumes lose data when a server's data directory is lost. It describes the loss
+ * for the administrator, and records it in ZooKeeper.
  */
 final class DirectoryLoss {
 
@@ -62,7 +63,8 @@ final class DirectoryLoss {
           damage.markAll(volume.lineage());
         }
       }
-      new SingleCopyLosses(server, zookeeper, disks::mayBeOnFirstDisk).recordDiskLoss(catalog.volumes());
+      new SingleCopyLosses(server, zookeeper, disks::mayBeOnFirstDisk)
+          .recordDiskLoss(catalog.volumes());
     }
   }
 

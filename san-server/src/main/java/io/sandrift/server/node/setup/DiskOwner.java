@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The server and cluster to which the disks below {@code store.disks} belong, read from the disks' labels. It lets a server recover its identity after its system disk is lost.
+ * The server and cluster to which the disks below {@code store.disks} belong, read from the disks'
+ * labels. It lets a server recover its identity after its system disk is lost.
  */
 public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
   /**

@@ -40,7 +40,9 @@ public record LocalAddress(String ip, int prefixBits) {
   }
 
   /**
-   * Returns the known addresses that lie in a network. Those with a full-length prefix are returned only if there are no others, because a floating address that the machine currently holds has such a prefix.
+   * Returns the known addresses that lie in a network. Those with a full-length prefix are returned
+   * only if there are no others, because a floating address that the machine currently holds has
+   * such a prefix.
    */
   public static List<String> within(Network network, List<LocalAddress> known) {
     List<LocalAddress> found =

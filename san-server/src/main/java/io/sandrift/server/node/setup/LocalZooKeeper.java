@@ -5,7 +5,8 @@ import io.sandrift.load.task.ServerRuntime;
 import java.nio.file.Path;
 
 /**
- * Runs the embedded ZooKeeper of a data directory without its storage server, so that several servers on this machine can share it. They connect with {@link ZooKeeperAccess#flagsForEmbedded}.
+ * Runs the embedded ZooKeeper of a data directory without its storage server, so that several
+ * servers on this machine can share it. They connect with {@link ZooKeeperAccess#flagsForEmbedded}.
  */
 public final class LocalZooKeeper implements AutoCloseable {
 

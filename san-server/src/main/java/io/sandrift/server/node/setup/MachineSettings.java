@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Derives default server settings, such as addresses and key files, from the machine state that {@code cluster init} or {@code cluster join} has saved. The settings file, environment variables and flags override them.
+ * Derives default server settings, such as addresses and key files, from the machine state that
+ * {@code cluster init} or {@code cluster join} has saved. The settings file, environment variables
+ * and flags override them.
  */
 public final class MachineSettings {
 

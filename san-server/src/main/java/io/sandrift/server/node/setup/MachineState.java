@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * This machine's identity, addresses and setup progress in its cluster, as {@code cluster init} or {@code cluster join} saves them in {@code cluster.dir}.
+ * This machine's identity, addresses and setup progress in its cluster, as {@code cluster init} or
+ * {@code cluster join} saves them in {@code cluster.dir}.
  *
  * @param dataDir the absolute path of its server's data directory
  */

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 
 /**
- * Sets up mutual TLS between servers from PEM files: this server's certificate and key, and the authority that
- * must have signed both sides' certificates. The cluster's secret is still required. Changed files
- * are used from the next connection on.
+ * Sets up mutual TLS between servers from PEM files: this server's certificate and key, and the
+ * authority that must have signed both sides' certificates. The cluster's secret is still required.
+ * Changed files are used from the next connection on.
  */
 public final class PeerTls {
 

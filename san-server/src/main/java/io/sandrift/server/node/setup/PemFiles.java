@@ -50,8 +50,8 @@ public final class PemFiles {
   private PemFiles() {}
 
   /**
-   * Builds a server's TLS context. The certificate and the key may be in one file, as ZooKeeper and its clients want them.
-   * Changed files are used from the next connection on.
+   * Builds a server's TLS context. The certificate and the key may be in one file, as ZooKeeper and
+   * its clients want them. Changed files are used from the next connection on.
    *
    * @param certificate the server's certificate, and those between it and its authority
    * @param key its private key, PKCS#8 without a password
@@ -153,7 +153,10 @@ public final class PemFiles {
     return chain;
   }
 
-  /** Returns the certificate of a chain that expires first. Its root is ignored, since clients have their own copy of that. */
+  /**
+   * Returns the certificate of a chain that expires first. Its root is ignored, since clients have
+   * their own copy of that.
+   */
   public static X509Certificate firstToExpire(List<X509Certificate> chain) {
     return chain.stream()
         .filter(its -> its.equals(chain.get(0)) || !isRoot(its))

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Reads and creates the files and directories that hold secrets, and makes sure that only their owner can read them.
+ * Reads and creates the files and directories that hold secrets, and makes sure that only their
+ * owner can read them.
  */
 public final class PrivateFile {
 

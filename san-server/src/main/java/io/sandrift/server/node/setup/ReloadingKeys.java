@@ -24,7 +24,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TLS key manager that reloads its certificate and key when their files change, so that a renewal needs no restart. Each handshake checks the files. Safe for all threads.
+ * A TLS key manager that reloads its certificate and key when their files change, so that a renewal
+ * needs no restart. Each handshake checks the files. Safe for all threads.
  */
 final class ReloadingKeys extends X509ExtendedKeyManager {
 

@@ -10,7 +10,8 @@ import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * A TLS trust manager that reloads its file of certificate authorities when that changes, so that a key rotation needs no restart.
+ * A TLS trust manager that reloads its file of certificate authorities when that changes, so that a
+ * key rotation needs no restart.
  */
 final class ReloadingTrust implements X509TrustManager {
 
@@ -19,7 +20,8 @@ final class ReloadingTrust implements X509TrustManager {
   ReloadingTrust(Path authorities) throws IOException, GeneralSecurityException {
     file =
         new WatchedFiles<>(
-            List.of(authorities), () -> CertificateAuthorities.trusting(CertificateAuthorities.read(authorities)));
+            List.of(authorities),
+            () -> CertificateAuthorities.trusting(CertificateAuthorities.read(authorities)));
   }
 
   @Override

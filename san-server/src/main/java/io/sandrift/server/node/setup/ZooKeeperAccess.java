@@ -22,7 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the address, credentials and TLS options for connecting to ZooKeeper. For an ensemble they come from the settings; for an embedded ZooKeeper, from the password in its server's data directory.
+ * Builds the address, credentials and TLS options for connecting to ZooKeeper. For an ensemble they
+ * come from the settings; for an embedded ZooKeeper, from the password in its server's data
+ * directory.
  */
 public final class ZooKeeperAccess {
 

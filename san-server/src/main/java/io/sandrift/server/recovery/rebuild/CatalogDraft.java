@@ -18,8 +18,8 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.partition.MapRecords;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,7 +39,8 @@ import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * An editable copy of the catalog in memory, from which a recovery assembles the new catalog lineage by lineage. For one thread; no I/O.
+ * An editable copy of the catalog in memory, from which a recovery assembles the new catalog
+ * lineage by lineage. For one thread; no I/O.
  */
 final class CatalogDraft {
 

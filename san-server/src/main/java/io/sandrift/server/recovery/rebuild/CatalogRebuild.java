@@ -29,7 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@code sandrift cluster recover} on a server that waits because ZooKeeper is empty or outdated. It rebuilds the catalog from the copies that the waiting servers have saved on their disks.
+ * Implements {@code sandrift cluster recover} on a server that waits because ZooKeeper is empty or
+ * outdated. It rebuilds the catalog from the copies that the waiting servers have saved on their
+ * disks.
  */
 public final class CatalogRebuild implements CatalogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogRebuild.class);

@@ -5,7 +5,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The server side of {@code sandrift cluster recover}: previews a recovery of the catalog, or carries it out. Safe for all threads; blocks.
+ * The server side of {@code sandrift cluster recover}: previews a recovery of the catalog, or
+ * carries it out. Safe for all threads; blocks.
  */
 public interface CatalogRecovery {
   /**

@@ -22,7 +22,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.utils.ZKPaths;
 
 /**
- * Replaces the catalog in ZooKeeper with that of a {@link RecoveryPlan}, in several transactions. Only the last one increments the generation and ends the servers' wait, so an interrupted run can be repeated. Used once; blocks.
+ * Replaces the catalog in ZooKeeper with that of a {@link RecoveryPlan}, in several transactions.
+ * Only the last one increments the generation and ends the servers' wait, so an interrupted run can
+ * be repeated. Used once; blocks.
  */
 final class CatalogWriter {
   private static final int OPERATIONS_AT_ONCE = 500;
@@ -63,7 +65,8 @@ final class CatalogWriter {
     for (Map.Entry<ServerId, Long> counter : plan.counters().entrySet()) {
       createOrSet(ServerCounter.path(counter.getKey()), ServerCounter.encode(counter.getValue()));
     }
-    // Count all servers as checked: none can have a newer catalog than this one, not even one that was declared lost.
+    // Count all servers as checked: none can have a newer catalog than this one, not even one that
+    // was declared lost.
     createOrSet(
         CatalogPaths.CHECKED,
         CheckedServers.encode(plan.counters().keySet(), ZnodeTrees.session(zookeeper)));

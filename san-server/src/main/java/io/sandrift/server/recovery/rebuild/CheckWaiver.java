@@ -15,7 +15,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Implements {@code sandrift cluster recover} on a running server. ZooKeeper needs no rebuild then. The command only ends the wait for absent servers that haven't compared ZooKeeper with their disks.
+ * Implements {@code sandrift cluster recover} on a running server. ZooKeeper needs no rebuild then.
+ * The command only ends the wait for absent servers that haven't compared ZooKeeper with their
+ * disks.
  */
 public final class CheckWaiver implements CatalogRecovery {
   private final CatalogGuard guard;

@@ -24,7 +24,11 @@ import java.util.stream.Stream;
 /**
  * Merges the servers' saved catalogs of one generation into the newest catalog. Pure.
  *
- * <p>Within one history, the copy with the highest transaction id is the newest, and the same holds for each partition map. But stale servers may have run with the restored ZooKeeper before a newer disk contradicted it. Their changes form a second history, whose transaction ids can't be compared with those of the first. The disks that contradict ZooKeeper hold the first history, whatever any clock says. The second begins at the earliest change that can't belong to the first.
+ * <p>Within one history, the copy with the highest transaction id is the newest, and the same holds
+ * for each partition map. But stale servers may have run with the restored ZooKeeper before a newer
+ * disk contradicted it. Their changes form a second history, whose transaction ids can't be
+ * compared with those of the first. The disks that contradict ZooKeeper hold the first history,
+ * whatever any clock says. The second begins at the earliest change that can't belong to the first.
  */
 final class NewestCatalog {
   private final CatalogDraft draft;
@@ -39,11 +43,14 @@ final class NewestCatalog {
    * @param reports at least one
    */
   NewestCatalog(List<SavedCatalogReport> reports) {
-    List<SavedCatalogReport> contradicting = reports.stream().filter(SavedCatalogReport::isAhead).toList();
+    List<SavedCatalogReport> contradicting =
+        reports.stream().filter(SavedCatalogReport::isAhead).toList();
     ahead = contradicting.stream().map(SavedCatalogReport::server).collect(Collectors.toSet());
     List<SavedCatalogReport> newestFirst =
         reports.stream()
-            .sorted(Comparator.comparingLong((SavedCatalogReport its) -> its.catalog().zxid()).reversed())
+            .sorted(
+                Comparator.comparingLong((SavedCatalogReport its) -> its.catalog().zxid())
+                    .reversed())
             .toList();
     fork =
         reports.stream()
@@ -76,7 +83,8 @@ final class NewestCatalog {
    * made to one znode may look like an older state. It then shows only by a map's epochs, or by a
    * date after the first's end.
    */
-  private static Stream<SavedZnode> foreignChanges(SavedCatalogReport report, List<SavedCatalogReport> ahead) {
+  private static Stream<SavedZnode> foreignChanges(
+      SavedCatalogReport report, List<SavedCatalogReport> ahead) {
     List<SavedCatalog> first = ahead.stream().map(SavedCatalogReport::catalog).toList();
     long endMillis = first.stream().mapToLong(SavedCatalog::seenMillis).max().orElseThrow();
     long endZxid = first.stream().mapToLong(SavedCatalog::zxid).max().orElseThrow();

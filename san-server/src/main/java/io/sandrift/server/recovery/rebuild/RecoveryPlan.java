@@ -14,8 +14,8 @@ import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.lineage.DamageMarks;
+import io.sandrift.volume.lineage.LineageDamage;
 import io.sandrift.volume.partition.MapRecords;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.text.Words;
@@ -33,9 +33,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The plan for a recovery of the catalog, computed from the servers' saved copies: the znodes to write, and the servers whose replicas remain valid. Pure.
+ * The plan for a recovery of the catalog, computed from the servers' saved copies: the znodes to
+ * write, and the servers whose replicas remain valid. Pure.
  *
- * @param counters for ZooKeeper; that of a server whose replicas are declared lost is ahead of its disk
+ * @param counters for ZooKeeper; that of a server whose replicas are declared lost is ahead of its
+ *     disk
  * @param current the servers whose disks count
  */
 record RecoveryPlan(
@@ -105,7 +107,8 @@ record RecoveryPlan(
                     server, off.contains(server) ? ServerState.OFF : ServerState.MISSING));
     servers.keySet().forEach(server -> counters.putIfAbsent(server, 0L));
     counters.replaceAll(
-        (server, value) -> current.contains(server) ? value : value + RestoreDetection.RECOVERY_INCREMENT);
+        (server, value) ->
+            current.contains(server) ? value : value + RestoreDetection.RECOVERY_INCREMENT);
 
     Map<VolumeName, VolumeState> volumes = new TreeMap<>();
     for (VolumeId lineage : draft.lineages()) {
@@ -118,7 +121,8 @@ record RecoveryPlan(
               : isDecided ? VolumeState.DECIDED : VolumeState.UNDECIDED;
       draft.volumesOf(lineage).forEach(volume -> volumes.put(volume.name(), state));
       if (state != VolumeState.DECIDED) {
-        draft.put(new SavedZnode(DamageMarks.path(lineage), DamageMarks.encode(LineageDamage.ALL), 0, 0));
+        draft.put(
+            new SavedZnode(DamageMarks.path(lineage), DamageMarks.encode(LineageDamage.ALL), 0, 0));
       }
       UnaryOperator<PartitionState> recovered =
           entry ->
@@ -146,7 +150,8 @@ record RecoveryPlan(
   }
 
   /** The newest generation of the cluster that the first reports belong to. */
-  private static ClusterIdentity newestIdentity(List<SavedCatalogReport> deciding, List<SavedCatalogReport> all) {
+  private static ClusterIdentity newestIdentity(
+      List<SavedCatalogReport> deciding, List<SavedCatalogReport> all) {
     Comparator<ClusterIdentity> byGeneration =
         Comparator.comparingLong(ClusterIdentity::generation);
     UUID cluster =

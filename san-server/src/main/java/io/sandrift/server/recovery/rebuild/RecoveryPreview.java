@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The preview of {@code sandrift cluster recover}: what it would do to each server and volume, and what prevents it.
+ * The preview of {@code sandrift cluster recover}: what it would do to each server and volume, and
+ * what prevents it.
  *
  * @param reason why something is to be done; empty if nothing is
  * @param obstacle why it can't be done now, and what to do; empty if it can

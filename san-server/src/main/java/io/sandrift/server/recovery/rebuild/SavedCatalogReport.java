@@ -8,4 +8,5 @@ import io.sandrift.server.recovery.SavedCatalog;
  *
  * @param isAhead whether it contradicts the ZooKeeper that is there now
  */
-public record SavedCatalogReport(ServerId server, boolean isAhead, long counter, SavedCatalog catalog) {}
+public record SavedCatalogReport(
+    ServerId server, boolean isAhead, long counter, SavedCatalog catalog) {}

@@ -23,7 +23,9 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * Exchanges each waiting server's {@link SavedCatalogReport} through ZooKeeper. A report is compressed, and split into ephemeral znodes {@code <server>.<number>}. The znode {@code <server>} is written last, and holds their count. Blocks.
+ * Exchanges each waiting server's {@link SavedCatalogReport} through ZooKeeper. A report is
+ * compressed, and split into ephemeral znodes {@code <server>.<number>}. The znode {@code <server>}
+ * is written last, and holds their count. Blocks.
  */
 final class SavedCatalogReports {
   private static final String ROOT = ZnodeTree.RECOVERY.path();

@@ -34,9 +34,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * An open disk of this server, with its health state. It opens, recovers and closes the disk's store, replica metadata and write log. Thread-safe.
+ * An open disk of this server, with its health state. It opens, recovers and closes the disk's
+ * store, replica metadata and write log. Thread-safe.
  *
- * <p>The first disk is the data directory. It also holds the saved catalog, so its health is the server's, and here it always counts as working. An added disk has its own health state, and no event loop waits for it.
+ * <p>The first disk is the data directory. It also holds the saved catalog, so its health is the
+ * server's, and here it always counts as working. An added disk has its own health state, and no
+ * event loop waits for it.
  *
  * <pre>
  *   open ─▶ WORKING ◀──▶ FAILED       each of the two ──a sync fails──▶ SYNC_FAILED
@@ -108,7 +111,8 @@ public final class Disk implements AutoCloseable {
     // It is inside the store's directory, so that the two are emptied, moved and restored together.
     Path path = opener.directory().resolve("ledger");
     ExtentStore store =
-        opener.open(id -> Files.exists(path) && ReplicaMetadataStore.hasNotedFailedSync(files, path, id));
+        opener.open(
+            id -> Files.exists(path) && ReplicaMetadataStore.hasNotedFailedSync(files, path, id));
     ReplicaMetadataStore ledger = null;
     try {
       Files.createDirectories(path);

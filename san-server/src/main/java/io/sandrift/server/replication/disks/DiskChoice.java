@@ -9,7 +9,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Distributes new replicas over a server's disks, in proportion to their free space. It does no I/O.
+ * Distributes new replicas over a server's disks, in proportion to their free space. It does no
+ * I/O.
  */
 public final class DiskChoice {
   private DiskChoice() {}

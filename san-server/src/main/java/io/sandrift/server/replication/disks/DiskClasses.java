@@ -12,8 +12,8 @@ import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.FreeSpaceByClass;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.Fullness.Level;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,7 +29,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Places a volume's new replicas on one class of disk (such as NVMe or HDD), and polls the other servers for their free space in each class. The class of a volume that isn't pinned to one is not stored: each of its servers makes the same choice from the same figures. Thread-safe.
+ * Places a volume's new replicas on one class of disk (such as NVMe or HDD), and polls the other
+ * servers for their free space in each class. The class of a volume that isn't pinned to one is not
+ * stored: each of its servers makes the same choice from the same figures. Thread-safe.
  */
 public final class DiskClasses implements AutoCloseable {
   private static final Topic<Boolean, Free> FREE =
@@ -104,7 +106,8 @@ public final class DiskClasses implements AutoCloseable {
   }
 
   /**
-   * The servers that lack a volume's class, or had no free space in it when last asked. Its class is the one that it is pinned to, or else the one that all its copies here are on.
+   * The servers that lack a volume's class, or had no free space in it when last asked. Its class
+   * is the one that it is pinned to, or else the one that all its copies here are on.
    */
   public Set<ServerId> lackingClassOf(LineageSpec volume) {
     String name = volume.diskClass().isEmpty() ? classInUse(volume).orElse("") : volume.diskClass();
@@ -129,7 +132,10 @@ public final class DiskClasses implements AutoCloseable {
         : Optional.of(
             "each partition of volume '%s' may grow to %s, which fits no disk that can take it (%s at most); writes fail then. %s"
                 .formatted(
-                    volume.name(), new ByteSize(bytes), new ByteSize(disk), outgrowingAdvice(volume, disk)));
+                    volume.name(),
+                    new ByteSize(bytes),
+                    new ByteSize(disk),
+                    outgrowingAdvice(volume, disk)));
   }
 
   /** What to do about partitions that outgrow disks of this size. */
@@ -194,14 +200,19 @@ public final class DiskClasses implements AutoCloseable {
             .orElse(0));
   }
 
-  /** Avoids disks on which the trash would have to be purged, if another disk of the class has free space. */
+  /**
+   * Avoids disks on which the trash would have to be purged, if another disk of the class has free
+   * space.
+   */
   private List<Disk> suitable(LineageSpec volume, PartitionMap map, List<Disk> candidates) {
     List<Disk> ofClass = ofClass(volume, map, candidates);
     if (ofClass.size() == 1) {
       return ofClass;
     }
     List<Disk> spacious =
-        ofClass.stream().filter(disk -> SpaceAdmission.RELIEF.availableBytes(disks.fullness(disk)) > 0).toList();
+        ofClass.stream()
+            .filter(disk -> SpaceAdmission.RELIEF.availableBytes(disks.fullness(disk)) > 0)
+            .toList();
     return spacious.isEmpty() ? ofClass : spacious;
   }
 

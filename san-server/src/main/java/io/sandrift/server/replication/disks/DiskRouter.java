@@ -11,8 +11,8 @@ import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +33,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the requests for one lineage to the local disk that holds each partition, and adds up the lineage's space over all those disks. Thread-safe.
+ * Routes the requests for one lineage to the local disk that holds each partition, and adds up the
+ * lineage's space over all those disks. Thread-safe.
  */
 public final class DiskRouter implements Stage, ExtentUsage {
   /**

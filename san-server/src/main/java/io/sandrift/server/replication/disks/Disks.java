@@ -15,8 +15,8 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.Fullness;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -47,9 +47,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The registry of this server's open disks. It assigns each local partition to a disk (its location), opens lineages on those disks, and erases orphaned data. Thread-safe.
+ * The registry of this server's open disks. It assigns each local partition to a disk (its
+ * location), opens lineages on those disks, and erases orphaned data. Thread-safe.
  *
- * <p>Methods that open lineages or change locations block, and exclude each other. The others take no lock.
+ * <p>Methods that open lineages or change locations block, and exclude each other. The others take
+ * no lock.
  */
 public final class Disks {
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
@@ -186,8 +188,8 @@ public final class Disks {
   // ---- Disks that come and go.
 
   /**
-   * Adds a disk whose copies are current, or have been removed from their in-sync sets. Call {@link #reopenLocations}
-   * next.
+   * Adds a disk whose copies are current, or have been removed from their in-sync sets. Call {@link
+   * #reopenLocations} next.
    */
   public void add(Disk disk) {
     disk.store().countWritesWith(first.store());
@@ -521,7 +523,8 @@ public final class Disks {
   }
 
   /**
-   * Erases a partition's orphaned data from a disk, as long as the verdict is {@link Verdict#ERASE}.
+   * Erases a partition's orphaned data from a disk, as long as the verdict is {@link
+   * Verdict#ERASE}.
    */
   public void eraseOrphan(LineageSpec spec, int partition, PartitionState entry, Disk disk)
       throws StoreException {

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The durable records of which disks this server has, and which of them holds each partition. Thread-safe.
+ * The durable records of which disks this server has, and which of them holds each partition.
+ * Thread-safe.
  */
 public interface LocationRecords {
 

@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * A volume's persistent clean/dirty flag on one disk. Clean means that all writes to its replicas there are synced, so a power cut loses none. No write begins until "dirty" is durable. A volume without a row is dirty.
+ * A volume's persistent clean/dirty flag on one disk. Clean means that all writes to its replicas
+ * there are synced, so a power cut loses none. No write begins until "dirty" is durable. A volume
+ * without a row is dirty.
  *
  * <p>The row is a key and one byte. Thread-safe; the lock is never held during disk I/O.
  */

@@ -4,7 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory bitmap with one bit for each grain of a {@link ResyncBitmapSegment}, in words of 32 bits. Only regions that are partly marked take heap. Not thread-safe.
+ * An in-memory bitmap with one bit for each grain of a {@link ResyncBitmapSegment}, in words of 32
+ * bits. Only regions that are partly marked take heap. Not thread-safe.
  */
 final class GrainBits {
   static final int REGION_WORDS = GrainPage.WORDS / ResyncBitmapSegment.REGIONS;

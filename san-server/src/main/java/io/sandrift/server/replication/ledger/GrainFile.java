@@ -8,9 +8,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The file that holds the resync bitmaps at grain resolution, with one {@link GrainPage} for each {@link ResyncBitmapSegment}. Page 0 holds the format number. Only the ledger's thread uses it.
+ * The file that holds the resync bitmaps at grain resolution, with one {@link GrainPage} for each
+ * {@link ResyncBitmapSegment}. Page 0 holds the format number. Only the ledger's thread uses it.
  *
- * <p>The current marks are on the heap. A commit writes a segment's page with every grain of its marked regions set, so after a kill those regions are resynced completely. Only an orderly stop writes their exact marks. The file grows in steps that are written and synced before their use.
+ * <p>The current marks are on the heap. A commit writes a segment's page with every grain of its
+ * marked regions set, so after a kill those regions are resynced completely. Only an orderly stop
+ * writes their exact marks. The file grows in steps that are written and synced before their use.
  */
 final class GrainFile {
 
@@ -101,7 +104,8 @@ final class GrainFile {
     byte[] bytes = new byte[GrainPage.BYTES];
     GrainPage page = new GrainPage(ByteBuffer.wrap(bytes), number);
     for (int word = 0; word < GrainPage.WORDS; word++) {
-      page.set(word, (wholeRegions & ResyncBitmapSegment.regionOf(word)) != 0 ? -1 : marks.get(word));
+      page.set(
+          word, (wholeRegions & ResyncBitmapSegment.regionOf(word)) != 0 ? -1 : marks.get(word));
     }
     file.write(ByteBuffer.wrap(bytes), (long) number * GrainPage.BYTES);
   }

@@ -51,7 +51,8 @@ final class GroupCommit {
   }
 
   /**
-   * Runs on the ledger's thread. Failed changes wait for the next run. A change that finds no space for a new row doesn't hold up the others.
+   * Runs on the ledger's thread. Failed changes wait for the next run. A change that finds no space
+   * for a new row doesn't hold up the others.
    */
   void run(DiskWaits.Wait waits) throws IOException {
     List<TableChange> changes = takeWaiting();

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The replica metadata of one lineage on one disk: its clean flag, and a {@link PartitionMetadata} for each partition, created on demand. Thread-safe.
+ * The replica metadata of one lineage on one disk: its clean flag, and a {@link PartitionMetadata}
+ * for each partition, created on demand. Thread-safe.
  */
 public final class LineageMetadata {
 
@@ -43,7 +44,8 @@ public final class LineageMetadata {
   }
 
   /**
-   * The same object until the volume is {@linkplain ReplicaMetadataStore#pack packed}. Never waits for the disk.
+   * The same object until the volume is {@linkplain ReplicaMetadataStore#pack packed}. Never waits
+   * for the disk.
    */
   public PartitionMetadata partition(int number) {
     return stored(Objects.checkIndex(number, count));
@@ -103,9 +105,9 @@ public final class LineageMetadata {
   }
 
   /**
-   * See {@link ReplicaMetadataStore#pack}. It may drop marked regions without marked grains, which only save a
-   * later write a commit, and the marks of a replica without a record, which is compared in full
-   * anyway.
+   * See {@link ReplicaMetadataStore#pack}. It may drop marked regions without marked grains, which
+   * only save a later write a commit, and the marks of a replica without a record, which is
+   * compared in full anyway.
    */
   void pack(ReplicaMetadataFiles tables) throws IOException {
     synchronized (this) {

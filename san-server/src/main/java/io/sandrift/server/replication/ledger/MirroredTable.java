@@ -15,14 +15,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A crash-safe table of fixed-length, checksummed rows, mirrored in two files. A commit writes and syncs the first file, then the second. So a torn write leaves one intact copy, and damage to one file doesn't bring an older row back. Rows are written in place, which needs no free space.
+ * A crash-safe table of fixed-length, checksummed rows, mirrored in two files. A commit writes and
+ * syncs the first file, then the second. So a torn write leaves one intact copy, and damage to one
+ * file doesn't bring an older row back. Rows are written in place, which needs no free space.
  *
  * <pre>
  *   a row   content (60 bytes, zeros if free), CRC-32C of store id, row number and content (4)
  *   row 0   format (4), number of rows (4)
  * </pre>
  *
- * <p>The checksum covers the store's id, so no row is ever mistaken for another store's. Only the ledger's thread uses a table.
+ * <p>The checksum covers the store's id, so no row is ever mistaken for another store's. Only the
+ * ledger's thread uses a table.
  */
 final class MirroredTable {
 

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the replica records and move numbers of a volume's unused partitions in little memory: equal records share one object. Guarded by its {@link LineageMetadata}.
+ * Holds the replica records and move numbers of a volume's unused partitions in little memory:
+ * equal records share one object. Guarded by its {@link LineageMetadata}.
  */
 final class PackedRecords {
 

@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * The key at the start of a metadata row: the volume's id (16 bytes), and the partition's number plus one (4).
+ * The key at the start of a metadata row: the volume's id (16 bytes), and the partition's number
+ * plus one (4).
  */
 record PartitionKey(VolumeId volume, int partition) {
 

@@ -5,7 +5,8 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
 /**
- * The durable metadata of one replica: its record, and its resync bitmap. It is called by one event loop at a time, and never waits for the disk. Callbacks run on any thread.
+ * The durable metadata of one replica: its record, and its resync bitmap. It is called by one event
+ * loop at a time, and never waits for the disk. Callbacks run on any thread.
  */
 public interface PartitionMetadata {
 
@@ -17,7 +18,10 @@ public interface PartitionMetadata {
     boolean isEmpty(int firstGrain, int count);
   }
 
-  /** Whether a write waits for its marks. A logged write doesn't, since a replay of its log record restores them. */
+  /**
+   * Whether a write waits for its marks. A logged write doesn't, since a replay of its log record
+   * restores them.
+   */
   enum Writer {
     /** It waits, so they are saved at once. */
     UNLOGGED,

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.function.IntConsumer;
 
 /**
- * Holds one partition's replica record and move number, and saves them through a {@link GroupCommit}. Its lock is never held during disk I/O.
+ * Holds one partition's replica record and move number, and saves them through a {@link
+ * GroupCommit}. Its lock is never held during disk I/O.
  */
 final class PartitionRecord implements TableChange {
 

@@ -4,7 +4,8 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.nio.ByteBuffer;
 
 /**
- * The stored form of a replica's record: key, member (8 bytes), cleared (8), unsure (1), move number (8).
+ * The stored form of a replica's record: key, member (8 bytes), cleared (8), unsure (1), move
+ * number (8).
  */
 record RecordRow(PartitionKey key, ReplicaRecord record, long move) {
 

@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The open tables and files that hold one disk's replica metadata.
- */
+/** The open tables and files that hold one disk's replica metadata. */
 record ReplicaMetadataFiles(
     MirroredTable run,
     MirroredTable records,
@@ -23,7 +21,8 @@ record ReplicaMetadataFiles(
     List<ExtentFile> files)
     implements Closeable {
 
-  static ReplicaMetadataFiles open(FileLayer layer, Path directory, String storeId) throws IOException {
+  static ReplicaMetadataFiles open(FileLayer layer, Path directory, String storeId)
+      throws IOException {
     List<ExtentFile> files = new ArrayList<>();
     List<MirroredTable> tables = new ArrayList<>();
     try {

@@ -15,7 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads a disk's replica metadata at startup, and downgrades the records of replicas that a power cut or damaged metadata may have affected. Each conclusion is made durable before the damage that led to it is repaired, so recovery may be interrupted at any point. Used once, by one thread.
+ * Loads a disk's replica metadata at startup, and downgrades the records of replicas that a power
+ * cut or damaged metadata may have affected. Each conclusion is made durable before the damage that
+ * led to it is repaired, so recovery may be interrupted at any point. Used once, by one thread.
  */
 final class ReplicaMetadataRecovery {
 
@@ -40,7 +42,8 @@ final class ReplicaMetadataRecovery {
   private boolean hasLostWrites;
   private boolean arePagesLost;
 
-  ReplicaMetadataRecovery(ReplicaMetadataFiles tables, ReplicaMetadataWriter writer, ReplicaMetadataStore.Store store) {
+  ReplicaMetadataRecovery(
+      ReplicaMetadataFiles tables, ReplicaMetadataWriter writer, ReplicaMetadataStore.Store store) {
     this.tables = tables;
     this.writer = writer;
     this.stored = store.volumes();
@@ -54,7 +57,8 @@ final class ReplicaMetadataRecovery {
     boolean areRegionsWhole =
         tables.regions().read((row, content) -> spans.put(row, RegionRow.read(content)));
     restoreFlags(lastRun != null && lastRun.hasFlags());
-    // Without that row, nothing confirms that the others are current. The ledger's last sync may fail after the
+    // Without that row, nothing confirms that the others are current. The ledger's last sync may
+    // fail after the
     // store has closed.
     hasLostWrites |= lastRun == null || lastRun.state() == RunRow.State.SYNC_FAILED;
     arePagesLost = hasLostWrites || lastRun == null || !lastRun.leftGrainMarksTo(thisRun);
@@ -174,7 +178,8 @@ final class ReplicaMetadataRecovery {
         boolean isPageTrusted = !arePagesLost && !withDamagedPages.contains(key);
         GrainFile grains = tables.grains();
         ResyncBitmapSegment restored =
-            ResyncBitmapSegment.restore(row, span.getValue(), grains.page(row), isPageTrusted, werePagesSynced);
+            ResyncBitmapSegment.restore(
+                row, span.getValue(), grains.page(row), isPageTrusted, werePagesSynced);
 
         grains.save(restored, restored.stage(key), restored.marks());
         volume(key.volume()).stored(key.partition()).marked().add(restored);

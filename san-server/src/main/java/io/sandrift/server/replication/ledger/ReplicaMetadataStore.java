@@ -18,9 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the replication metadata of one disk durably: each replica's record, its resync bitmap, and each volume's clean flag. After a crash, they show which replicas may lack writes, and which grains must be resynced.
+ * Stores the replication metadata of one disk durably: each replica's record, its resync bitmap,
+ * and each volume's clean flag. After a crash, they show which replicas may lack writes, and which
+ * grains must be resynced.
  *
- * <p>Any thread may call it except the ledger's own: a callback given to a {@link PartitionMetadata} must not call a blocking method here.
+ * <p>Any thread may call it except the ledger's own: a callback given to a {@link
+ * PartitionMetadata} must not call a blocking method here.
  */
 public final class ReplicaMetadataStore implements AutoCloseable {
 
@@ -77,13 +80,14 @@ public final class ReplicaMetadataStore implements AutoCloseable {
    * @param cacheId changes when unsynced grain marks may be lost; empty if that is unknown
    * @throws IOException if the disk fails, or a newer version wrote it
    */
-  public static ReplicaMetadataStore open(FileLayer layer, Path directory, Store store, String cacheId)
-      throws IOException {
+  public static ReplicaMetadataStore open(
+      FileLayer layer, Path directory, Store store, String cacheId) throws IOException {
     ReplicaMetadataFiles tables = ReplicaMetadataFiles.open(layer, directory, store.id());
     try {
       RunRow run = RunRow.running(cacheId);
       ReplicaMetadataWriter writer = new ReplicaMetadataWriter(tables, run.boot(), store);
-      Map<VolumeId, LineageMetadata> volumes = new ReplicaMetadataRecovery(tables, writer, store).run(run);
+      Map<VolumeId, LineageMetadata> volumes =
+          new ReplicaMetadataRecovery(tables, writer, store).run(run);
       ReplicaMetadataStore ledger = new ReplicaMetadataStore(directory, tables, writer, volumes);
       writer.start(ledger::releaseIdleRegions);
       return ledger;

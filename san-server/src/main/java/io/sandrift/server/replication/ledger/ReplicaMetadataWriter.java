@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that writes one disk's replica metadata. It commits the pending changes, retries failed commits, and records a failed sync of the data store.
+ * The thread that writes one disk's replica metadata. It commits the pending changes, retries
+ * failed commits, and records a failed sync of the data store.
  */
 final class ReplicaMetadataWriter {
 

@@ -16,7 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's write-intent bitmap: it marks each grain before it is written, so that a resync copies only what may differ. The replica and the ledger's thread share it. The lock is never held during a write or a sync, and a grain that is already marked needs no lock.
+ * A partition's write-intent bitmap: it marks each grain before it is written, so that a resync
+ * copies only what may differ. The replica and the ledger's thread share it. The lock is never held
+ * during a write or a sync, and a grain that is already marked needs no lock.
  */
 final class ResyncBitmap implements TableChange {
 
@@ -201,7 +203,10 @@ final class ResyncBitmap implements TableChange {
   /** Refuses all marks from now on, and releases its rows and their pages. */
   void retire(Collection<Integer> rows) {
     synchronized (this) {
-      all().stream().map(ResyncBitmapSegment::row).filter(row -> row != MirroredTable.NO_ROW).forEach(rows::add);
+      all().stream()
+          .map(ResyncBitmapSegment::row)
+          .filter(row -> row != MirroredTable.NO_ROW)
+          .forEach(rows::add);
       all().forEach(span -> span.retire(budget));
       isRetired = true;
       spans = NO_SPANS;
@@ -246,7 +251,8 @@ final class ResyncBitmap implements TableChange {
     if ((isAwaited && changed.contains(span)) || span.wholeRegions() != regionsBefore) {
       commits.submit(this);
     }
-    int regionStart = number * ResyncBitmapSegment.GRAINS + first - first % ResyncBitmapSegment.REGION_GRAINS;
+    int regionStart =
+        number * ResyncBitmapSegment.GRAINS + first - first % ResyncBitmapSegment.REGION_GRAINS;
     if ((isChanged || isAwaited)
         && !span.isInWholeRegion(first)
         && !span.hasEmptyRegions()

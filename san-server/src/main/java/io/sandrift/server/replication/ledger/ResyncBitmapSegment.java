@@ -6,13 +6,21 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment of a resync bitmap that covers 1 GiB of a partition: 64 regions of 256 grains. A set of regions is a {@code long}.
+ * A segment of a resync bitmap that covers 1 GiB of a partition: 64 regions of 256 grains. A set of
+ * regions is a {@code long}.
  *
- * <p>A grain may be written once its mark would survive a power cut. Either the segment's {@link RegionRow} has the grain's region, which then counts as completely marked, or the segment is <em>exact</em>: its {@link GrainPage} is synced with the grain's bit. Whole regions are marked for sequential writes, for busy areas, and as far as the {@link ResyncMarkBudget} has regions to spare.
+ * <p>A grain may be written once its mark would survive a power cut. Either the segment's {@link
+ * RegionRow} has the grain's region, which then counts as completely marked, or the segment is
+ * <em>exact</em>: its {@link GrainPage} is synced with the grain's bit. Whole regions are marked
+ * for sequential writes, for busy areas, and as far as the {@link ResyncMarkBudget} has regions to
+ * spare.
  *
- * <p>The row also has <em>empty</em> regions, which held no data when they were marked. A resync reads only what was written there, so only those grains count against the budget.
+ * <p>The row also has <em>empty</em> regions, which held no data when they were marked. A resync
+ * reads only what was written there, so only those grains count against the budget.
  *
- * <p>Marks are cleared in two generations. The page has both; only the heap knows which marks are young, that is, made since the last rotation. So a rotation changes no file, a drop only removes old marks, and after a restart all marks are young. No kill can lose a mark.
+ * <p>Marks are cleared in two generations. The page has both; only the heap knows which marks are
+ * young, that is, made since the last rotation. So a rotation changes no file, a drop only removes
+ * old marks, and after a restart all marks are young. No kill can lose a mark.
  *
  * <p>Guarded by its partition's lock, except for {@link #isWritable}.
  */

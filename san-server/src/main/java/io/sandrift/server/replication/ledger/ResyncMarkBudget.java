@@ -4,7 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits how much of one disk the resync bitmaps mark in whole regions, to bound the resync after a crash. Marking a whole region spares later writes a sync, but adds 16 MiB to compare. Thread-safe.
+ * Limits how much of one disk the resync bitmaps mark in whole regions, to bound the resync after a
+ * crash. Marking a whole region spares later writes a sync, but adds 16 MiB to compare.
+ * Thread-safe.
  */
 final class ResyncMarkBudget {
   /** This many regions (512 MiB) are marked whole for any write. */

@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /**
- * The stored row that describes the server's last run, from which a start learns how that run ended. It holds the state (1 byte), a hash of the page cache's id (16), whether that run maintained the {@link CleanFlag}s (1), and whether it synced the pages of exact bitmap segments (1). Earlier versions did neither.
+ * The stored row that describes the server's last run, from which a start learns how that run
+ * ended. It holds the state (1 byte), a hash of the page cache's id (16), whether that run
+ * maintained the {@link CleanFlag}s (1), and whether it synced the pages of exact bitmap segments
+ * (1). Earlier versions did neither.
  */
 record RunRow(State state, UUID boot, boolean hasFlags, boolean syncsPages) {
 

@@ -5,7 +5,8 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
 /**
- * The {@link PartitionMetadata} that combines a partition's record, its resync bitmap and its volume's clean flag. Each is saved separately.
+ * The {@link PartitionMetadata} that combines a partition's record, its resync bitmap and its
+ * volume's clean flag. Each is saved separately.
  */
 record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag flag)
     implements PartitionMetadata {

@@ -3,7 +3,8 @@ package io.sandrift.server.replication.ledger;
 import java.io.IOException;
 
 /**
- * A pending change of a metadata table, which takes part in a {@link GroupCommit}. Its methods are called on the ledger's thread, one at a time.
+ * A pending change of a metadata table, which takes part in a {@link GroupCommit}. Its methods are
+ * called on the ledger's thread, one at a time.
  */
 interface TableChange {
 

@@ -1,5 +1,8 @@
 /**
- * Stores the replication metadata of one disk: each replica's record, and its resync bitmap (the <em>marks</em>, a bit for each 64 KiB grain that has changed). The comments call this store the <em>ledger</em>, as its directory is named. All volumes share nine files, so one group commit serves all who wait.
+ * Stores the replication metadata of one disk: each replica's record, and its resync bitmap (the
+ * <em>marks</em>, a bit for each 64 KiB grain that has changed). The comments call this store the
+ * <em>ledger</em>, as its directory is named. All volumes share nine files, so one group commit
+ * serves all who wait.
  *
  * <pre>
  *   run.a, run.b          the boot in which the server last ran, and how that run ended
@@ -11,7 +14,9 @@
  *                         before a grain outside the row's regions is written
  * </pre>
  *
- * <p>The node opens the ledger after the store, and replication calls it on event loops. One dedicated thread writes and syncs. The package imports the replica's record, the volume's id, the boot id and the disk's wait counters.
+ * <p>The node opens the ledger after the store, and replication calls it on event loops. One
+ * dedicated thread writes and syncs. The package imports the replica's record, the volume's id, the
+ * boot id and the disk's wait counters.
  */
 @NullMarked
 package io.sandrift.server.replication.ledger;

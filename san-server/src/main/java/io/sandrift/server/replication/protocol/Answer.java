@@ -3,9 +3,7 @@ package io.sandrift.server.replication.protocol;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The response to a {@link Message} of the replication protocol.
- */
+/** The response to a {@link Message} of the replication protocol. */
 public sealed interface Answer {
 
   /** Answers that carry no data. */
@@ -69,7 +67,9 @@ public sealed interface Answer {
   /** Answers {@link Message.AskComparison}. */
   record Compared(List<Difference> differences) implements Answer {}
 
-  /** Answers {@link Message.AskStanding}: whether the receiver surely has all acknowledged writes. */
+  /**
+   * Answers {@link Message.AskStanding}: whether the receiver surely has all acknowledged writes.
+   */
   enum Standing implements Answer {
     SURE,
     UNSURE,

@@ -7,9 +7,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Saves the first {@link ReplicaRecord} of an empty replica of a new partition. Without a record, the replica could not become primary later.
+ * Saves the first {@link ReplicaRecord} of an empty replica of a new partition. Without a record,
+ * the replica could not become primary later.
  *
- * <p>This is safe only while the partition's entry is blank, which means that it never had a primary. The entry was read after this process started, and was still blank. So this server has lost no write of the partition, even if its disk is new. If another member has become primary since, this one is out of the in-sync set, and the record says only that it was once empty.
+ * <p>This is safe only while the partition's entry is blank, which means that it never had a
+ * primary. The entry was read after this process started, and was still blank. So this server has
+ * lost no write of the partition, even if its disk is new. If another member has become primary
+ * since, this one is out of the in-sync set, and the record says only that it was once empty.
  */
 final class BlankReplicaRecorder {
 
@@ -74,11 +78,13 @@ final class BlankReplicaRecorder {
   }
 
   /**
-   * On a lagging server, the record may wait behind those of many volumes. The waiting members are told so before they time out. A hung disk is detected separately.
+   * On a lagging server, the record may wait behind those of many volumes. The waiting members are
+   * told so before they time out. A hung disk is detected separately.
    */
   void tick(long now) {
     int stretch = replica.environment().stretch(replica.self());
-    if (StretchLevels.isLagging(stretch) && now - waitingSince > Takeover.FIRST_SETTLE_TIMEOUT / 4 * stretch) {
+    if (StretchLevels.isLagging(stretch)
+        && now - waitingSince > Takeover.FIRST_SETTLE_TIMEOUT / 4 * stretch) {
       takeWaiting().forEach(reply -> reply.accept(Answer.Plain.OPENING));
     }
   }

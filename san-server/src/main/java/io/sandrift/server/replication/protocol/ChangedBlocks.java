@@ -1,7 +1,8 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * A bounded set of the 4 KiB blocks that were written since some point in time. Once it overflows, every block counts as written. Thread-safe.
+ * A bounded set of the 4 KiB blocks that were written since some point in time. Once it overflows,
+ * every block counts as written. Thread-safe.
  */
 public final class ChangedBlocks {
 

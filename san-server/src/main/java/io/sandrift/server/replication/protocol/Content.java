@@ -1,7 +1,8 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * The opaque data of a read or write. The replication protocol passes it on, and never looks at its bytes.
+ * The opaque data of a read or write. The replication protocol passes it on, and never looks at its
+ * bytes.
  */
 public interface Content {
 

@@ -3,7 +3,8 @@ package io.sandrift.server.replication.protocol;
 import java.util.List;
 
 /**
- * Hashes of a range's data, so that two replicas can be compared without sending the data. See {@link ReplicaStorage#digestHistory} and {@link ReplicaStorage#digestViews}.
+ * Hashes of a range's data, so that two replicas can be compared without sending the data. See
+ * {@link ReplicaStorage#digestHistory} and {@link ReplicaStorage#digestViews}.
  */
 public record Digest(List<Long> words) {
   /** The word of a grain that has a damaged block, and so can't be compared. */

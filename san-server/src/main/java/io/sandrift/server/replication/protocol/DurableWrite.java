@@ -4,7 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks one replicated write that becomes durable on all replicas before it is acknowledged, which saves its sender a separate flush. A small write goes through the write log of each disk:
+ * Tracks one replicated write that becomes durable on all replicas before it is acknowledged, which
+ * saves its sender a separate flush. A small write goes through the write log of each disk:
  *
  * <pre>
  *   primary     Write ─▶ logs ───────────────────┬▶ stores ─▶ DURABLE
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   secondary                 stores ─ DONE ┴ syncs ─────── DONE ─┘
  * </pre>
  *
- * <p>This is only an optimization. After anything unusual the write ends with DONE, and its sender flushes as for any other write.
+ * <p>This is only an optimization. After anything unusual the write ends with DONE, and its sender
+ * flushes as for any other write.
  */
 final class DurableWrite {
 

@@ -24,7 +24,9 @@ final class FollowedPrimary {
     this.reads = new SecondaryReads(replica, primary.server(), link, unfinished);
   }
 
-  /** The primary takes a replica out of the in-sync set if a write fails there, and shouldn't wait. */
+  /**
+   * The primary takes a replica out of the in-sync set if a write fails there, and shouldn't wait.
+   */
   void stored(UnfinishedWrites.Received write, ReplicaStorage.Written result) {
     if (result != ReplicaStorage.Written.DONE) {
       reads.returnLease();

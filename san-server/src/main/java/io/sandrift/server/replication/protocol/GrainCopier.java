@@ -10,7 +10,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one grain (64 KiB), or several adjacent ones, from the primary to another replica under a range lock. A resync first tries to repair a damaged grain, since the replica that it overwrites may have the good blocks.
+ * Copies one grain (64 KiB), or several adjacent ones, from the primary to another replica under a
+ * range lock. A resync first tries to repair a damaged grain, since the replica that it overwrites
+ * may have the good blocks.
  */
 final class GrainCopier {
   /** When the grain is sent. */
@@ -210,7 +212,8 @@ final class GrainCopier {
     }
 
     private boolean knowsOurChecksums() {
-      return replica.environment().checksumsKnownTo(List.of(member.server)) == ChecksumKind.COMBINED;
+      return replica.environment().checksumsKnownTo(List.of(member.server))
+          == ChecksumKind.COMBINED;
     }
 
     /** Damage may also lie in a later part, while an earlier one already changes the layers. */

@@ -10,7 +10,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compact set of grain numbers of one partition, stored as runs of consecutive numbers. It takes four bytes for each run and about eighty for each GiB that has one, however large the partition is. Not thread-safe.
+ * A compact set of grain numbers of one partition, stored as runs of consecutive numbers. It takes
+ * four bytes for each run and about eighty for each GiB that has one, however large the partition
+ * is. Not thread-safe.
  */
 public final class GrainSet {
   /** Runs are cut into chunks of so many grains, so that a change copies little. */
@@ -24,7 +26,10 @@ public final class GrainSet {
     void accept(int from, int to);
   }
 
-  /** Each chunk's run boundaries, in ascending order: start, end, start, and so on. The arrays are never modified. */
+  /**
+   * Each chunk's run boundaries, in ascending order: start, end, start, and so on. The arrays are
+   * never modified.
+   */
   private final NavigableMap<Integer, char[]> chunks = new TreeMap<>();
 
   private int size;

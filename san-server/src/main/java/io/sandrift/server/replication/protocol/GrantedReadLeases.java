@@ -5,14 +5,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The read leases that this server has granted as a primary. Each lets one secondary answer reads of one partition, and the primary promises not to remove that secondary from the in-sync set meanwhile.
+ * The read leases that this server has granted as a primary. Each lets one secondary answer reads
+ * of one partition, and the primary promises not to remove that secondary from the in-sync set
+ * meanwhile.
  *
  * <pre>
  *   secondary   asks ├──────── may read ────────┤  at most 1.0 s
  *   primary       answers ├──────── keeps it in the set ────────┤  1.5 times as long
  * </pre>
  *
- * <p>A read lease also ends before the primary's own {@link Leases}, so a replica that has waited for those to expire may take over without the lease holder. The promises outlive the primary's term and its replica.
+ * <p>A read lease also ends before the primary's own {@link Leases}, so a replica that has waited
+ * for those to expire may take over without the lease holder. The promises outlive the primary's
+ * term and its replica.
  *
  * <p>See docs/decisions/0017-secondaries-answer-reads.md.
  */

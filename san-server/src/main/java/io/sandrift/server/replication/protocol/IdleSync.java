@@ -31,8 +31,8 @@ public final class IdleSync {
     boolean isClean();
 
     /**
-     * Marks the volume clean. The next {@link ReplicaStorage#write} durably removes the mark before it
-     * begins.
+     * Marks the volume clean. The next {@link ReplicaStorage#write} durably removes the mark before
+     * it begins.
      */
     void setClean();
   }

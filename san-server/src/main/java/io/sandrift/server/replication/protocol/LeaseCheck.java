@@ -6,7 +6,10 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays a primary's response until it is certain that no other server has taken over since the request arrived. The proof is a valid lease from every in-sync secondary or, where clocks can't be relied on, a lease renewal ({@link LeaseRenewals}) that was requested after the request arrived.
+ * Delays a primary's response until it is certain that no other server has taken over since the
+ * request arrived. The proof is a valid lease from every in-sync secondary or, where clocks can't
+ * be relied on, a lease renewal ({@link LeaseRenewals}) that was requested after the request
+ * arrived.
  */
 final class LeaseCheck {
 
@@ -70,7 +73,8 @@ final class LeaseCheck {
   }
 
   /**
-   * Like {@link #whenConfirmed(Runnable)}, for a request that has called {@link #askFromNow} earlier.
+   * Like {@link #whenConfirmed(Runnable)}, for a request that has called {@link #askFromNow}
+   * earlier.
    */
   void whenConfirmed(long renewal, Runnable answer) {
     if (isSure(renewal)) {

@@ -6,9 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records when each other server last granted or requested a lease, to tell a failed peer from a pause of this server. The times are in {@link ReplicaEnvironment#runningTime}, which excludes such pauses.
+ * Records when each other server last granted or requested a lease, to tell a failed peer from a
+ * pause of this server. The times are in {@link ReplicaEnvironment#runningTime}, which excludes
+ * such pauses.
  *
- * <p>Leases expire in real time, so after a pause all of them have expired. That stops this server from serving, but is no reason to remove a secondary or to take over.
+ * <p>Leases expire in real time, so after a pause all of them have expired. That stops this server
+ * from serving, but is no reason to remove a secondary or to take over.
  */
 final class LeaseContacts {
 
@@ -23,8 +26,8 @@ final class LeaseContacts {
   }
 
   /**
-   * Between CPU-starved servers, even a very late grant shows that its sender is healthy. It gives no
-   * lease, so hosts wait meanwhile.
+   * Between CPU-starved servers, even a very late grant shows that its sender is healthy. It gives
+   * no lease, so hosts wait meanwhile.
    *
    * @param askedAt in running time
    */

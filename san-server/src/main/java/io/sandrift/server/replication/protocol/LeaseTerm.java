@@ -1,7 +1,9 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * The expiry time of a lease between two servers, or of the granting server's matching promise not to take over. All partitions that the lease covers share one instance, so one response renews them all.
+ * The expiry time of a lease between two servers, or of the granting server's matching promise not
+ * to take over. All partitions that the lease covers share one instance, so one response renews
+ * them all.
  */
 final class LeaseTerm {
 

@@ -3,7 +3,8 @@ package io.sandrift.server.replication.protocol;
 import java.util.Comparator;
 
 /**
- * Identifies a link: one replication session from a primary to a secondary. A secondary accepts one link at a time, and refuses messages from older ones.
+ * Identifies a link: one replication session from a primary to a secondary. A secondary accepts one
+ * link at a time, and refuses messages from older ones.
  *
  * @param since the epoch at which the primary took over
  * @param number counts the links that it has opened since

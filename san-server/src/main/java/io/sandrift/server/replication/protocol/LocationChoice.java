@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of a server's disks holds its current replica of a partition (the <em>location</em>), and whether the orphaned data on its other disks are kept or erased. No other class may make these decisions. It does no I/O.
+ * Decides which of a server's disks holds its current replica of a partition (the
+ * <em>location</em>), and whether the orphaned data on its other disks are kept or erased. No other
+ * class may make these decisions. It does no I/O.
  *
  * <pre>
  *   a move fills the disk ──recorded──▶ SERVE ──moved on──▶ KEEP ──new one is in sync──▶ ERASE
@@ -19,14 +21,21 @@ import org.jspecify.annotations.Nullable;
  *   the record is outdated ──▶ WAIT ──▶ ADOPT                └──a recovery hasn't seen it──▶ PRESERVE
  * </pre>
  *
- * <p>ZooKeeper's record names the location while the replica is in sync, or has caught up on that disk once. Otherwise the record may be older than the disks, and their <em>move numbers</em> decide. A disk gets a higher number than all before it once ZooKeeper has recorded it as the location, and before it is written as such. So the disk with the highest number has the newest data, however little it holds.
+ * <p>ZooKeeper's record names the location while the replica is in sync, or has caught up on that
+ * disk once. Otherwise the record may be older than the disks, and their <em>move numbers</em>
+ * decide. A disk gets a higher number than all before it once ZooKeeper has recorded it as the
+ * location, and before it is written as such. So the disk with the highest number has the newest
+ * data, however little it holds.
  */
 public final class LocationChoice {
 
   /** The rules that servers use. */
   public static final LocationChoice RULES = new LocationChoice(SafetyRule.Book.ALL);
 
-  /** The location while a disk that could have a higher move number is missing. No disk has this number. */
+  /**
+   * The location while a disk that could have a higher move number is missing. No disk has this
+   * number.
+   */
   public static final int WAIT = Integer.MIN_VALUE;
 
   /** The location of a partition of which the server has nothing. */
@@ -119,7 +128,8 @@ public final class LocationChoice {
           ? WAIT
           : newest(catalog, disks.copies().stream());
     }
-    // Should the in-sync replicas be lost before this replica catches up, its old copies are all that remains.
+    // Should the in-sync replicas be lost before this replica catches up, its old copies are all
+    // that remains.
     return isBehindOnAnUnprovenLocation(catalog, disks)
         ? newest(catalog, disks.copies().stream().filter(copy -> copy.record.isOfUnknownAge()))
         : catalog.location;
@@ -229,7 +239,9 @@ public final class LocationChoice {
   }
 
   /**
-   * The move number that a location must have before it is used. It also exceeds the number of a disk that was the location in a history which a recovery has discarded, since this replica is rebuilt and that one becomes outdated.
+   * The move number that a location must have before it is used. It also exceeds the number of a
+   * disk that was the location in a history which a recovery has discarded, since this replica is
+   * rebuilt and that one becomes outdated.
    *
    * @param elsewhere the highest number at the other disks
    * @param lastMove the highest that the record has given out

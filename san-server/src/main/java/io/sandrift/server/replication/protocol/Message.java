@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request of the replication protocol from one server to another. Each is answered with an {@link Answer}.
+ * A request of the replication protocol from one server to another. Each is answered with an {@link
+ * Answer}.
  */
 public sealed interface Message {
 
@@ -98,10 +99,14 @@ public sealed interface Message {
   /** The sender has found damage in its replica, and asks the primary to repair the range. */
   record AskRepair(PartitionId partition, Range range, long view) implements OfPartition {}
 
-  /** Asks for the receiver's {@link ReplicaStorage#digestHistory}. The primary has locked the grain. */
+  /**
+   * Asks for the receiver's {@link ReplicaStorage#digestHistory}. The primary has locked the grain.
+   */
   record AskHistoryDigest(PartitionId partition, LinkId link, Range grain) implements OfPartition {}
 
-  /** Asks for the receiver's {@link ReplicaStorage#digestViews}. The primary has locked the range. */
+  /**
+   * Asks for the receiver's {@link ReplicaStorage#digestViews}. The primary has locked the range.
+   */
   record AskViewDigest(
       PartitionId partition,
       LinkId link,
@@ -116,7 +121,8 @@ public sealed interface Message {
       implements OfPartition {}
 
   /**
-   * A secondary asks its primary whether it is still in the in-sync set; see {@link SecondaryReads}.
+   * A secondary asks its primary whether it is still in the in-sync set; see {@link
+   * SecondaryReads}.
    *
    * @param wantsLease whether the sender can rely on its clock
    */

@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks, at the primary, which blocks were written since each out-of-sync replica left the in-sync set. A repair uses this to prove that such a replica's block is still current.
+ * Tracks, at the primary, which blocks were written since each out-of-sync replica left the in-sync
+ * set. A repair uses this to prove that such a replica's block is still current.
  *
- * <p>The resync bitmap is too coarse for that: it works by grains, and includes the writes of a replica's last minute in sync. This record is exact. It covers the replicas that fell out of sync during this primary's term or with its takeover, and is discarded when the term ends.
+ * <p>The resync bitmap is too coarse for that: it works by grains, and includes the writes of a
+ * replica's last minute in sync. This record is exact. It covers the replicas that fell out of sync
+ * during this primary's term or with its takeover, and is discarded when the term ends.
  */
 final class MissedWrites {
 
@@ -20,7 +23,8 @@ final class MissedWrites {
   private final Map<ServerId, ChangedBlocks> missed = new HashMap<>();
 
   /**
-   * The replicas that fell out of sync when this one took over after its own power cut. Only flushed writes must survive that.
+   * The replicas that fell out of sync when this one took over after its own power cut. Only
+   * flushed writes must survive that.
    */
   private final Set<ServerId> cutOff = new HashSet<>();
 
@@ -52,7 +56,8 @@ final class MissedWrites {
   }
 
   /**
-   * Returns how recent an out-of-sync server's block provably is, given what that server has reported about the block's grain.
+   * Returns how recent an out-of-sync server's block provably is, given what that server has
+   * reported about the block's grain.
    *
    * @param members what the other replicas in sync have said; a rebuilt primary has marked
    *     everything
@@ -82,7 +87,8 @@ final class MissedWrites {
   }
 
   /** Whether a member's marks show that it hasn't changed a grain since it equalled the other's. */
-  private static boolean provesUnchanged(ReplicaRecord member, boolean isMarked, ReplicaRecord other) {
+  private static boolean provesUnchanged(
+      ReplicaRecord member, boolean isMarked, ReplicaRecord other) {
     return !isMarked && other.isCoveredBy(member.cleared()) && member.isCoveredBy(other.cleared());
   }
 }

@@ -8,9 +8,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks how fast the other servers answer {@link LeaseRenewals}, to tell whether a silent secondary is at fault, or this server's own network link. A server that is isolated, or behind a slow link, must not remove healthy replicas from their in-sync sets.
+ * Tracks how fast the other servers answer {@link LeaseRenewals}, to tell whether a silent
+ * secondary is at fault, or this server's own network link. A server that is isolated, or behind a
+ * slow link, must not remove healthy replicas from their in-sync sets.
  *
- * <p>In a cluster of two servers neither can tell which one is at fault, so each tries to remove the other at once.
+ * <p>In a cluster of two servers neither can tell which one is at fault, so each tries to remove
+ * the other at once.
  */
 final class PeerDelays {
 

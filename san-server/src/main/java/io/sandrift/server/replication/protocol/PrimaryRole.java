@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The primary's side of the replication protocol for one partition: it serves writes and flushes, confirms reads, and drives resyncs and repairs. An instance lasts for one term, from the takeover until the primary is replaced or hands over.
+ * The primary's side of the replication protocol for one partition: it serves writes and flushes,
+ * confirms reads, and drives resyncs and repairs. An instance lasts for one term, from the takeover
+ * until the primary is replaced or hands over.
  */
 public final class PrimaryRole {
 
@@ -34,7 +36,10 @@ public final class PrimaryRole {
       return null;
     }
 
-    /** The write ends with NO_SPACE if removing a full replica would leave fewer than this many in sync. */
+    /**
+     * The write ends with NO_SPACE if removing a full replica would leave fewer than this many in
+     * sync.
+     */
     default int minInSync() {
       return 1;
     }
@@ -177,7 +182,8 @@ public final class PrimaryRole {
    * #confirm}. On any thread.
    */
   public boolean mayAnswer() {
-    return leaseValidUntil - replica.now() > 0 || !replica.rules().has(SafetyRule.READS_NEED_THE_LEASE);
+    return leaseValidUntil - replica.now() > 0
+        || !replica.rules().has(SafetyRule.READS_NEED_THE_LEASE);
   }
 
   /** Replies DONE once data read from the local replica during this term may be answered. */
@@ -271,7 +277,10 @@ public final class PrimaryRole {
     return missed;
   }
 
-  /** Makes the running resyncs copy a range again, since a repair replaces the primary's version of it. */
+  /**
+   * Makes the running resyncs copy a range again, since a repair replaces the primary's version of
+   * it.
+   */
   void copyAgain(Range range) {
     membership.closeResyncing(
         member -> member.step == SecondaryLink.Step.OPENING || resyncing.rollBack(member, range));
@@ -313,7 +322,8 @@ public final class PrimaryRole {
   }
 
   /**
-   * @param minInSync the write ends with NO_SPACE if removing a full replica would leave fewer than this many in sync
+   * @param minInSync the write ends with NO_SPACE if removing a full replica would leave fewer than
+   *     this many in sync
    */
   public void write(long epoch, Range range, Content content, int minInSync, Reply reply) {
     Request request = admit(epoch, reply);
@@ -671,7 +681,8 @@ public final class PrimaryRole {
   }
 
   /**
-   * Changes which servers hold the partition, unless the entry has changed since that epoch. A call that removes a replica must be repeated until the {@link ReplicaRemovalCheck} has passed.
+   * Changes which servers hold the partition, unless the entry has changed since that epoch. A call
+   * that removes a replica must be repeated until the {@link ReplicaRemovalCheck} has passed.
    */
   public void place(long epoch, List<ServerId> servers) {
     if (epoch == replica.entry().epoch() && successor == null && dropCheck.allows(servers)) {

@@ -11,9 +11,13 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Compares a range across all in-sync replicas, by data or by checksums, and reports the grains that differ from the primary's. The primary locks the range meanwhile. Nothing shows which of two intact replicas is right, so none is overwritten unless an administrator has chosen the primary's data.
+ * Compares a range across all in-sync replicas, by data or by checksums, and reports the grains
+ * that differ from the primary's. The primary locks the range meanwhile. Nothing shows which of two
+ * intact replicas is right, so none is overwritten unless an administrator has chosen the primary's
+ * data.
  *
- * <p>A majority is no proof: a replica that was built or resynced from another has the same data, right or wrong. An instance is used once.
+ * <p>A majority is no proof: a replica that was built or resynced from another has the same data,
+ * right or wrong. An instance is used once.
  */
 final class RangeComparison {
   private final Replica replica;
@@ -74,7 +78,9 @@ final class RangeComparison {
     if (areAllWhole()) {
       List<Long> views = replica.store().views();
       ChecksumKind sums =
-          replica.environment().checksumsKnownTo(members.stream().map(member -> member.server).toList());
+          replica
+              .environment()
+              .checksumsKnownTo(members.stream().map(member -> member.server).toList());
       for (SecondaryLink member : members) {
         Runnable answered = left.add();
         member.ask(
@@ -169,7 +175,9 @@ final class RangeComparison {
     return Objects.requireNonNull(digests.get(member.server)).words().get(grain);
   }
 
-  /** Marks the grains first, so that a resync repairs any replica that falls out of sync meanwhile. */
+  /**
+   * Marks the grains first, so that a resync repairs any replica that falls out of sync meanwhile.
+   */
   private void repair(List<Difference> differences, Map<SecondaryLink, List<Range>> repairs) {
     repairs.values().forEach(grains -> grains.forEach(replica.store()::mark));
     repairs.replaceAll((member, grains) -> grains.stream().distinct().toList());

@@ -7,7 +7,8 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Exclusive locks on byte ranges of one partition, which order overlapping writes, resync copies and repairs. A request that overlaps a held or queued range waits in FIFO order.
+ * Exclusive locks on byte ranges of one partition, which order overlapping writes, resync copies
+ * and repairs. A request that overlaps a held or queued range waits in FIFO order.
  */
 final class RangeLocks {
 

@@ -9,9 +9,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Repairs a damaged range in all replicas, while the primary holds its lock. Grain by grain, it combines the sectors that the replicas can still read, and sends the result to each. No replica falls out of sync, so two replicas that are damaged in different places lose nothing. A sector that all in-sync replicas have lost is taken from an out-of-sync replica, if that provably has the same version.
+ * Repairs a damaged range in all replicas, while the primary holds its lock. Grain by grain, it
+ * combines the sectors that the replicas can still read, and sends the result to each. No replica
+ * falls out of sync, so two replicas that are damaged in different places lose nothing. A sector
+ * that all in-sync replicas have lost is taken from an out-of-sync replica, if that provably has
+ * the same version.
  *
- * <p>An unverified block (one whose checksum a power cut may have outdated) is replaced by another replica's block that verifies and has all flushed writes. If there is none, it is accepted as it is. Either way this is decided before a host reads the block, so its data never change afterwards. An instance is used once.
+ * <p>An unverified block (one whose checksum a power cut may have outdated) is replaced by another
+ * replica's block that verifies and has all flushed writes. If there is none, it is accepted as it
+ * is. Either way this is decided before a host reads the block, so its data never change
+ * afterwards. An instance is used once.
  */
 final class RangeRepair {
 
@@ -135,7 +142,9 @@ final class RangeRepair {
             });
   }
 
-  /** The search for the lost sectors of one part: first at the in-sync replicas, then at the others. */
+  /**
+   * The search for the lost sectors of one part: first at the in-sync replicas, then at the others.
+   */
   private final class SectorSearch {
     private final Range part;
     private final long view;
@@ -190,7 +199,9 @@ final class RangeRepair {
 
     private void askOldCopies() {
       // A silent member would keep its own version of an unverified block.
-      while (needsMoreSectors() && (haveMembersAnswered || soFar.unverifiedSectors() == 0) && replicas.hasNext()) {
+      while (needsMoreSectors()
+          && (haveMembersAnswered || soFar.unverifiedSectors() == 0)
+          && replicas.hasNext()) {
         ServerId server = replicas.next();
         if (unanswered.contains(server)
             && !replica.entry().inSync().contains(server)
@@ -261,7 +272,10 @@ final class RangeRepair {
       }
     }
 
-    /** Marks the grain first, since a third replica may hold the replaced version as a verified block. */
+    /**
+     * Marks the grain first, since a third replica may hold the replaced version as a verified
+     * block.
+     */
     private void markAndWrite() {
       int first = replica.store().grainAt(part.offset());
       GrainSet grain = new GrainSet();

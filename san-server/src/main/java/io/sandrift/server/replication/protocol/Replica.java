@@ -14,7 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of this server's replica of one partition. It switches between the roles of secondary and primary, and decides when to take over.
+ * The state machine of this server's replica of one partition. It switches between the roles of
+ * secondary and primary, and decides when to take over.
  *
  * <pre>
  *   FOLLOWING ◀──link accepted── OUT ──promise over, or released──▶ TAKING_OVER ──entry written──▶ LEADING
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       └───────link left───────▶┴◀───────another leads, or failed──────┴────────────────────────────┘
  * </pre>
  *
- * <p>Any other transition, or a broken invariant, is a bug. The replica then goes out of service until it is opened again, and the other replicas continue without it.
+ * <p>Any other transition, or a broken invariant, is a bug. The replica then goes out of service
+ * until it is opened again, and the other replicas continue without it.
  *
  * <p>See docs/decisions/0011-replicated-partitions.md.
  */
@@ -103,7 +105,8 @@ public final class Replica {
   /**
    * @param entry as read after this process has started
    */
-  Replica(PartitionId partition, SharedReplicaState host, ReplicaStorage store, PartitionState entry) {
+  Replica(
+      PartitionId partition, SharedReplicaState host, ReplicaStorage store, PartitionState entry) {
     this.partition = partition;
     this.host = host;
     this.store = store;
@@ -143,7 +146,8 @@ public final class Replica {
   /** Called several times a second, unless the replica sleeps; see {@link TickSchedule}. */
   public void tick() {
     long now = now();
-    String brokenInvariant = isOutOfService || rules() != SafetyRule.Book.ALL ? null : brokenInvariant();
+    String brokenInvariant =
+        isOutOfService || rules() != SafetyRule.Book.ALL ? null : brokenInvariant();
     if (brokenInvariant != null) {
       goOutOfService(brokenInvariant);
     } else if (isOutOfService) {
@@ -170,7 +174,9 @@ public final class Replica {
         takeOver(
             "the primary is silent", unfinished -> new Takeover(this, unfinished, null, false));
       } else {
-        takeOver("nobody has taken the lead", unfinished -> Takeover.afterFailedHandOver(this, leftEqual));
+        takeOver(
+            "nobody has taken the lead",
+            unfinished -> Takeover.afterFailedHandOver(this, leftEqual));
       }
     }
   }
@@ -221,7 +227,8 @@ public final class Replica {
   }
 
   /**
-   * Whether the primary may have failed to open a link only because it lacked CPU time, or was paused together with this server.
+   * Whether the primary may have failed to open a link only because it lacked CPU time, or was
+   * paused together with this server.
    */
   private boolean isPrimaryJustLate() {
     return !entry.primary().equals(self())
@@ -689,7 +696,9 @@ public final class Replica {
   }
 
   /**
-   * Asks the primary to compare a range in all in-sync replicas, and repair what differs. Only a call at the primary reads the data. Calls at secondaries compare checksums, so that not every scrub reads every replica.
+   * Asks the primary to compare a range in all in-sync replicas, and repair what differs. Only a
+   * call at the primary reads the data. Calls at secondaries compare checksums, so that not every
+   * scrub reads every replica.
    *
    * @param keepsPrimary see {@link RangeComparison}
    * @param then gets {@link Answer.Compared}, or another answer if that can't be done now

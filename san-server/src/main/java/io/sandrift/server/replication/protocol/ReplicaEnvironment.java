@@ -10,7 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replication protocol's interface to the outside world: clocks, the other servers, and the partitions' entries in ZooKeeper. Servers and simulations implement it. Callbacks run later, on the thread that drives the replicas.
+ * The replication protocol's interface to the outside world: clocks, the other servers, and the
+ * partitions' entries in ZooKeeper. Servers and simulations implement it. Callbacks run later, on
+ * the thread that drives the replicas.
  */
 public interface ReplicaEnvironment {
 

@@ -9,11 +9,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the primary's data before another replica of the partition is removed, since that replica may have the only good copy of a block.
+ * Verifies the primary's data before another replica of the partition is removed, since that
+ * replica may have the only good copy of a block.
  *
- * <p>The primary always stays, so it reads its own replica, snapshots included, and repairs what is damaged. It skips the grains that a resync has just copied undamaged. A block that can't be repaired delays the removal only while a leaving replica can't be asked for it.
+ * <p>The primary always stays, so it reads its own replica, snapshots included, and repairs what is
+ * damaged. It skips the grains that a resync has just copied undamaged. A block that can't be
+ * repaired delays the removal only while a leaving replica can't be asked for it.
  *
- * <p>A drive that loses the writes of both a block and its checksum leaves an old block that still verifies. So the primary then compares each stripe unit's checksums with those of all in-sync replicas. While they differ, no replica is removed.
+ * <p>A drive that loses the writes of both a block and its checksum leaves an old block that still
+ * verifies. So the primary then compares each stripe unit's checksums with those of all in-sync
+ * replicas. While they differ, no replica is removed.
  *
  * <p>The progress isn't stored: after a restart or a handover, the new primary starts again.
  */
@@ -23,7 +28,10 @@ final class ReplicaRemovalCheck {
   /** Reading pauses if the removal isn't requested again within this time. */
   private static final long REQUEST_LIFETIME = Duration.ofSeconds(2).toNanos();
 
-  /** Grains that a resync has read count as checked if the removal is requested within this time of its end. */
+  /**
+   * Grains that a resync has read count as checked if the removal is requested within this time of
+   * its end.
+   */
   private static final long MAX_RESYNC_AGE = Duration.ofSeconds(5).toNanos();
 
   /** After this time without a request, the check starts again. */
@@ -37,7 +45,8 @@ final class ReplicaRemovalCheck {
   private final GrainCopier copier;
   private @Nullable Pass pass;
 
-  ReplicaRemovalCheck(Replica replica, PrimaryRole primaryRole, RangeLocks ranges, GrainCopier copier) {
+  ReplicaRemovalCheck(
+      Replica replica, PrimaryRole primaryRole, RangeLocks ranges, GrainCopier copier) {
     this.replica = replica;
     this.primaryRole = primaryRole;
     this.ranges = ranges;
@@ -45,7 +54,8 @@ final class ReplicaRemovalCheck {
   }
 
   /**
-   * Whether the partition may be placed at these servers now. If not, the check continues. When it has passed, it applies the placement itself if that was requested recently.
+   * Whether the partition may be placed at these servers now. If not, the check continues. When it
+   * has passed, it applies the placement itself if that was requested recently.
    */
   boolean allows(List<ServerId> servers) {
     List<ServerId> leaving =
@@ -83,7 +93,10 @@ final class ReplicaRemovalCheck {
     return pass != null && pass.inFlight > 0;
   }
 
-  /** The servers that a removal is waiting for; this server, if its replica can't be read or repaired. */
+  /**
+   * The servers that a removal is waiting for; this server, if its replica can't be read or
+   * repaired.
+   */
   Set<ServerId> awaited() {
     Pass current = current();
     return current == null ? Set.of() : current.awaited;
@@ -104,7 +117,10 @@ final class ReplicaRemovalCheck {
     /** The stripe units that differed, or couldn't be compared, in this attempt. */
     private GrainSet unequal = new GrainSet();
 
-    /** The stripe units that differed when last compared. They block the removal even of an unreachable replica. */
+    /**
+     * The stripe units that differed when last compared. They block the removal even of an
+     * unreachable replica.
+     */
     private final GrainSet differing = new GrainSet();
 
     private final Set<ServerId> unread = new HashSet<>();

@@ -6,7 +6,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a secondary's replica back in sync, by copying from the primary. Once the secondary has accepted its link, it gets every new write, and the grains that differ, each under a range lock. Stripe units that neither side has allocated are skipped. A secondary that runs out of space keeps its link, but gets only writes that free space until it has space again.
+ * Brings a secondary's replica back in sync, by copying from the primary. Once the secondary has
+ * accepted its link, it gets every new write, and the grains that differ, each under a range lock.
+ * Stripe units that neither side has allocated are skipped. A secondary that runs out of space
+ * keeps its link, but gets only writes that free space until it has space again.
  */
 final class ReplicaResync {
 
@@ -190,7 +193,10 @@ final class ReplicaResync {
     }
   }
 
-  /** An in-sync replica gets single grains, since a copy in several parts would remove it from the in-sync set. */
+  /**
+   * An in-sync replica gets single grains, since a copy in several parts would remove it from the
+   * in-sync set.
+   */
   private int longestRun(SecondaryLink member) {
     return !member.isCounted
         ? replica.environment().longestRun(replica.partition(), member.server)

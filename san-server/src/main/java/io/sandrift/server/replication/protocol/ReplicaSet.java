@@ -15,7 +15,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains a partition's in-sync set at the primary: it holds the links to the secondaries, and updates ZooKeeper to remove those that fail and to add those that have resynced. One update runs at a time, and is retried until ZooKeeper reports its outcome.
+ * Maintains a partition's in-sync set at the primary: it holds the links to the secondaries, and
+ * updates ZooKeeper to remove those that fail and to add those that have resynced. One update runs
+ * at a time, and is retried until ZooKeeper reports its outcome.
  *
  * <pre>
  *   not linked ──▶ resyncing ──▶ counted ──▶ in the set ──▶ lost ──▶ not linked
@@ -101,7 +103,10 @@ final class ReplicaSet {
     return replica.entry().inSync().size() == replica.entry().replicas().size();
   }
 
-  /** Whether all replicas are in sync, no change is pending, and no request to a secondary is unanswered. */
+  /**
+   * Whether all replicas are in sync, no change is pending, and no request to a secondary is
+   * unanswered.
+   */
   boolean isSteady() {
     for (SecondaryLink member : members.values()) {
       if (member.awaitsAnswer() || member.lease == null || member.withoutLeaseSince != 0) {
@@ -188,7 +193,9 @@ final class ReplicaSet {
     change();
   }
 
-  /** Opens links to the replicas that are out of sync, as far as {@link ResyncStartLimiter} allows. */
+  /**
+   * Opens links to the replicas that are out of sync, as far as {@link ResyncStartLimiter} allows.
+   */
   void beginResyncs() {
     long now = replica.now();
     for (ServerId server : replica.entry().replicas()) {
@@ -204,7 +211,10 @@ final class ReplicaSet {
     }
   }
 
-  /** Whether a slow replica is to be kept out of the in-sync set. None is after the primary's own sync has failed. */
+  /**
+   * Whether a slow replica is to be kept out of the in-sync set. None is after the primary's own
+   * sync has failed.
+   */
   private boolean isExcludedAsSlow(ServerId server) {
     int others = 1;
     for (SecondaryLink member : members.values()) {
@@ -371,7 +381,9 @@ final class ReplicaSet {
       }
       linked += member.isCounted && entry.inSync().contains(member.server) ? 1 : 0;
     }
-    return linked == entry.inSync().size() ? null : "it doesn't count every member of the in-sync set";
+    return linked == entry.inSync().size()
+        ? null
+        : "it doesn't count every member of the in-sync set";
   }
 
   /** Ends all links. */
@@ -394,7 +406,9 @@ final class ReplicaSet {
   private void close(SecondaryLink member) {
     members.remove(member.server, member);
     member.isCounted = false;
-    reopenAt.put(member.server, replica.now() + (member.hasFailed ? REOPEN_DELAY_AFTER_FAILURE : REOPEN_DELAY));
+    reopenAt.put(
+        member.server,
+        replica.now() + (member.hasFailed ? REOPEN_DELAY_AFTER_FAILURE : REOPEN_DELAY));
     member.close();
     primaryRole.closed(member);
   }

@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local storage of one replica, as the replication protocol sees it: the partition's data, its resync bitmap (the marks), and its {@link ReplicaRecord}. A callback runs when its operation has ended, perhaps before the call returns, on the thread that drives the replica.
+ * The local storage of one replica, as the replication protocol sees it: the partition's data, its
+ * resync bitmap (the marks), and its {@link ReplicaRecord}. A callback runs when its operation has
+ * ended, perhaps before the call returns, on the thread that drives the replica.
  */
 public interface ReplicaStorage {
 
@@ -23,7 +25,10 @@ public interface ReplicaStorage {
   /** A write on its way into the disk's log. It must be passed to {@link #write}, or abandoned. */
   interface Logged extends Content {
 
-    /** Revokes the log record. Runs {@code then} once no replay would apply the write, or once syncs fail until that is so. */
+    /**
+     * Revokes the log record. Runs {@code then} once no replay would apply the write, or once syncs
+     * fail until that is so.
+     */
     void abandon(Runnable then);
   }
 
@@ -87,7 +92,9 @@ public interface ReplicaStorage {
   boolean prepareSync(Range range);
 
   /**
-   * Starts the disk I/O that a following write would have to wait for. A small write that is to be durable, or whose grains aren't marked yet, is appended to the write log. For any other write, its resync marks are written.
+   * Starts the disk I/O that a following write would have to wait for. A small write that is to be
+   * durable, or whose grains aren't marked yet, is appended to the write log. For any other write,
+   * its resync marks are written.
    *
    * @return what to write: the same content, or a {@link Logged} one
    */
@@ -139,7 +146,10 @@ public interface ReplicaStorage {
   /** The whole stripe unit that contains a grain. */
   Range unitOf(int grain);
 
-  /** The same as {@link #grain} for up to the given number of adjacent grains. A run doesn't cross the end of its stripe unit. */
+  /**
+   * The same as {@link #grain} for up to the given number of adjacent grains. A run doesn't cross
+   * the end of its stripe unit.
+   */
   Range run(int first, int most);
 
   /** The grains that were changed since the marks were last cleared. */

@@ -15,7 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point of the replication protocol: it holds all replicas of one server process, and the leases that they share. The caller calls {@link #tick} several times a second, and passes in messages from other servers, one call at a time.
+ * The entry point of the replication protocol: it holds all replicas of one server process, and the
+ * leases that they share. The caller calls {@link #tick} several times a second, and passes in
+ * messages from other servers, one call at a time.
  */
 public final class Replicas {
 
@@ -91,7 +93,8 @@ public final class Replicas {
    * @param entry as read after this process has started
    * @param sync shared by the partitions that one sync makes durable
    */
-  public Replica add(PartitionId partition, ReplicaStorage copy, PartitionState entry, IdleSync sync) {
+  public Replica add(
+      PartitionId partition, ReplicaStorage copy, PartitionState entry, IdleSync sync) {
     Replica replica = new Replica(partition, host, copy, entry);
     replicas.put(partition, replica);
     sync.add(replica);
@@ -150,8 +153,8 @@ public final class Replicas {
   /**
    * Runs the periodic work, or its first slice; see {@link TickSchedule}.
    *
-   * @param isHealthy whether this server's store answers reads and writes within a second. If not, the
-   *     server neither requests nor grants leases, and the others continue without it.
+   * @param isHealthy whether this server's store answers reads and writes within a second. If not,
+   *     the server neither requests nor grants leases, and the others continue without it.
    */
   public void tick(boolean isHealthy) {
     host.renewals().tick(isHealthy);

@@ -294,7 +294,9 @@ final class ReplicatedWrites {
     }
   }
 
-  /** Abandons the writes that still wait for secondaries, since this replica is no longer primary. */
+  /**
+   * Abandons the writes that still wait for secondaries, since this replica is no longer primary.
+   */
   void end() {
     isOver = true;
     for (InFlightWrite write : new ArrayList<>(inFlight)) {

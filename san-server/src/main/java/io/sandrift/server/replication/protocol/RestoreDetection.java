@@ -11,9 +11,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The rules that detect a data directory, a disk or a ZooKeeper catalog that was restored from an older backup, and so lacks later writes. They do no I/O.
+ * The rules that detect a data directory, a disk or a ZooKeeper catalog that was restored from an
+ * older backup, and so lacks later writes. They do no I/O.
  *
- * <p>Each server keeps a counter on its disk and in ZooKeeper, and raises both together. The side with the lower value was restored. Each added disk has such a counter too, whose value is also saved in the data directory.
+ * <p>Each server keeps a counter on its disk and in ZooKeeper, and raises both together. The side
+ * with the lower value was restored. Each added disk has such a counter too, whose value is also
+ * saved in the data directory.
  */
 public final class RestoreDetection {
   /** The rules that servers use. */
@@ -80,7 +83,10 @@ public final class RestoreDetection {
     return isOld ? Age.OLD_DISK : Age.CURRENT;
   }
 
-  /** Whether an added disk counts as restored when its server's data directory was restored, and so can't confirm the disk's counter. */
+  /**
+   * Whether an added disk counts as restored when its server's data directory was restored, and so
+   * can't confirm the disk's counter.
+   */
   public boolean distrusts(OptionalLong inZooKeeper) {
     return inZooKeeper.isEmpty() && rules.has(SafetyRule.UNCOUNTED_DISKS_ARE_OLD);
   }
@@ -110,8 +116,8 @@ public final class RestoreDetection {
   }
 
   /**
-   * Whether a lineage may be opened and its in-sync sets changed. A stale server agrees with a stale
-   * catalog, so its own check is not enough.
+   * Whether a lineage may be opened and its in-sync sets changed. A stale server agrees with a
+   * stale catalog, so its own check is not enough.
    *
    * @param members the servers that hold the lineage
    * @param cluster all servers
@@ -142,7 +148,9 @@ public final class RestoreDetection {
     List<ServerId> set = newest.inSync().stream().filter(answering::contains).toList();
     PartitionState recovered =
         new PartitionState(
-            newest.epoch() + RECOVERY_INCREMENT, newest.replicas(), set.isEmpty() ? newest.inSync() : set);
+            newest.epoch() + RECOVERY_INCREMENT,
+            newest.replicas(),
+            set.isEmpty() ? newest.inSync() : set);
     if (!isDecided(newest, answering)) {
       return afterDroppedHistory(recovered);
     }

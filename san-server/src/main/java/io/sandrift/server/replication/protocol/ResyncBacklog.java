@@ -66,7 +66,10 @@ final class ResyncBacklog {
     grains.add(source.grainAt(range.offset()), endOf(range));
   }
 
-  /** Takes up to the given number of grains, which are in flight until {@link #ended}; null if none is due. */
+  /**
+   * Takes up to the given number of grains, which are in flight until {@link #ended}; null if none
+   * is due.
+   */
   @Nullable Next next(long now, int most) {
     if (awaitsSurplus) {
       return null;

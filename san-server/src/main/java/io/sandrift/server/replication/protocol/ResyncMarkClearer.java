@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Periodically clears the resync bitmaps (the marks) while all replicas are in sync, which keeps the next resync short. The primary
- * drives the steps: new writes switch to a second bitmap, earlier writes complete, all replicas
- * sync, and the first bitmap is dropped.
+ * Periodically clears the resync bitmaps (the marks) while all replicas are in sync, which keeps
+ * the next resync short. The primary drives the steps: new writes switch to a second bitmap,
+ * earlier writes complete, all replicas sync, and the first bitmap is dropped.
  *
- * <p>With the sync, each server raises its counter (see {@link RestoreDetection}). So a disk that is
- * restored from an older copy is either recognised by its counter, or lacks only writes that the
+ * <p>With the sync, each server raises its counter (see {@link RestoreDetection}). So a disk that
+ * is restored from an older copy is either recognised by its counter, or lacks only writes that the
  * other replicas still have marked.
  */
 final class ResyncMarkClearer {

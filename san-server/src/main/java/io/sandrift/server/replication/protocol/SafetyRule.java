@@ -207,11 +207,14 @@ enum SafetyRule {
   /** A write counts as durable only if the primary and every member have synced it. */
   DURABLE_WRITES_NEED_EVERY_SYNC,
   /**
-   * A resyncing replica may have ended its own sync before the write, and join the in-sync set after it.
+   * A resyncing replica may have ended its own sync before the write, and join the in-sync set
+   * after it.
    */
   DURABLE_WRITES_NEED_A_COMPLETE_SET,
 
-  /** A write may bypass a disk's log. The write then needs a flush, whatever the other disks did. */
+  /**
+   * A write may bypass a disk's log. The write then needs a flush, whatever the other disks did.
+   */
   DURABLE_WRITES_NEED_EVERY_LOG,
 
   /** Otherwise the primary's log replay applies a write that its host saw fail. */

@@ -4,14 +4,17 @@ import io.sandrift.server.store.checksum.Recency;
 import java.util.function.IntFunction;
 
 /**
- * The sectors of a damaged range that one replica can still read, in one view (a volume, snapshot or clone). A repair merges those of several replicas. Writing the result to a replica replaces only the sectors that are lost or unverified there.
+ * The sectors of a damaged range that one replica can still read, in one view (a volume, snapshot
+ * or clone). A repair merges those of several replicas. Writing the result to a replica replaces
+ * only the sectors that are lost or unverified there.
  */
 public interface SalvagedRange extends Content {
 
   int lostSectors();
 
   /**
-   * The number of unverified sectors: they are readable, but may be corrupt, or may have been written just before a power cut.
+   * The number of unverified sectors: they are readable, but may be corrupt, or may have been
+   * written just before a power cut.
    */
   int unverifiedSectors();
 

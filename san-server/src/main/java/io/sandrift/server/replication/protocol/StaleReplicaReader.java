@@ -9,10 +9,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads blocks from out-of-sync replicas for a primary that repairs damaged data. A server that times out isn't asked again for a while.
+ * Reads blocks from out-of-sync replicas for a primary that repairs damaged data. A server that
+ * times out isn't asked again for a while.
  */
 final class StaleReplicaReader {
-  /** A server that has timed out isn't asked for this long, since each request holds a range lock. */
+  /**
+   * A server that has timed out isn't asked for this long, since each request holds a range lock.
+   */
   private static final long BACKOFF = Duration.ofSeconds(20).toNanos();
 
   private final Replica replica;

@@ -14,9 +14,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Promotes an in-sync replica to primary, in a failover or a handover. First it <em>settles</em> with the secondaries that still follow the old primary: they leave it, and report their unfinished writes. Then it writes an entry whose in-sync
- * set is itself and those members. The new primary serves only after that, and after the old
- * primary's writes to its replica have completed.
+ * Promotes an in-sync replica to primary, in a failover or a handover. First it <em>settles</em>
+ * with the secondaries that still follow the old primary: they leave it, and report their
+ * unfinished writes. Then it writes an entry whose in-sync set is itself and those members. The new
+ * primary serves only after that, and after the old primary's writes to its replica have completed.
  */
 final class Takeover {
 
@@ -127,8 +128,8 @@ final class Takeover {
   }
 
   /**
-   * The takeover of a primary whose handover has failed. If its compare-and-set succeeds,
-   * nobody has led since, so the copies are still equal.
+   * The takeover of a primary whose handover has failed. If its compare-and-set succeeds, nobody
+   * has led since, so the copies are still equal.
    */
   static Takeover afterFailedHandOver(Replica replica, List<ServerId> equal) {
     Takeover takeover = new Takeover(replica, null, null, false);
@@ -254,7 +255,8 @@ final class Takeover {
       return successor.isPresent();
     }
     return now - began < HEAD_START
-        && (isLinkSlow || delays.hasNoPromptAnswerSince(now - Leases.LEASE_DURATION * replica.stretch()));
+        && (isLinkSlow
+            || delays.hasNoPromptAnswerSince(now - Leases.LEASE_DURATION * replica.stretch()));
   }
 
   /**

@@ -15,9 +15,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Decides which replicas the periodic tick visits, so that idle replicas cost little CPU time. A tick visits only those that are <em>awake</em>. A replica that waits for nothing <em>sleeps</em> until it is woken: by a request, a message, a change of its role or entry, or the expiry of a lease that it relies on.
+ * Decides which replicas the periodic tick visits, so that idle replicas cost little CPU time. A
+ * tick visits only those that are <em>awake</em>. A replica that waits for nothing <em>sleeps</em>
+ * until it is woken: by a request, a message, a change of its role or entry, or the expiry of a
+ * lease that it relies on.
  *
- * <p>No replica sleeps longer than {@link #MAX_SLEEP}, times the stretch of a lagging server. That catches changes which wake nobody, such as the planner's decision to take a slow replica out of the in-sync set. A late visit is safe, since each response checks its lease.
+ * <p>No replica sleeps longer than {@link #MAX_SLEEP}, times the stretch of a lagging server. That
+ * catches changes which wake nobody, such as the planner's decision to take a slow replica out of
+ * the in-sync set. A late visit is safe, since each response checks its lease.
  */
 final class TickSchedule {
 

@@ -12,9 +12,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Splits long loops into short time slices, since all replicated writes wait while one slice runs. The loops run in the order in which they were added.
+ * Splits long loops into short time slices, since all replicated writes wait while one slice runs.
+ * The loops run in the order in which they were added.
  *
- * <p>A slice grows with the time that it has waited to run. Otherwise a busy event loop would need a minute to tick thousands of replicas once, and their unfinished work would keep it busy.
+ * <p>A slice grows with the time that it has waited to run. Otherwise a busy event loop would need
+ * a minute to tick thousands of replicas once, and their unfinished work would keep it busy.
  */
 public final class TimeSlicer {
 

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Wraps a replica's local storage to count its writes in flight, remember a failed sync, and cache its {@link ReplicaRecord}.
+ * Wraps a replica's local storage to count its writes in flight, remember a failed sync, and cache
+ * its {@link ReplicaRecord}.
  */
 final class TrackedStorage {
 

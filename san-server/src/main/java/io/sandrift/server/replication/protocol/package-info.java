@@ -1,19 +1,30 @@
 /**
- * The primary-backup replication protocol of one partition: which replica is primary and for how long, where a write goes before it is acknowledged, which replica takes over after a failure, and how a replica resyncs.
+ * The primary-backup replication protocol of one partition: which replica is primary and for how
+ * long, where a write goes before it is acknowledged, which replica takes over after a failure, and
+ * how a replica resyncs.
  *
- * <p>This package holds only state and rules, and knows no sockets, files or ZooKeeper, so simulations run the same code as servers. {@link io.sandrift.server.replication.protocol.Replicas} is driven from outside by requests, messages and ticks, by one thread at a time. It sends messages, accesses the local disk and changes ZooKeeper through {@link io.sandrift.server.replication.protocol.ReplicaEnvironment} and {@link io.sandrift.server.replication.protocol.ReplicaStorage}.
+ * <p>This package holds only state and rules, and knows no sockets, files or ZooKeeper, so
+ * simulations run the same code as servers. {@link
+ * io.sandrift.server.replication.protocol.Replicas} is driven from outside by requests, messages
+ * and ticks, by one thread at a time. It sends messages, accesses the local disk and changes
+ * ZooKeeper through {@link io.sandrift.server.replication.protocol.ReplicaEnvironment} and {@link
+ * io.sandrift.server.replication.protocol.ReplicaStorage}.
  *
- * <p>The central invariant: all data that were acknowledged, or could be read, are on every member of the in-sync set.
+ * <p>The central invariant: all data that were acknowledged, or could be read, are on every member
+ * of the in-sync set.
  *
  * <p>The comments use these terms:
  *
  * <ul>
- *   <li>An <em>entry</em> is a partition's state in ZooKeeper: its epoch, its replicas, and its in-sync set, whose first member is the primary.
+ *   <li>An <em>entry</em> is a partition's state in ZooKeeper: its epoch, its replicas, and its
+ *       in-sync set, whose first member is the primary.
  *   <li>A <em>link</em> is a primary's replication session with one secondary.
- *   <li>A <em>grain</em> is 64 KiB of a partition. A <em>mark</em> is a grain's bit in the resync bitmap.
+ *   <li>A <em>grain</em> is 64 KiB of a partition. A <em>mark</em> is a grain's bit in the resync
+ *       bitmap.
  *   <li>A <em>view</em> is a volume, or one of its snapshots or clones.
  *   <li>An <em>unsure</em> replica may have lost unflushed writes, in a power cut or a failed sync.
- *   <li>The <em>stretch</em> is the factor by which timeouts grow while a server is short of CPU time.
+ *   <li>The <em>stretch</em> is the factor by which timeouts grow while a server is short of CPU
+ *       time.
  * </ul>
  *
  * <p>See docs/decisions/0011-replicated-partitions.md.

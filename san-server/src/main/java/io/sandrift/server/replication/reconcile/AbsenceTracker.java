@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tracks how long each server has been absent, or has failed to resync, to decide when its replicas are rebuilt elsewhere. The time is counted per server, so that a volume that is opened late doesn't wait all over again. It does no I/O; times are in nanoseconds.
+ * Tracks how long each server has been absent, or has failed to resync, to decide when its replicas
+ * are rebuilt elsewhere. The time is counted per server, so that a volume that is opened late
+ * doesn't wait all over again. It does no I/O; times are in nanoseconds.
  */
 final class AbsenceTracker {
 

@@ -9,7 +9,9 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The request and response with which a primary asks another server to accept new replicas. Servers of 0.5 ignore the admission terms at the end of a request, and their response omits the free space for rebuilds.
+ * The request and response with which a primary asks another server to accept new replicas. Servers
+ * of 0.5 ignore the admission terms at the end of a request, and their response omits the free
+ * space for rebuilds.
  */
 final class AdmissionMessages {
 
@@ -104,7 +106,8 @@ final class AdmissionMessages {
       long freeBytes = in.getLong();
       byte[] bits = new byte[Math.min(in.remaining(), bitBytes(request))];
       in.get(bits);
-      return new Answer(freeBytes, in.hasRemaining() ? in.getLong() : freeBytes, BitSet.valueOf(bits));
+      return new Answer(
+          freeBytes, in.hasRemaining() ? in.getLong() : freeBytes, BitSet.valueOf(bits));
     }
 
     private static int bitBytes(Request request) {

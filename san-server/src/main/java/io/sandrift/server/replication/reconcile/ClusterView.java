@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the reconciler needs to know about the cluster: its servers, their free space, and their health. It is called on the reconciler's thread.
+ * What the reconciler needs to know about the cluster: its servers, their free space, and their
+ * health. It is called on the reconciler's thread.
  */
 public interface ClusterView {
 

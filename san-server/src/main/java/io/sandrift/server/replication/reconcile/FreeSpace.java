@@ -1,8 +1,8 @@
 package io.sandrift.server.replication.reconcile;
 
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -10,8 +10,10 @@ import java.util.function.Predicate;
  * The free space that this server has for new replicas. Space held by the trash counts as free.
  *
  * @param disks the disks that accept new replicas
- * @param isRoomy whether the placement ranking still rates this server as having ample space after adding that size, by this server's own figures
- * @param rebuildingBytes the space that rebuilding the replicas of its own dead disks is about to take
+ * @param isRoomy whether the placement ranking still rates this server as having ample space after
+ *     adding that size, by this server's own figures
+ * @param rebuildingBytes the space that rebuilding the replicas of its own dead disks is about to
+ *     take
  */
 public record FreeSpace(List<Fullness> disks, Predicate<CopySize> isRoomy, long rebuildingBytes) {
 

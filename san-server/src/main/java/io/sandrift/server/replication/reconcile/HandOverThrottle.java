@@ -3,7 +3,10 @@ package io.sandrift.server.replication.reconcile;
 import java.time.Duration;
 
 /**
- * Limits how many primary roles a server hands over at once. Each handover stops its partition for a moment, and costs both servers more than a hundred writes do. So handovers run in batches, which are further apart while a server is short of CPU time. It does no I/O, and is used by one thread.
+ * Limits how many primary roles a server hands over at once. Each handover stops its partition for
+ * a moment, and costs both servers more than a hundred writes do. So handovers run in batches,
+ * which are further apart while a server is short of CPU time. It does no I/O, and is used by one
+ * thread.
  */
 final class HandOverThrottle {
   static final int BATCH = 64;

@@ -10,14 +10,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The replicas that one volume needs next: one for each partition that lacks any. The reconciler checks that they all fit before it starts a rebuild.
+ * The replicas that one volume needs next: one for each partition that lacks any. The reconciler
+ * checks that they all fit before it starts a rebuild.
  *
  * @param wishes the wanted replicas of the partitions for which this server is primary
  * @param candidates the servers that may take them, the best first
- * @param bytes their size, plus an estimate for the replicas of other primaries that have nowhere else to go
+ * @param bytes their size, plus an estimate for the replicas of other primaries that have nowhere
+ *     else to go
  */
 record MissingCopies(
-    VolumeId volume, List<ReplicaBuilder.WantedReplica> wishes, Set<ServerId> candidates, long bytes) {
+    VolumeId volume,
+    List<ReplicaBuilder.WantedReplica> wishes,
+    Set<ServerId> candidates,
+    long bytes) {
 
   /**
    * Orders volumes by need: the fewest replicas first, then the one that is complete soonest.
@@ -26,7 +31,11 @@ record MissingCopies(
   static final Comparator<MissingCopies> BY_NEED =
       Comparator.comparing((MissingCopies each) -> each.wishes.get(0).volume().isInTrash())
           .thenComparingInt(
-              each -> each.wishes.stream().mapToInt(ReplicaBuilder.WantedReplica::copies).min().orElse(0))
+              each ->
+                  each.wishes.stream()
+                      .mapToInt(ReplicaBuilder.WantedReplica::copies)
+                      .min()
+                      .orElse(0))
           .thenComparingLong(MissingCopies::bytes);
 
   /**

@@ -11,7 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Passes replica moves from the running plans to the reconciler, and their progress back. Thread-safe.
+ * Passes replica moves from the running plans to the reconciler, and their progress back.
+ * Thread-safe.
  */
 public final class MoveOrders {
 

@@ -29,7 +29,11 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
    * @param hasNoSpace whether the partition needs a new replica that no candidate takes
    */
   static MoveStatus of(
-      Move move, UnsettledPartition led, int wanted, PlacementTopology servers, boolean hasNoSpace) {
+      Move move,
+      UnsettledPartition led,
+      int wanted,
+      PlacementTopology servers,
+      boolean hasNoSpace) {
     if (led.abortReason().isPresent()) {
       return new MoveStatus(false, 0, led.abortReason().get());
     }

@@ -3,8 +3,8 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -14,7 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which new replicas this server accepts now: a few for each disk, and only those for which it has free space. Primaries keep reporting their running transfers, so a dead primary's admissions expire. Used by one thread.
+ * Decides which new replicas this server accepts now: a few for each disk, and only those for which
+ * it has free space. Primaries keep reporting their running transfers, so a dead primary's
+ * admissions expire. Used by one thread.
  */
 final class NewReplicaAdmission {
 
@@ -36,8 +38,8 @@ final class NewReplicaAdmission {
   private long disksSince;
 
   /**
-   * Answers a primary. If a partition fits on no disk, the answer gives only one disk's free space, so
-   * that the primary turns to another server.
+   * Answers a primary. If a partition fits on no disk, the answer gives only one disk's free space,
+   * so that the primary turns to another server.
    */
   Answer admit(ServerId primary, Request request, FreeSpace room, long now) {
     if (room.disks().size() != disks) {
@@ -54,21 +56,26 @@ final class NewReplicaAdmission {
       List<Transfer> all =
           held.values().stream().flatMap(each -> each.transfers().stream()).toList();
       CopySize arriving = all.stream().map(Transfer::size).reduce(wish.size(), CopySize::plus);
-      SpaceAdmission limit = wish.terms() == SpaceAdmission.NEED ? SpaceAdmission.NEED : SpaceAdmission.REBUILD;
+      SpaceAdmission limit =
+          wish.terms() == SpaceAdmission.NEED ? SpaceAdmission.NEED : SpaceAdmission.REBUILD;
       if (fits(arriving.bytes() + unmeasured, room.oneDiskBytes(limit))
-          && (wish.terms() != SpaceAdmission.BALANCE || (isSettled && room.isRoomy().test(arriving)))
+          && (wish.terms() != SpaceAdmission.BALANCE
+              || (isSettled && room.isRoomy().test(arriving)))
           && wish.mayArriveBeside(all, disks)) {
         own.add(wish);
         admitted.set(i);
       }
     }
     return new Answer(
-        room(request, room, SpaceAdmission.NEED), room(request, room, SpaceAdmission.REBUILD), admitted);
+        room(request, room, SpaceAdmission.NEED),
+        room(request, room, SpaceAdmission.REBUILD),
+        admitted);
   }
 
   /**
    * Notes which of a primary's transfers have ended, and returns the bytes of all that ended
-   * lately. They only delay an admission: the free space in the answer doesn't subtract them, since the measurement may include them already.
+   * lately. They only delay an admission: the free space in the answer doesn't subtract them, since
+   * the measurement may include them already.
    */
   private long unmeasuredBytes(@Nullable Held before, List<Transfer> inFlight, long now) {
     ended.removeIf(old -> now - old.at() >= MEASURING_NANOS);

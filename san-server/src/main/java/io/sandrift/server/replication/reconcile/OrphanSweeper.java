@@ -1,9 +1,9 @@
 package io.sandrift.server.replication.reconcile;
 
+import io.sandrift.server.block.ExclusivePartitionAccess;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.ExclusivePartitionAccess;
 import io.sandrift.server.block.LineageGates;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees orphaned data: the extents of partitions whose maps no longer place a replica on this server. They remain when a replica is removed, also while the server was down. Used by one thread; blocks on the disk and on ZooKeeper.
+ * Frees orphaned data: the extents of partitions whose maps no longer place a replica on this
+ * server. They remain when a replica is removed, also while the server was down. Used by one
+ * thread; blocks on the disk and on ZooKeeper.
  */
 final class OrphanSweeper {
 
@@ -69,7 +71,8 @@ final class OrphanSweeper {
   }
 
   /**
-   * Takes exclusive access to the partition for one stripe unit at a time, since it may be placed here again at any moment.
+   * Takes exclusive access to the partition for one stripe unit at a time, since it may be placed
+   * here again at any moment.
    */
   private static boolean erase(HostedLineage volume, int partition, long unit) {
     ExclusivePartitionAccess exclusive = volume.gates().acquireOrphaned(partition);

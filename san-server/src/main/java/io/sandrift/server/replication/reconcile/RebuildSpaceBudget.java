@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Divides the servers' free space among the volumes that lack replicas, all or nothing for each volume. A volume is only as safe as its weakest partition, so rebuilding only some partitions would take space from other volumes and gain nothing. Used for one poll, by one thread.
+ * Divides the servers' free space among the volumes that lack replicas, all or nothing for each
+ * volume. A volume is only as safe as its weakest partition, so rebuilding only some partitions
+ * would take space from other volumes and gain nothing. Used for one poll, by one thread.
  */
 final class RebuildSpaceBudget {
   private final ToLongFunction<ServerId> freeBytesAt;

@@ -17,7 +17,10 @@ import java.util.Set;
  * @param space as it was lately; unknown where it couldn't change any zone
  */
 public record ReconcileInputs(
-    PlacementTopology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves, ClusterSpace space) {
+    PlacementTopology servers,
+    Set<ServerId> overdue,
+    Map<VolumeId, List<Move>> moves,
+    ClusterSpace space) {
 
   /** The inputs until the servers are known, with which nothing can be done. */
   public static final ReconcileInputs NONE =

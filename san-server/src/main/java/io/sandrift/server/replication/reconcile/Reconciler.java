@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The background service that rebuilds, moves and removes replicas until each partition has the wanted ones. It owns the threads: one polls {@link Reconciliation}, one answers other primaries' requests to accept replicas, and one frees orphaned data.
+ * The background service that rebuilds, moves and removes replicas until each partition has the
+ * wanted ones. It owns the threads: one polls {@link Reconciliation}, one answers other primaries'
+ * requests to accept replicas, and one frees orphaned data.
  */
 public final class Reconciler implements AutoCloseable {
 
@@ -60,7 +62,8 @@ public final class Reconciler implements AutoCloseable {
    * @param room may block
    * @param onInputs gets the inputs of each poll, afterwards
    */
-  public record Local(ServerId self, Supplier<FreeSpace> room, Consumer<ReconcileInputs> onInputs) {}
+  public record Local(
+      ServerId self, Supplier<FreeSpace> room, Consumer<ReconcileInputs> onInputs) {}
 
   /**
    * @param rebuildAfter for how long a replica is waited for
@@ -144,9 +147,7 @@ public final class Reconciler implements AutoCloseable {
             reconciliation.poll(began) || wasWoken
                 ? SHORTEST_PAUSE_NANOS
                 : Math.min(
-                    reconciliation.isIdle()
-                        ? IDLE_PAUSE_NANOS
-                        : PAUSE_NANOS * control.stretch(),
+                    reconciliation.isIdle() ? IDLE_PAUSE_NANOS : PAUSE_NANOS * control.stretch(),
                     pause * 2);
         onInputs.accept(reconciliation.inputs());
         PlacementTopology servers = reconciliation.inputs().servers();
@@ -167,9 +168,7 @@ public final class Reconciler implements AutoCloseable {
     }
   }
 
-  /**
-   * Triggers a poll now, because a step has ended, or plans or servers have changed.
-   */
+  /** Triggers a poll now, because a step has ended, or plans or servers have changed. */
   public void wake() {
     if (!isWoken.getAndSet(true)) {
       LockSupport.unpark(polling);

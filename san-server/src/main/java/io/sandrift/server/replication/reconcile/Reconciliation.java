@@ -9,18 +9,18 @@ import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
+import io.sandrift.volume.placement.PartitionPlacementState;
 import io.sandrift.volume.placement.PlacementStep;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.placement.ReplicaPolicy;
 import io.sandrift.volume.placement.ReplicaShares;
-import io.sandrift.volume.placement.PartitionPlacementState;
-import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.ServerRanking;
+import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,13 +42,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reconciler's control loop. For each partition that this server leads and that may need a change, it asks the placement policy for the next step, and starts it. One thread polls it.
+ * The reconciler's control loop. For each partition that this server leads and that may need a
+ * change, it asks the placement policy for the next step, and starts it. One thread polls it.
  */
 final class Reconciliation {
 
   private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
 
-  /** How long the figures of free space are kept, since each change makes all closed volumes be checked again. */
+  /**
+   * How long the figures of free space are kept, since each change makes all closed volumes be
+   * checked again.
+   */
   private static final long SPACE_KEPT_NANOS = Duration.ofSeconds(15).toNanos();
 
   /** What one poll gathers. */
@@ -70,7 +74,10 @@ final class Reconciliation {
       this.now = now;
     }
 
-    /** The ranking of servers, which counts each wanted replica at its best candidate. Most polls don't need it. */
+    /**
+     * The ranking of servers, which counts each wanted replica at its best candidate. Most polls
+     * don't need it.
+     */
     ServerRanking ranking() {
       if (ranking == null) {
         ranking = servers.ranking(space);
@@ -184,9 +191,7 @@ final class Reconciliation {
     long zones = servers.present().keySet().stream().map(servers::zone).distinct().count();
     ClusterSpace space =
         zones > 1 && zones < servers.present().size() ? cluster.space() : ClusterSpace.UNKNOWN;
-    return space.servers().isEmpty() || space.differsFrom(inputs.space())
-        ? space
-        : inputs.space();
+    return space.servers().isEmpty() || space.differsFrom(inputs.space()) ? space : inputs.space();
   }
 
   private void followVolumes() {
@@ -400,8 +405,7 @@ final class Reconciliation {
         .forEach(
             (id, wishes) ->
                 missing.add(
-                    MissingCopies.of(
-                        self, Objects.requireNonNull(known.get(id)), wishes, inputs)));
+                    MissingCopies.of(self, Objects.requireNonNull(known.get(id)), wishes, inputs)));
     Set<VolumeId> refused = new HashSet<>();
     for (MissingCopies volume : builds.withoutSpace(missing)) {
       refused.add(volume.volume());
@@ -409,7 +413,8 @@ final class Reconciliation {
     }
     round.wishes.removeIf(
         wish ->
-            wish.transfer().terms() == SpaceAdmission.REBUILD && refused.contains(wish.volume().id()));
+            wish.transfer().terms() == SpaceAdmission.REBUILD
+                && refused.contains(wish.volume().id()));
   }
 
   private void noteWithoutSpace(VolumeId volume, Collection<ServerId> candidates, Round round) {

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Starts building new replicas on other servers, within the limits on concurrent transfers. Partitions with the fewest replicas go first, and volumes in the trash last. Used by one thread.
+ * Starts building new replicas on other servers, within the limits on concurrent transfers.
+ * Partitions with the fewest replicas go first, and volumes in the trash last. Used by one thread.
  */
 final class ReplicaBuilder {
 
@@ -92,7 +93,8 @@ final class ReplicaBuilder {
 
   /** The volumes whose missing copies don't fit. Waits for the other servers. */
   List<MissingCopies> withoutSpace(List<MissingCopies> volumes) {
-    RebuildSpaceBudget budget = new RebuildSpaceBudget(server -> destinations.freeBytesAt(server, transfers(inFlight)));
+    RebuildSpaceBudget budget =
+        new RebuildSpaceBudget(server -> destinations.freeBytesAt(server, transfers(inFlight)));
     List<MissingCopies> refused = new ArrayList<>();
     for (MissingCopies volume : volumes.stream().sorted(MissingCopies.BY_NEED).toList()) {
       if (!budget.reserve(volume.bytes(), volume.candidates())) {
@@ -108,12 +110,14 @@ final class ReplicaBuilder {
   }
 
   /**
-   * Starts the transfers that both the source and the destination can take now. Waits for the other servers.
+   * Starts the transfers that both the source and the destination can take now. Waits for the other
+   * servers.
    *
    * @param watched all partitions that this server leads and that may need a change
    * @return whether anything has begun
    */
-  boolean begin(List<WantedReplica> wishes, Set<UnsettledPartition> watched, PlacementTopology servers) {
+  boolean begin(
+      List<WantedReplica> wishes, Set<UnsettledPartition> watched, PlacementTopology servers) {
     inFlight.removeIf(build -> !watched.contains(build.wish().led()) || !build.isInFlight(servers));
     List<Build> chosen = choose(wishes);
     int before = inFlight.size();

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks other servers whether they accept new replicas, and caches their responses and free space. Used by one thread.
+ * Asks other servers whether they accept new replicas, and caches their responses and free space.
+ * Used by one thread.
  */
 final class ReplicaDestinations {
 
@@ -52,7 +53,10 @@ final class ReplicaDestinations {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns false if the server has recently reported too little free space, or has failed to answer. */
+  /**
+   * Returns false if the server has recently reported too little free space, or has failed to
+   * answer.
+   */
   boolean mayHaveSpace(ServerId server, Transfer transfer) {
     LastResponse last = heard.get(server);
     return last == null
@@ -60,8 +64,8 @@ final class ReplicaDestinations {
   }
 
   /**
-   * Whether the server has recently reported too little free space. Silence, as from a starting server,
-   * doesn't count.
+   * Whether the server has recently reported too little free space. Silence, as from a starting
+   * server, doesn't count.
    */
   boolean lacksSpace(ServerId server, Transfer transfer) {
     LastResponse last = heard.get(server);
@@ -69,8 +73,8 @@ final class ReplicaDestinations {
   }
 
   /**
-   * A server's free space for rebuilds; 0 if it doesn't answer. Asks and waits, unless the server has
-   * answered lately.
+   * A server's free space for rebuilds; 0 if it doesn't answer. Asks and waits, unless the server
+   * has answered lately.
    *
    * @param inFlight as for {@link #ask}
    */
@@ -133,7 +137,8 @@ final class ReplicaDestinations {
       long now = nanoTime.getAsLong();
       // A restarting or full server is soon asked again. A hung server is asked seldom,
       // because all builds wait for it.
-      long valid = answer.rebuildBytes() <= 0 ? BUSY_NANOS + 2 * (now - began) : FREE_SPACE_TTL_NANOS;
+      long valid =
+          answer.rebuildBytes() <= 0 ? BUSY_NANOS + 2 * (now - began) : FREE_SPACE_TTL_NANOS;
       heard.put(
           call.server(),
           new LastResponse(

@@ -28,9 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back the resync of a volume whose missed writes don't fit on this server. Such a resync would fill the server, never finish, and make other volumes lose their replicas here.
+ * Holds back the resync of a volume whose missed writes don't fit on this server. Such a resync
+ * would fill the server, never finish, and make other volumes lose their replicas here.
  *
- * <p>A resync begins at once, so that a short absence costs nothing. While any local replica is out of sync, this class then asks the primaries for their sizes every second, on its own thread.
+ * <p>A resync begins at once, so that a short absence costs nothing. While any local replica is out
+ * of sync, this class then asks the primaries for their sizes every second, on its own thread.
  */
 final class ResyncAdmission implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ResyncAdmission.class);
@@ -132,8 +134,8 @@ final class ResyncAdmission implements AutoCloseable {
   }
 
   /**
-   * Sends the requests; the result waits for the answers. Replicas that were never in sync are
-   * left to {@link NewReplicaAdmission}.
+   * Sends the requests; the result waits for the answers. Replicas that were never in sync are left
+   * to {@link NewReplicaAdmission}.
    */
   private Supplier<Need> ask(HostedLineage volume, PartitionMap map) {
     Map<Integer, ServerId> primaries =

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.reconcile;
 
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.List;
 
 /**
@@ -9,11 +9,13 @@ import java.util.List;
  *
  * @param bytes the partition's size
  * @param isUrgent whether the partition lacks a replica until the transfer ends
- * @param isSmall whether the protocol steps take longer than the copying, so that many transfers should run together
+ * @param isSmall whether the protocol steps take longer than the copying, so that many transfers
+ *     should run together
  * @param terms how full the destination may get; {@code BALANCE} asks for one with ample free space
  * @param fullBytes see {@link CopySize}
  */
-record Transfer(long bytes, boolean isUrgent, boolean isSmall, SpaceAdmission terms, long fullBytes) {
+record Transfer(
+    long bytes, boolean isUrgent, boolean isSmall, SpaceAdmission terms, long fullBytes) {
 
   /** The limit on a disk's outgoing repairs, and separately on its incoming ones. */
   static final int MAX_CONCURRENT = 2;
@@ -68,7 +70,8 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, SpaceAdmission te
   }
 
   /**
-   * Whether this transfer may begin at a server that is sending these. Plans send one at a time, which leaves capacity for repairs.
+   * Whether this transfer may begin at a server that is sending these. Plans send one at a time,
+   * which leaves capacity for repairs.
    *
    * @param ofItsDisk those of them that are read from the same disk
    */

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the progress of a partition whose replicas aren't yet where they belong, at its primary: how long its entry has been unchanged, and how long each replica has been out of sync without catching up. Used by one thread.
+ * Tracks the progress of a partition whose replicas aren't yet where they belong, at its primary:
+ * how long its entry has been unchanged, and how long each replica has been out of sync without
+ * catching up. Used by one thread.
  */
 final class UnsettledPartition {
 
@@ -21,7 +23,8 @@ final class UnsettledPartition {
   static final long STEADY_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**
-   * The minimum time that a running server gets to show progress; longer than a pause of the copy throttle.
+   * The minimum time that a running server gets to show progress; longer than a pause of the copy
+   * throttle.
    */
   static final long STALL_NANOS = Duration.ofSeconds(15).toNanos();
 

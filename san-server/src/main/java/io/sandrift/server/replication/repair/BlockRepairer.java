@@ -27,7 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs one disk's damaged blocks from the other replicas, on a background thread. It runs when the known damage changes or a scrub ends, and also periodically, since another replica may have returned. Its methods are thread-safe.
+ * Repairs one disk's damaged blocks from the other replicas, on a background thread. It runs when
+ * the known damage changes or a scrub ends, and also periodically, since another replica may have
+ * returned. Its methods are thread-safe.
  */
 public final class BlockRepairer implements AutoCloseable {
 

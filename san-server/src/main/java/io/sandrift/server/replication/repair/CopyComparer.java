@@ -29,7 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a scrub that compares replicas with each other. For each stripe unit that this server stores, it asks the primary to compare all in-sync replicas: by their data if this server is the primary, and otherwise by their checksums. Since every server does so, a stripe unit that only one replica has is found too. Its methods are thread-safe.
+ * The part of a scrub that compares replicas with each other. For each stripe unit that this server
+ * stores, it asks the primary to compare all in-sync replicas: by their data if this server is the
+ * primary, and otherwise by their checksums. Since every server does so, a stripe unit that only
+ * one replica has is found too. Its methods are thread-safe.
  */
 public final class CopyComparer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyComparer.class);

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Starts a scrubber and a {@link BlockRepairer} for each disk of this server, and adds up their progress and reports. Thread-safe.
+ * Starts a scrubber and a {@link BlockRepairer} for each disk of this server, and adds up their
+ * progress and reports. Thread-safe.
  */
 public final class DiskScrubs implements AutoCloseable {
   private final Disks disks;

@@ -20,7 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the blocks that a power cut has left unverified, and that no host has read since. A block is unverified if it doesn't match a checksum which the power cut may have outdated. The other replicas are asked once all are in sync; an unreplicated block is accepted as it is. Used by one thread; blocks.
+ * Resolves the blocks that a power cut has left unverified, and that no host has read since. A
+ * block is unverified if it doesn't match a checksum which the power cut may have outdated. The
+ * other replicas are asked once all are in sync; an unreplicated block is accepted as it is. Used
+ * by one thread; blocks.
  */
 final class UnverifiedBlockResolver {
 
@@ -46,9 +49,14 @@ final class UnverifiedBlockResolver {
     this.isStopping = isStopping;
   }
 
-  /** Waits for the scrubber, which resolves most unverified blocks by reading them. Returns whether some are left. */
+  /**
+   * Waits for the scrubber, which resolves most unverified blocks by reading them. Returns whether
+   * some are left.
+   */
   boolean poll() {
-    if (damage.unverifiedBlocks() > 0 && !damage.hasUnchecked() && System.nanoTime() - dueNanos >= 0) {
+    if (damage.unverifiedBlocks() > 0
+        && !damage.hasUnchecked()
+        && System.nanoTime() - dueNanos >= 0) {
       try {
         for (VolumeId id : volumes.known().ids()) {
           resolve(id);

@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Throttles the resyncs for which this server is the source. All of them back off when client latency rises. Resyncs caused by a plan also obey its rate limit; the others are repairs, and back off less. Called on one thread.
+ * Throttles the resyncs for which this server is the source. All of them back off when client
+ * latency rises. Resyncs caused by a plan also obey its rate limit; the others are repairs, and
+ * back off less. Called on one thread.
  */
 final class AdaptiveResyncThrottle implements ResyncThrottle {
 

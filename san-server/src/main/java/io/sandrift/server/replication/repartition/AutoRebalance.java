@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides when to start a plan that moves partitions onto an empty server, for the setting {@code repartition.auto-rebalance}. The planner alone would wait until the other disks are fuller or busier. It does no I/O, and is used by one thread.
+ * Decides when to start a plan that moves partitions onto an empty server, for the setting {@code
+ * repartition.auto-rebalance}. The planner alone would wait until the other disks are fuller or
+ * busier. It does no I/O, and is used by one thread.
  *
- * <p>To prevent flapping, a decision must repeat {@link #WINDOWS} times in a row. Nothing starts while a plan runs, or within {@link #COOLDOWN} after one ends.
+ * <p>To prevent flapping, a decision must repeat {@link #WINDOWS} times in a row. Nothing starts
+ * while a plan runs, or within {@link #COOLDOWN} after one ends.
  */
 final class AutoRebalance {
 
@@ -35,7 +38,8 @@ final class AutoRebalance {
   Optional<Plan> check(
       ClusterFacts standing, List<PlanRecord> history, double bytesPerSecond, Instant now) {
     Optional<Plan> plan =
-        hasCooledDown(history, now) && standing.servers().stream().noneMatch(ServerFacts::isDraining)
+        hasCooledDown(history, now)
+                && standing.servers().stream().noneMatch(ServerFacts::isDraining)
             ? plan(standing, bytesPerSecond)
             : Optional.empty();
     String purpose = plan.map(Plan::purpose).orElse("");

@@ -5,9 +5,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Adapts the rate of background copying to the latency that clients see, up to a configured limit. The rate falls by a third in each second in which copying notably raises client latency. Otherwise it rises by a tenth. This is independent of the limit: once that is lifted, copying runs as fast as client latency allows.
+ * Adapts the rate of background copying to the latency that clients see, up to a configured limit.
+ * The rate falls by a third in each second in which copying notably raises client latency.
+ * Otherwise it rises by a tenth. This is independent of the limit: once that is lifted, copying
+ * runs as fast as client latency allows.
  *
- * <p>Baseline latency is measured before copying starts, and again in a pause of a few seconds (a <em>rest</em>) while the baseline is uncertain. This avoids blaming copying for a server that is busy anyway. All servers pause at the same clock times, so that servers copying to one destination don't count each other's traffic as baseline load. Used by one thread.
+ * <p>Baseline latency is measured before copying starts, and again in a pause of a few seconds (a
+ * <em>rest</em>) while the baseline is uncertain. This avoids blaming copying for a server that is
+ * busy anyway. All servers pause at the same clock times, so that servers copying to one
+ * destination don't count each other's traffic as baseline load. Used by one thread.
  */
 public final class CopyRateControl {
 

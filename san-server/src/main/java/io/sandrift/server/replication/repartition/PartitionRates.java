@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the operations and bytes per second of each partition for which this server is primary. The rates are smoothed over about a minute, so that a plan isn't based on one moment. Used by one thread.
+ * Measures the operations and bytes per second of each partition for which this server is primary.
+ * The rates are smoothed over about a minute, so that a plan isn't based on one moment. Used by one
+ * thread.
  */
 final class PartitionRates {
 

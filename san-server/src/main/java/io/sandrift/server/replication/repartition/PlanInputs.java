@@ -18,8 +18,8 @@ import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.PartitionFacts;
 import io.sandrift.volume.repartition.ServerFacts;
@@ -171,7 +171,8 @@ final class PlanInputs implements AutoCloseable {
         (server, answer) -> {
           try {
             answers.put(
-                server, decode(answer.get(ANSWER_TIMEOUT.toMillis() + 1000, TimeUnit.MILLISECONDS)));
+                server,
+                decode(answer.get(ANSWER_TIMEOUT.toMillis() + 1000, TimeUnit.MILLISECONDS)));
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           } catch (ExecutionException e) {

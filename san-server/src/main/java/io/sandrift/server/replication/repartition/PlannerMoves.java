@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The interface through which the automatic planner starts, stops and watches its moves of replicas between servers. Thread-safe.
+ * The interface through which the automatic planner starts, stops and watches its moves of replicas
+ * between servers. Thread-safe.
  */
 public interface PlannerMoves {
 

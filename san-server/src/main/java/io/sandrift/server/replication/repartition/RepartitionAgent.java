@@ -29,9 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out this server's part of the running plans for moving partitions. It hands their moves to the reconciler, counts failed attempts, and records when a plan is done or has failed.
+ * Carries out this server's part of the running plans for moving partitions. It hands their moves
+ * to the reconciler, counts failed attempts, and records when a plan is done or has failed.
  *
- * <p>A plan has no coordinator that could die. Its record in ZooKeeper says what is wanted, the partition maps say what has been done, and each primary makes the moves of its partitions.
+ * <p>A plan has no coordinator that could die. Its record in ZooKeeper says what is wanted, the
+ * partition maps say what has been done, and each primary makes the moves of its partitions.
  *
  * <p>It runs on its own thread, {@code repartition}.
  */

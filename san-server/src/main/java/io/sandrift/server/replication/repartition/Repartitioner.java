@@ -17,9 +17,9 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.MoveReport;
@@ -28,8 +28,8 @@ import io.sandrift.volume.repartition.PlanMaker;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRecords;
 import io.sandrift.volume.repartition.PlanRequest;
-import io.sandrift.volume.repartition.PlanState;
 import io.sandrift.volume.repartition.PlanResult;
+import io.sandrift.volume.repartition.PlanState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -50,7 +50,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers the operations on plans for moving partitions between servers: make, run, watch, pause, resume, cancel and undo. Any server performs them for the whole cluster. Thread-safe; blocks on ZooKeeper and on other servers.
+ * Offers the operations on plans for moving partitions between servers: make, run, watch, pause,
+ * resume, cancel and undo. Any server performs them for the whole cluster. Thread-safe; blocks on
+ * ZooKeeper and on other servers.
  */
 public final class Repartitioner implements PlannerMoves, AutoCloseable {
 
@@ -162,7 +164,10 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     return agent.resyncPace();
   }
 
-  /** Starts answering other servers' requests for planning input. Others ask as soon as this server is a member. */
+  /**
+   * Starts answering other servers' requests for planning input. Others ask as soon as this server
+   * is a member.
+   */
   public void listen() {
     inputs.start();
   }

@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Passes the moves of all running plans, with their rate limits, to the reconciler, and reports their progress. The reconciler at a partition's current primary makes each move. Thread-safe.
+ * Passes the moves of all running plans, with their rate limits, to the reconciler, and reports
+ * their progress. The reconciler at a partition's current primary makes each move. Thread-safe.
  */
 final class ReplicaMoves {
 
@@ -37,7 +38,8 @@ final class ReplicaMoves {
 
   private long followedAt;
 
-  ReplicaMoves(ServerId self, HostedLineages volumes, MoveOrders orders, AdaptiveResyncThrottle pace) {
+  ReplicaMoves(
+      ServerId self, HostedLineages volumes, MoveOrders orders, AdaptiveResyncThrottle pace) {
     this.self = self;
     this.volumes = volumes;
     this.orders = orders;

@@ -3,9 +3,7 @@ package io.sandrift.server.replication.repartition;
 import java.io.IOException;
 import java.util.Map;
 
-/**
- * Reports the capacity and free space of this server's store, for planning. Thread-safe.
- */
+/** Reports the capacity and free space of this server's store, for planning. Thread-safe. */
 public interface StoreCapacity {
 
   /** The store's total capacity, in bytes. */

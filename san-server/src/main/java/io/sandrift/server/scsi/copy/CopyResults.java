@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The results of one disk's last few EXTENDED COPY commands, by nexus and list identifier, for RECEIVE COPY
- * RESULTS. Thread-safe.
+ * The results of one disk's last few EXTENDED COPY commands, by nexus and list identifier, for
+ * RECEIVE COPY RESULTS. Thread-safe.
  */
 public final class CopyResults {
 

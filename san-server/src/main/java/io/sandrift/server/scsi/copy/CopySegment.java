@@ -1,7 +1,8 @@
 package io.sandrift.server.scsi.copy;
 
 /**
- * One segment descriptor of an EXTENDED COPY: a range to copy from a source disk to a destination disk, which may be the same.
+ * One segment descriptor of an EXTENDED COPY: a range to copy from a source disk to a destination
+ * disk, which may be the same.
  *
  * @param source index of the source among the target descriptors
  * @param destination index of the destination, likewise

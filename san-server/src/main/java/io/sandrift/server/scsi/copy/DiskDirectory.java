@@ -7,7 +7,10 @@ import io.sandrift.server.scsi.task.NexusListener;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the disks that one host's EXTENDED COPY commands may read and write. Safe to call from any thread. */
+/**
+ * Finds the disks that one host's EXTENDED COPY commands may read and write. Safe to call from any
+ * thread.
+ */
 @FunctionalInterface
 public interface DiskDirectory {
 
@@ -20,7 +23,9 @@ public interface DiskDirectory {
    */
   Optional<CopyDisk> find(int type, byte[] designator);
 
-  /** Starts opening a closed disk that {@link #find} didn't return; false if there is no such disk. */
+  /**
+   * Starts opening a closed disk that {@link #find} didn't return; false if there is no such disk.
+   */
   default boolean beginOpening(int type, byte[] designator) {
     return false;
   }

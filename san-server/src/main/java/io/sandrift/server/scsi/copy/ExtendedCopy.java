@@ -24,7 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one SCSI EXTENDED COPY command, segment by segment, in steps of at most {@link #STEP_BYTES}. Ranges that are unallocated at the source are deallocated at the destination.
+ * Executes one SCSI EXTENDED COPY command, segment by segment, in steps of at most {@link
+ * #STEP_BYTES}. Ranges that are unallocated at the source are deallocated at the destination.
  */
 public final class ExtendedCopy extends SteppedWork {
 
@@ -78,7 +79,8 @@ public final class ExtendedCopy extends SteppedWork {
   /**
    * Reads a parameter list.
    *
-   * @param asked the unit that the command was sent to; it formats the sense data, and has the executor
+   * @param asked the unit that the command was sent to; it formats the sense data, and has the
+   *     executor
    */
   public static Begun of(
       BlockUnit asked,

@@ -37,7 +37,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The SCSI device server that presents a volume as a disk at LUN 0. It attaches the sessions' nexuses, and holds what they share at this server. Any thread may call; the shared state is small, and either immutable or thread-safe.
+ * The SCSI device server that presents a volume as a disk at LUN 0. It attaches the sessions'
+ * nexuses, and holds what they share at this server. Any thread may call; the shared state is
+ * small, and either immutable or thread-safe.
  */
 public final class DiskDeviceServer implements DeviceServer {
 
@@ -204,7 +206,8 @@ public final class DiskDeviceServer implements DeviceServer {
   @Override
   public CompletableFuture<Boolean> reset(Nexus cause) {
     if (cause instanceof DiskNexus nexus && nexus.isReadOnlyAttachment()) {
-      // A read-only nexus aborts only its own tasks. It must not end others' tasks or their reservation.
+      // A read-only nexus aborts only its own tasks. It must not end others' tasks or their
+      // reservation.
       nexus.establish(AdditionalSense.POWER_ON_RESET_OR_BUS_DEVICE_RESET_OCCURRED);
       return CompletableFuture.completedFuture(true);
     }
@@ -253,7 +256,10 @@ public final class DiskDeviceServer implements DeviceServer {
     return shared.verdict(nexus, access) == SharedUnit.Verdict.ALLOWED;
   }
 
-  /** The block commands on the server's own I/O path. No login fences that path, so it must not be used for writing. */
+  /**
+   * The block commands on the server's own I/O path. No login fences that path, so it must not be
+   * used for writing.
+   */
   public BlockUnit blockUnit() {
     return unit;
   }
@@ -291,7 +297,10 @@ public final class DiskDeviceServer implements DeviceServer {
     shared.change(UnitRules.end(shared.simpleReservation(nexus)), outcome -> done.run());
   }
 
-  /** Delivers the unit attentions and aborts of state changes to the nexuses that are logged in here. */
+  /**
+   * Delivers the unit attentions and aborts of state changes to the nexuses that are logged in
+   * here.
+   */
   private final class Attached implements SharedUnit.Nexuses {
 
     @Override

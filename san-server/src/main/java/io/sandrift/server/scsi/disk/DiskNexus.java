@@ -26,9 +26,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and dispatches the SCSI commands of one I_T nexus to a disk, and holds that nexus's unit attentions. Commands come on the session's thread; unit attentions and aborts come from any thread.
+ * Checks and dispatches the SCSI commands of one I_T nexus to a disk, and holds that nexus's unit
+ * attentions. Commands come on the session's thread; unit attentions and aborts come from any
+ * thread.
  *
- * <p>A command is checked in this order: whether the logical unit exists, whether the command is supported, whether a unit attention is pending, and whether a reservation forbids it. The command's own checks follow.
+ * <p>A command is checked in this order: whether the logical unit exists, whether the command is
+ * supported, whether a unit attention is pending, and whether a reservation forbids it. The
+ * command's own checks follow.
  */
 final class DiskNexus implements Nexus {
 
@@ -202,7 +206,9 @@ final class DiskNexus implements Nexus {
     return BUSY;
   }
 
-  /** Notes that the nexus has sent RESERVE, so that the reservation is released when the nexus ends. */
+  /**
+   * Notes that the nexus has sent RESERVE, so that the reservation is released when the nexus ends.
+   */
   void reserves() {
     hasReserved = true;
   }

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the disks that one nexus's EXTENDED COPY commands may name: its own disk, through its own I/O path, and other disks.
+ * Finds the disks that one nexus's EXTENDED COPY commands may name: its own disk, through its own
+ * I/O path, and other disks.
  *
  * @param unit the nexus's I/O path to its own disk
  */

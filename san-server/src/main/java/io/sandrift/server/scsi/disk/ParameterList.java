@@ -9,7 +9,8 @@ import io.sandrift.server.scsi.task.ResponseListener;
 import io.sandrift.server.scsi.task.SenseData;
 
 /**
- * A data sink that collects a SCSI command's whole parameter list, and then passes it to an action. Used on the session's thread.
+ * A data sink that collects a SCSI command's whole parameter list, and then passes it to an action.
+ * Used on the session's thread.
  */
 final class ParameterList implements Execution.DataSink {
 

@@ -7,7 +7,8 @@ import io.sandrift.server.scsi.unit.UnitChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class for SCSI commands whose parameter list changes the logical unit's shared state: MODE SELECT and PERSISTENT RESERVE OUT. Used for one command.
+ * The base class for SCSI commands whose parameter list changes the logical unit's shared state:
+ * MODE SELECT and PERSISTENT RESERVE OUT. Used for one command.
  */
 abstract class ParameterListChange<R> implements ParameterList.Action {
 

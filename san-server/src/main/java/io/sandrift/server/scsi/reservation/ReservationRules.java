@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Implements PERSISTENT RESERVE OUT (SPC-4) as a pure function from a state and a request to an outcome.
+ * Implements PERSISTENT RESERVE OUT (SPC-4) as a pure function from a state and a request to an
+ * outcome.
  *
  * <pre>
  *   REGISTER         adds, changes or (key 0) removes a key; removing the holder's releases

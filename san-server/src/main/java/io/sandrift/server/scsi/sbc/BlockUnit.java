@@ -21,9 +21,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the SCSI block commands (SBC-3) of one logical unit on top of a {@link StripedDevice}: it validates each command, and returns the execution that performs it. Any thread may call; it keeps no state of its own.
+ * Implements the SCSI block commands (SBC-3) of one logical unit on top of a {@link StripedDevice}:
+ * it validates each command, and returns the execution that performs it. Any thread may call; it
+ * keeps no state of its own.
  *
- * <p>The order of checks is: protection information (there is none, so RDPROTECT and similar fields must be 0), the range, the command's limit, write protection.
+ * <p>The order of checks is: protection information (there is none, so RDPROTECT and similar fields
+ * must be 0), the range, the command's limit, write protection.
  */
 public final class BlockUnit {
 
@@ -125,8 +128,8 @@ public final class BlockUnit {
 
   /**
    * The same unit for one command that changes blocks. No power cut during the command goes
-   * unnoticed: it is cached only if the same cache mark is set from its start to its end, and otherwise its
-   * flush is checked.
+   * unnoticed: it is cached only if the same cache mark is set from its start to its end, and
+   * otherwise its flush is checked.
    */
   public BlockUnit forChange(boolean forceUnitAccess) {
     long first = forceUnitAccess || !hasCache() ? 0 : cacheMark.getAsLong();
@@ -392,8 +395,9 @@ public final class BlockUnit {
   }
 
   /**
-   * Converts the status of an I/O to a SCSI response. UNAVAILABLE becomes status BUSY: Linux, Windows and ESXi all try
-   * such a command again, after a while, and count no error against the disk.
+   * Converts the status of an I/O to a SCSI response. UNAVAILABLE becomes status BUSY: Linux,
+   * Windows and ESXi all try such a command again, after a while, and count no error against the
+   * disk.
    */
   public Response response(IoStatus status, boolean writing) {
     return switch (status) {

@@ -8,7 +8,8 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
 /**
- * The data sink for VERIFY with BYTCHK 01b. It compares each piece with the device's bytes as it arrives.
+ * The data sink for VERIFY with BYTCHK 01b. It compares each piece with the device's bytes as it
+ * arrives.
  */
 final class CompareBlocks implements Execution.DataSink {
 

@@ -1,7 +1,8 @@
 package io.sandrift.server.scsi.sbc;
 
 /**
- * Runs a multi-step change of blocks, such as WRITE SAME or UNMAP, and then flushes if the change must not stay in the write cache.
+ * Runs a multi-step change of blocks, such as WRITE SAME or UNMAP, and then flushes if the change
+ * must not stay in the write cache.
  */
 final class DurableWork extends WriteThenFlush {
 

@@ -5,9 +5,7 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
-/**
- * The data sink for ORWRITE (SBC-3). It ORs each piece into the device's bytes as it arrives.
- */
+/** The data sink for ORWRITE (SBC-3). It ORs each piece into the device's bytes as it arrives. */
 final class OrBlocks implements Execution.DataSink {
 
   private final BlockUnit unit;

@@ -7,9 +7,7 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
-/**
- * The data source for READ. It reads from the device straight into the transport's buffers.
- */
+/** The data source for READ. It reads from the device straight into the transport's buffers. */
 final class ReadBlocks implements Execution.DataSource {
 
   private final BlockUnit unit;

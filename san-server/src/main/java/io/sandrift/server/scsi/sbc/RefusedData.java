@@ -6,7 +6,8 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
 /**
- * A data sink that fails its command with a given response. Unlike an immediate refusal, it has a transfer length, which lets the transport report the residual (RFC 7143 clause 11.4.5).
+ * A data sink that fails its command with a given response. Unlike an immediate refusal, it has a
+ * transfer length, which lets the transport report the residual (RFC 7143 clause 11.4.5).
  */
 record RefusedData(Response refusal) implements Execution.DataSink {
 

@@ -3,9 +3,7 @@ package io.sandrift.server.scsi.sbc;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.scsi.task.Execution;
 
-/**
- * Adapts {@link SteppedWork} to an {@link Execution} for a command that transfers no data.
- */
+/** Adapts {@link SteppedWork} to an {@link Execution} for a command that transfers no data. */
 public record SteppedExecution(SteppedWork work) implements Execution.Later {
 
   @Override

@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class for SCSI commands that work on many blocks. It runs them asynchronously, as a sequence of bounded steps.
+ * The base class for SCSI commands that work on many blocks. It runs them asynchronously, as a
+ * sequence of bounded steps.
  *
  * <p>A step may complete at once on the same thread, or later on another. A completion enters the
  * loop if it is not running, and otherwise only leaves a mark, so the stack does not grow. After a

@@ -6,7 +6,8 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.ResponseListener;
 
 /**
- * The data sink for WRITE AND VERIFY. It writes each piece and, with BYTCHK 01b, reads it back and compares it. The command ends when all data are durable.
+ * The data sink for WRITE AND VERIFY. It writes each piece and, with BYTCHK 01b, reads it back and
+ * compares it. The command ends when all data are durable.
  */
 final class WriteAndVerify implements Execution.DataSink {
 

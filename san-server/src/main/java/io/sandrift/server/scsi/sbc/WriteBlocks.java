@@ -8,7 +8,8 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
 /**
- * The data sink for WRITE. It writes from the transport's buffers straight to the device as the data arrive, and makes them durable if they must not stay in the write cache.
+ * The data sink for WRITE. It writes from the transport's buffers straight to the device as the
+ * data arrive, and makes them durable if they must not stay in the write cache.
  */
 final class WriteBlocks implements Execution.DataSink {
 

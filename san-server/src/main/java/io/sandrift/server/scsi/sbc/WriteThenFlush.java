@@ -3,7 +3,8 @@ package io.sandrift.server.scsi.sbc;
 import io.sandrift.server.block.IoCompletion;
 
 /**
- * The base class for commands that perform one write operation, and then a flush if the data must be durable.
+ * The base class for commands that perform one write operation, and then a flush if the data must
+ * be durable.
  */
 abstract class WriteThenFlush extends SteppedWork {
 

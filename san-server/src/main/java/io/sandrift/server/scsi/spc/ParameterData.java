@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A builder for the parameter data that SCSI commands return: fields are appended big-endian, as all of SCSI has them, and
- * length fields are set once their value is known. Used by one thread.
+ * A builder for the parameter data that SCSI commands return: fields are appended big-endian, as
+ * all of SCSI has them, and length fields are set once their value is known. Used by one thread.
  */
 public final class ParameterData {
 

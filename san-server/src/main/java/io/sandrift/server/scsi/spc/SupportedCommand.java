@@ -4,7 +4,8 @@ import io.sandrift.server.scsi.reservation.Access;
 import java.util.HexFormat;
 
 /**
- * Describes a SCSI command that a disk supports, for REPORT SUPPORTED OPERATION CODES and for reservation checks.
+ * Describes a SCSI command that a disk supports, for REPORT SUPPORTED OPERATION CODES and for
+ * reservation checks.
  *
  * @param serviceAction the service action, or {@link #NO_SERVICE_ACTION}
  * @param usage the CDB usage data (SPC-4): the operation code, then a one for each bit of the CDB

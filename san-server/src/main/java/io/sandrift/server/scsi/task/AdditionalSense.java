@@ -1,7 +1,8 @@
 package io.sandrift.server.scsi.task;
 
 /**
- * The SCSI additional sense codes and qualifiers (ASC and ASCQ, SPC-4) that a disk reports, under the standard's names.
+ * The SCSI additional sense codes and qualifiers (ASC and ASCQ, SPC-4) that a disk reports, under
+ * the standard's names.
  */
 public enum AdditionalSense {
   NO_ADDITIONAL_SENSE_INFORMATION(0x00, 0x00),

@@ -3,7 +3,8 @@ package io.sandrift.server.scsi.task;
 import java.util.Locale;
 
 /**
- * The kind of a host's operating system, recognised by its initiator name. ESXi and Windows need some responses that differ from those for other hosts.
+ * The kind of a host's operating system, recognised by its initiator name. ESXi and Windows need
+ * some responses that differ from those for other hosts.
  */
 public enum HostKind {
   ESXI,

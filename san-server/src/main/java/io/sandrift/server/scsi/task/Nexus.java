@@ -3,7 +3,9 @@ package io.sandrift.server.scsi.task;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An I_T nexus that is attached to a SCSI device server: the handle through which one session submits its commands. Its methods are called on one thread at a time, the one that owns the session.
+ * An I_T nexus that is attached to a SCSI device server: the handle through which one session
+ * submits its commands. Its methods are called on one thread at a time, the one that owns the
+ * session.
  */
 public interface Nexus extends AutoCloseable {
 

@@ -2,7 +2,10 @@ package io.sandrift.server.scsi.task;
 
 import java.util.concurrent.CompletableFuture;
 
-/** The callback through which a SCSI device server makes a session abort its tasks. Called on any thread. */
+/**
+ * The callback through which a SCSI device server makes a session abort its tasks. Called on any
+ * thread.
+ */
 public interface NexusListener {
 
   /**

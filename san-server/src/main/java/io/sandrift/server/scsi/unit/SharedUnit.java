@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * One server's copy of the SCSI state that all servers of a logical unit share, such as its reservations. It decides whether a command may begin. Any thread may call.
+ * One server's copy of the SCSI state that all servers of a logical unit share, such as its
+ * reservations. It decides whether a command may begin. Any thread may call.
  *
  * <p>A change reaches a server in two steps, so that one server never admits a command that another
  * server's state excludes:

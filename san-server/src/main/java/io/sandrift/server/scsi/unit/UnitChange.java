@@ -3,8 +3,8 @@ package io.sandrift.server.scsi.unit;
 import java.util.Optional;
 
 /**
- * Computes a SCSI command's effect on a logical unit's shared state. Must be pure, because it is applied again when another
- * server's change came first.
+ * Computes a SCSI command's effect on a logical unit's shared state. Must be pure, because it is
+ * applied again when another server's change came first.
  *
  * @param <R> the command's result
  */

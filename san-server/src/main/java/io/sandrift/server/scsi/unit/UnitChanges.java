@@ -1,7 +1,8 @@
 package io.sandrift.server.scsi.unit;
 
 /**
- * Applies changes of a logical unit's shared SCSI state at all of its servers. Safe to call from any thread.
+ * Applies changes of a logical unit's shared SCSI state at all of its servers. Safe to call from
+ * any thread.
  */
 public interface UnitChanges {
 

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A unit attention or an abort of tasks that a change of a logical unit's state causes for some nexuses, wherever they are logged in.
+ * A unit attention or an abort of tasks that a change of a logical unit's state causes for some
+ * nexuses, wherever they are logged in.
  *
  * @param revision the revision that caused the event
  * @param attention the unit attention to establish, if any

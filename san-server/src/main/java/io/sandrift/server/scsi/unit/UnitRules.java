@@ -24,7 +24,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The state transitions of a logical unit's shared SCSI state, for reservations, resets, MODE SELECT and saved unit attentions. All are pure functions.
+ * The state transitions of a logical unit's shared SCSI state, for reservations, resets, MODE
+ * SELECT and saved unit attentions. All are pure functions.
  */
 public final class UnitRules {
 
@@ -209,7 +210,8 @@ public final class UnitRules {
   }
 
   /** Removes saved unit attentions that a nexus has reported to its host. */
-  public static UnitChange<Boolean> clearSavedAttentions(NexusId nexus, Set<AdditionalSense> reported) {
+  public static UnitChange<Boolean> clearSavedAttentions(
+      NexusId nexus, Set<AdditionalSense> reported) {
     return now -> {
       Map<NexusId, Set<AdditionalSense>> owed = new LinkedHashMap<>();
       now.owed()
@@ -224,7 +226,9 @@ public final class UnitRules {
                   owed.put(earlier, left);
                 }
               });
-      return owed.equals(now.owed()) ? Step.unchanged(false) : Step.to(now.withSavedAttentions(owed), true);
+      return owed.equals(now.owed())
+          ? Step.unchanged(false)
+          : Step.to(now.withSavedAttentions(owed), true);
     };
   }
 

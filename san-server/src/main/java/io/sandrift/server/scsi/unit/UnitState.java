@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The SCSI state that all servers of a logical unit share: its reservations, mode parameters and saved unit attentions. Immutable, so any thread can read it.
+ * The SCSI state that all servers of a logical unit share: its reservations, mode parameters and
+ * saved unit attentions. Immutable, so any thread can read it.
  *
  * @param revision counts the changes; 0 is the state of a unit that was never changed
  * @param stamp distinguishes competing changes that were meant to become the same revision

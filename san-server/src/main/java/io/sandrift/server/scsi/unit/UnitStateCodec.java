@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Encodes and decodes a {@link UnitState} for ZooKeeper and for other servers. The format is big-endian, with lengths in bytes:
+ * Encodes and decodes a {@link UnitState} for ZooKeeper and for other servers. The format is
+ * big-endian, with lengths in bytes:
  *
  * <pre>
  *   1 format version (1) | 8 revision | 8 stamp | 8 complete after

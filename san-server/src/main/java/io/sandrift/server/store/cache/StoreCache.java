@@ -6,7 +6,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache with a heap limit, which the stores of all disks share for their extent maps. Any value may be evicted at any time; those that weren't used since the last sweep go first (the CLOCK algorithm). Safe for all threads. A lookup takes no lock and allocates nothing.
+ * A cache with a heap limit, which the stores of all disks share for their extent maps. Any value
+ * may be evicted at any time; those that weren't used since the last sweep go first (the CLOCK
+ * algorithm). Safe for all threads. A lookup takes no lock and allocates nothing.
  */
 public final class StoreCache {
 

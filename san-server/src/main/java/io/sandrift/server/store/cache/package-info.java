@@ -1,5 +1,6 @@
 /**
- * The in-memory cache that all stores of a server share for metadata that they can read again. Called by any thread; does no I/O, and imports nothing of the store.
+ * The in-memory cache that all stores of a server share for metadata that they can read again.
+ * Called by any thread; does no I/O, and imports nothing of the store.
  */
 @NullMarked
 package io.sandrift.server.store.cache;

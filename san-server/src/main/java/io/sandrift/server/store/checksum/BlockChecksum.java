@@ -18,9 +18,15 @@ import java.util.zip.CRC32C;
  *   unverified   the checksum from before a power cut              the block may have been written since
  * </pre>
  *
- * <p>One CRC isn't enough: a block in which each changed record is followed by its own CRC32C has the same CRC32C in all its versions. ext4's superblock and PostgreSQL's pg_control are such blocks. A damaged or unverified checksum may have been of either kind, and matches if either does.
+ * <p>One CRC isn't enough: a block in which each changed record is followed by its own CRC32C has
+ * the same CRC32C in all its versions. ext4's superblock and PostgreSQL's pg_control are such
+ * blocks. A damaged or unverified checksum may have been of either kind, and matches if either
+ * does.
  *
- * <p>On disk, the kind is stored as a <em>seal</em>: a hash of the kind, the low bits and the block's number. So a checksum that is itself corrupt counts as none, and doesn't make good data look damaged. Versions before 0.5 read an unverified checksum as none, and versions before 0.7 do the same with the kind "whole".
+ * <p>On disk, the kind is stored as a <em>seal</em>: a hash of the kind, the low bits and the
+ * block's number. So a checksum that is itself corrupt counts as none, and doesn't make good data
+ * look damaged. Versions before 0.5 read an unverified checksum as none, and versions before 0.7 do
+ * the same with the kind "whole".
  */
 public final class BlockChecksum {
 
@@ -47,8 +53,8 @@ public final class BlockChecksum {
   private BlockChecksum() {}
 
   /**
-   * Both checksums of the block at an index: the old one in the high half, and the present one in the
-   * low half. The buffer is left as it was.
+   * Both checksums of the block at an index: the old one in the high half, and the present one in
+   * the low half. The buffer is left as it was.
    */
   public static long crc(ByteBuffer bytes, int index) {
     ByteBuffer block = bytes.slice(index, BLOCK_BYTES);
@@ -107,7 +113,10 @@ public final class BlockChecksum {
 
   /** Whether the block was last known to be zeros, or nothing is known of it. */
   static boolean fitsAHole(long checksum) {
-    return checksum == NONE || checksum == OF_ZEROS || checksum == OLD_OF_ZEROS || isUnverifiedZeros(checksum);
+    return checksum == NONE
+        || checksum == OF_ZEROS
+        || checksum == OLD_OF_ZEROS
+        || isUnverifiedZeros(checksum);
   }
 
   static boolean isUnverifiedZeros(long checksum) {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the blocks of one extent file are good, damaged or unverified, and records the result.
- * Safe for all threads.
+ * Decides whether the blocks of one extent file are good, damaged or unverified, and records the
+ * result. Safe for all threads.
  *
  * <p>Only a read from the disk, of just that block, makes a block count as damaged, or as good
  * again. The page cache may show good data that the disk has lost, and it fails all the neighbours
@@ -295,8 +295,8 @@ final class BlockInspector {
   }
 
   /**
-   * Gives the present kind of checksum to good blocks that have an old checksum, an unverified one or none, all
-   * in one write. Returns the checksums that the blocks have afterwards.
+   * Gives the present kind of checksum to good blocks that have an old checksum, an unverified one
+   * or none, all in one write. Returns the checksums that the blocks have afterwards.
    *
    * @param changes of the span's lock, from before the blocks were read
    */
@@ -332,7 +332,8 @@ final class BlockInspector {
   }
 
   /**
-   * Marks unverified blocks as good that were a hole a moment ago. A write since then has done so for its own blocks.
+   * Marks unverified blocks as good that were a hole a moment ago. A write since then has done so
+   * for its own blocks.
    */
   private void acceptHole(long position, int count) throws IOException {
     int first = blockAt(position);
@@ -372,7 +373,8 @@ final class BlockInspector {
     int page = ChecksummedFile.spanAt(position);
     if (!checksums.hasPage(page) && disk.hasFreeSpace()) {
       try {
-        checksums.addPage(page, data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
+        checksums.addPage(
+            page, data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
       } catch (IOException e) {
         LOG.debug(
             "the blocks at byte {} of {} get their checksums later", position, data.path(), e);

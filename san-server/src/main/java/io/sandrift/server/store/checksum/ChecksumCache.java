@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches recently used checksums for the files of all stores, which saves short reads and writes a system call. It is write-through, so it holds nothing that the files lack. Safe for all threads, and never locked during I/O.
+ * Caches recently used checksums for the files of all stores, which saves short reads and writes a
+ * system call. It is write-through, so it holds nothing that the files lack. Safe for all threads,
+ * and never locked during I/O.
  */
 final class ChecksumCache {
 
@@ -49,7 +51,9 @@ final class ChecksumCache {
     return first % LINE_BLOCKS + count <= LINE_BLOCKS;
   }
 
-  /** The checksums of blocks {@linkplain #isInOneLine in one line}; null if the loader gives none. */
+  /**
+   * The checksums of blocks {@linkplain #isInOneLine in one line}; null if the loader gives none.
+   */
   long @Nullable [] get(Object file, int first, int count, Loader loader) throws IOException {
     int number = first / LINE_BLOCKS;
     int place = placeOf(file, number);

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Thrown when data in an extent file don't match their checksums. The mismatch was logged when it was first found.
+ * Thrown when data in an extent file don't match their checksums. The mismatch was logged when it
+ * was first found.
  */
 public final class ChecksumException extends IOException {
 

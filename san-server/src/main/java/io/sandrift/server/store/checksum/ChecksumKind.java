@@ -4,9 +4,7 @@ import io.sandrift.server.store.file.Zeros;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
-/**
- * The checksum algorithm that servers use when they compare their replicas.
- */
+/** The checksum algorithm that servers use when they compare their replicas. */
 public enum ChecksumKind {
   /** What servers up to version 0.6 store, and so must be used with them. */
   CRC32C,

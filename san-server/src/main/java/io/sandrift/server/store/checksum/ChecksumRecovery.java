@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.BitSet;
 
 /**
- * Keeps one extent file's checksums valid across power cuts. After a power cut it marks the blocks of marked regions as unverified. In normal operation it syncs the checksums, and clears the marks of idle regions. After startup, the {@link Scrubber} fetches the unverified regions from it, and the {@link ChecksumMarkClearer} calls the rest.
+ * Keeps one extent file's checksums valid across power cuts. After a power cut it marks the blocks
+ * of marked regions as unverified. In normal operation it syncs the checksums, and clears the marks
+ * of idle regions. After startup, the {@link Scrubber} fetches the unverified regions from it, and
+ * the {@link ChecksumMarkClearer} calls the rest.
  */
 public final class ChecksumRecovery {
 
@@ -42,8 +45,8 @@ public final class ChecksumRecovery {
   }
 
   /**
-   * Before the first read or write. Reads no data, and only the checksums of regions that have flaws, or
-   * were marked at a power cut.
+   * Before the first read or write. Reads no data, and only the checksums of regions that have
+   * flaws, or were marked at a power cut.
    *
    * @param length of the extent file; what lies behind it was never flushed, and is zeros
    */
@@ -72,7 +75,8 @@ public final class ChecksumRecovery {
     }
   }
 
-  private void findFlaws(int page, boolean wasCut, long length, BitSet unverifiedInRegion) throws IOException {
+  private void findFlaws(int page, boolean wasCut, long length, BitSet unverifiedInRegion)
+      throws IOException {
     if (!checksums.hasPage(page)) {
       return;
     }

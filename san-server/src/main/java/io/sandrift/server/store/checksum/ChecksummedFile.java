@@ -17,15 +17,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An extent file with a checksum for each 4 KiB block: a read returns what was written, or fails. Safe for all threads.
+ * An extent file with a checksum for each 4 KiB block: a read returns what was written, or fails.
+ * Safe for all threads.
  *
- * <p>A write marks its region in the {@link StaleChecksumMap}, removes its blocks' checksums, changes the data, and stores the new checksums. So a crash of the process leaves no wrong checksum, and a power cut leaves wrong ones only in marked regions. A damaged block keeps its checksum until the new data are durable; otherwise a crash could make its old bytes look good.
+ * <p>A write marks its region in the {@link StaleChecksumMap}, removes its blocks' checksums,
+ * changes the data, and stores the new checksums. So a crash of the process leaves no wrong
+ * checksum, and a power cut leaves wrong ones only in marked regions. A damaged block keeps its
+ * checksum until the new data are durable; otherwise a crash could make its old bytes look good.
  *
- * <p>After a power cut, the blocks of marked regions are <em>unverified</em>. A block that matches its checksum is good. One that doesn't was either written just before the power cut, or is corrupt. It stays unverified until the caller {@linkplain #acceptUnverified accepts} it, {@linkplain #markDamaged marks it as damaged}, or {@linkplain #replaceUnverified replaces} it.
+ * <p>After a power cut, the blocks of marked regions are <em>unverified</em>. A block that matches
+ * its checksum is good. One that doesn't was either written just before the power cut, or is
+ * corrupt. It stays unverified until the caller {@linkplain #acceptUnverified accepts} it,
+ * {@linkplain #markDamaged marks it as damaged}, or {@linkplain #replaceUnverified replaces} it.
  *
- * <p>After a failed sync, Linux may drop the pages that it couldn't write, and then reads their older bytes, which match their older checksums. So from then on, spans with unsynced changes can't be read, and no block is declared damaged.
+ * <p>After a failed sync, Linux may drop the pages that it couldn't write, and then reads their
+ * older bytes, which match their older checksums. So from then on, spans with unsynced changes
+ * can't be read, and no block is declared damaged.
  *
- * <p>A write holds the lock of its <em>span</em>, the blocks whose checksums share a page. A read takes that lock only to have the {@link BlockInspector} recheck a block that didn't match.
+ * <p>A write holds the lock of its <em>span</em>, the blocks whose checksums share a page. A read
+ * takes that lock only to have the {@link BlockInspector} recheck a block that didn't match.
  */
 public final class ChecksummedFile implements ExtentFile {
 
@@ -44,7 +54,11 @@ public final class ChecksummedFile implements ExtentFile {
   private final DamagedBlocks unverified;
 
   ChecksummedFile(
-      Path path, ExtentFile data, ChecksumFile checksums, StaleChecksumMap marks, ChecksummedFileOpener disk) {
+      Path path,
+      ExtentFile data,
+      ChecksumFile checksums,
+      StaleChecksumMap marks,
+      ChecksummedFileOpener disk) {
     this.path = path;
     this.data = data;
     this.dataFile = new DataFile(path, data, disk);
@@ -65,7 +79,10 @@ public final class ChecksummedFile implements ExtentFile {
     return damage;
   }
 
-  /** The unverified blocks. Those that match their checksums are removed from this set when they are first read. */
+  /**
+   * The unverified blocks. Those that match their checksums are removed from this set when they are
+   * first read.
+   */
   public DamagedBlocks unverified() {
     return unverified;
   }
@@ -100,7 +117,9 @@ public final class ChecksummedFile implements ExtentFile {
     }
   }
 
-  /** Also leaves a block that doesn't match its checksum to {@link #read}, which may wait for locks. */
+  /**
+   * Also leaves a block that doesn't match its checksum to {@link #read}, which may wait for locks.
+   */
   @Override
   public boolean readCached(ByteBuffer destination, long position) throws IOException {
     int wanted = destination.remaining();
@@ -118,8 +137,8 @@ public final class ChecksummedFile implements ExtentFile {
    * Begins a read of whole blocks past the page cache, while nobody changes them.
    *
    * @param then borrows the blocks; gets null if {@link #read} has to look at them
-   * @return false if this file can't be read so, or the checksums aren't cached: an event loop ends the
-   *     read, and must not wait for them
+   * @return false if this file can't be read so, or the checksums aren't cached: an event loop ends
+   *     the read, and must not wait for them
    */
   public boolean readDirectly(
       AioQueue queue, long position, int length, Consumer<@Nullable ByteBuffer> then)
@@ -196,8 +215,8 @@ public final class ChecksummedFile implements ExtentFile {
   }
 
   /**
-   * Finds the first block from {@code from} on that doesn't match its checksum; {@code length} if all
-   * do.
+   * Finds the first block from {@code from} on that doesn't match its checksum; {@code length} if
+   * all do.
    *
    * @param start the buffer's index of the bytes at {@code position}, from which the others count
    * @param mayWait if not, a checksum that isn't cached doesn't match
@@ -237,7 +256,8 @@ public final class ChecksummedFile implements ExtentFile {
   /**
    * Reads whole blocks, damaged or not.
    *
-   * @return the checksum of each damaged or unverified block, and none for the others; null if all are good
+   * @return the checksum of each damaged or unverified block, and none for the others; null if all
+   *     are good
    */
   public long @Nullable [] salvage(ByteBuffer destination, long position) throws IOException {
     return salvage(destination, position, ReadSource.CACHE);
@@ -264,10 +284,11 @@ public final class ChecksummedFile implements ExtentFile {
   }
 
   /**
-   * As {@link #salvage}, but a bad sector is damage too: its block reads as zeros, with the checksum of
-   * what it held. That lets a copy continue.
+   * As {@link #salvage}, but a bad sector is damage too: its block reads as zeros, with the
+   * checksum of what it held. That lets a copy continue.
    *
-   * @throws IOException if the whole disk fails, which may be temporary, and is no reason to declare data lost
+   * @throws IOException if the whole disk fails, which may be temporary, and is no reason to
+   *     declare data lost
    */
   public long @Nullable [] rescue(ByteBuffer destination, long position, ReadSource source)
       throws IOException {
@@ -296,7 +317,8 @@ public final class ChecksummedFile implements ExtentFile {
   }
 
   /**
-   * The {@link BlockChecksum} of a block. Reads the block only if its checksum is missing or unverified.
+   * The {@link BlockChecksum} of a block. Reads the block only if its checksum is missing or
+   * unverified.
    */
   public long checksum(long position) throws IOException {
     long sum = checksums.get(blockAt(position), 1)[0];
@@ -311,8 +333,8 @@ public final class ChecksummedFile implements ExtentFile {
   }
 
   /**
-   * Checks whole blocks of one span on the disk, as many as the buffer holds, and gives checksums to
-   * those that have none, or an old one.
+   * Checks whole blocks of one span on the disk, as many as the buffer holds, and gives checksums
+   * to those that have none, or an old one.
    *
    * @return false if there was nothing to read
    */
@@ -330,9 +352,13 @@ public final class ChecksummedFile implements ExtentFile {
     marks.askForUpkeep();
   }
 
-  // ---- Unverified blocks. Each call leaves a block alone that isn't unverified, or matches its checksum.
+  // ---- Unverified blocks. Each call leaves a block alone that isn't unverified, or matches its
+  // checksum.
 
-  /** Accepts an unverified block as good, on the assumption that it was written just before the power cut. */
+  /**
+   * Accepts an unverified block as good, on the assumption that it was written just before the
+   * power cut.
+   */
   public void acceptUnverified(long position) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     synchronized (locks.of(position)) {
@@ -380,7 +406,10 @@ public final class ChecksummedFile implements ExtentFile {
         && !damage.isAnyIn(blockAt(position), blocksIn(position, length));
   }
 
-  /** Has the disk fetch the page of a block's checksum, which a write needs even if it knows the checksum. */
+  /**
+   * Has the disk fetch the page of a block's checksum, which a write needs even if it knows the
+   * checksum.
+   */
   public void prefetchChecksum(long position) {
     checksums.prefetch(spanAt(position), 1);
   }
@@ -391,8 +420,8 @@ public final class ChecksummedFile implements ExtentFile {
   }
 
   /**
-   * The part of a damaged block that the write doesn't cover stays lost, and an unverified block stays
-   * unverified unless it is written whole.
+   * The part of a damaged block that the write doesn't cover stays lost, and an unverified block
+   * stays unverified unless it is written whole.
    */
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
@@ -429,8 +458,8 @@ public final class ChecksummedFile implements ExtentFile {
   }
 
   /**
-   * Writes whole blocks of one span as {@link #salvage} gave them: what was lost or unverified there
-   * is so here.
+   * Writes whole blocks of one span as {@link #salvage} gave them: what was lost or unverified
+   * there is so here.
    */
   public void writeSalvaged(ByteBuffer source, long position, long[] damaged) throws IOException {
     long[] after = checksumsAfter(source, position);
@@ -527,7 +556,8 @@ public final class ChecksummedFile implements ExtentFile {
       }
       if (BlockChecksum.isDamaged(after[i])) {
         marks.noteDamaged(upkeep::flawedRegions);
-        checksums.putDurably(first + i, after[i]); // first, or a crash could make its zeros look sound
+        checksums.putDurably(
+            first + i, after[i]); // first, or a crash could make its zeros look sound
       }
       block.clear().put(from, source, source.position(), length);
       source.position(source.position() + length);

@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the extent files of a store as {@link ChecksummedFile}s, and holds the state that they share. After a power cut, opening a file marks the checksums that may be stale as unverified.
+ * Opens the extent files of a store as {@link ChecksummedFile}s, and holds the state that they
+ * share. After a power cut, opening a file marks the checksums that may be stale as unverified.
  */
 public final class ChecksummedFileOpener {
 
@@ -38,8 +39,12 @@ public final class ChecksummedFileOpener {
    * @param hasFreeSpace whether the disk has space beyond the reserve; asked with each write
    */
   public ChecksummedFileOpener(
-      FileLayer layer, boolean hasLostPower, BooleanSupplier areChecksumsValid, BooleanSupplier hasFreeSpace) {
-    this(layer, hasLostPower, areChecksumsValid, hasFreeSpace, () -> false, failure -> {}, () -> {});
+      FileLayer layer,
+      boolean hasLostPower,
+      BooleanSupplier areChecksumsValid,
+      BooleanSupplier hasFreeSpace) {
+    this(
+        layer, hasLostPower, areChecksumsValid, hasFreeSpace, () -> false, failure -> {}, () -> {});
   }
 
   /**

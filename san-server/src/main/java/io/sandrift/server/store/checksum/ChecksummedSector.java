@@ -7,7 +7,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes a one-sector record that ends with its CRC32C, so that a torn or corrupt one is detected.
+ * Reads and writes a one-sector record that ends with its CRC32C, so that a torn or corrupt one is
+ * detected.
  */
 public final class ChecksummedSector {
 

@@ -7,7 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A set of blocks of one extent file. Each file has one set for its damaged blocks, and one for its unverified blocks. Safe for all threads.
+ * A set of blocks of one extent file. Each file has one set for its damaged blocks, and one for its
+ * unverified blocks. Safe for all threads.
  */
 public final class DamagedBlocks {
 

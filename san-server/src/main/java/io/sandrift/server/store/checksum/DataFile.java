@@ -8,7 +8,8 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * The data part of a {@link ChecksummedFile}, without the checksums. It tracks the spans that a failed sync may have left with older bytes, and refuses to read those. Safe for all threads.
+ * The data part of a {@link ChecksummedFile}, without the checksums. It tracks the spans that a
+ * failed sync may have left with older bytes, and refuses to read those. Safe for all threads.
  */
 final class DataFile {
 
@@ -75,7 +76,8 @@ final class DataFile {
 
   /** Drops a span's clean pages from the cache. A span is as large as the largest folio. */
   void dropCached(long position) {
-    file.advise(position - position % ChecksummedFile.SPAN_BYTES, ChecksummedFile.SPAN_BYTES, false);
+    file.advise(
+        position - position % ChecksummedFile.SPAN_BYTES, ChecksummedFile.SPAN_BYTES, false);
   }
 
   void sync() throws IOException {

@@ -1,8 +1,6 @@
 package io.sandrift.server.store.checksum;
 
-/**
- * Whether a read may be served from the page cache, or must come from the disk.
- */
+/** Whether a read may be served from the page cache, or must come from the disk. */
 public enum ReadSource {
   /** The page cache, if it has them. Enough for a reader that only wants good data. */
   CACHE,

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * The data that one replica could read of a range, with the state of each 512-byte sector. A repair combines those of several replicas. Not changed once it is handed on.
+ * The data that one replica could read of a range, with the state of each 512-byte sector. A repair
+ * combines those of several replicas. Not changed once it is handed on.
  *
  * <p>Its methods decide which copy of a block wins. A CRC finds damage, but never proves that two
  * blocks are the same version: ext4 ends some blocks with their own CRC32C, so that all their
@@ -17,8 +18,8 @@ import java.util.function.IntFunction;
  * @param bytes from index 0 to its capacity; lost sectors have what the disk gave, or zeros
  * @param doubted readable sectors whose blocks don't match a {@linkplain BlockChecksum#isUnverified
  *     unverified} checksum
- * @param flaws of the lost or unverified blocks that lie wholly in the range, by their first sectors;
- *     only the store that has read them knows these
+ * @param flaws of the lost or unverified blocks that lie wholly in the range, by their first
+ *     sectors; only the store that has read them knows these
  */
 public record ReadableSectors(
     ByteBuffer bytes, BitSet lost, BitSet doubted, Map<Integer, Flaw> flaws) {
@@ -26,7 +27,9 @@ public record ReadableSectors(
   public static final int BYTES = BlockChecksum.SECTOR_BYTES;
   private static final int IN_BLOCK = BlockChecksum.BLOCK_BYTES / BYTES;
 
-  /** So few adjacent bytes can't contain a real change, the CRC that hides it, and damage as well. */
+  /**
+   * So few adjacent bytes can't contain a real change, the CRC that hides it, and damage as well.
+   */
   private static final int SMALL_DAMAGE_BYTES = 16;
 
   /**
@@ -66,7 +69,8 @@ public record ReadableSectors(
   }
 
   /**
-   * Adds what a copy in sync has: good sectors, and unverified blocks that match the lost ones' checksums.
+   * Adds what a copy in sync has: good sectors, and unverified blocks that match the lost ones'
+   * checksums.
    */
   public ReadableSectors with(ReadableSectors other) {
     ReadableSectors both = withOutdated(other, offset -> Recency.SAME);
@@ -112,8 +116,8 @@ public record ReadableSectors(
   }
 
   /**
-   * Whether a block matches a damaged one's checksum, and equals that block but for a few bytes in one
-   * place. Zeros show nothing, since they stand for a block that can't be read.
+   * Whether a block matches a damaged one's checksum, and equals that block but for a few bytes in
+   * one place. Zeros show nothing, since they stand for a block that can't be read.
    */
   public static boolean isUndamagedForm(ByteBuffer block, ByteBuffer damaged, long sum) {
     int behind = Math.min(block.remaining(), block.mismatch(damaged) + SMALL_DAMAGE_BYTES);

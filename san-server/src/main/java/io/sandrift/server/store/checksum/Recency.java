@@ -1,7 +1,8 @@
 package io.sandrift.server.store.checksum;
 
 /**
- * How up to date a block of an out-of-sync replica is, as far as the record of changes proves it. A repair uses this to decide whether it may take that block. The best value comes first.
+ * How up to date a block of an out-of-sync replica is, as far as the record of changes proves it. A
+ * repair uses this to decide whether it may take that block. The best value comes first.
  */
 public enum Recency {
   /** Neither copy has changed the block since they were equal. */

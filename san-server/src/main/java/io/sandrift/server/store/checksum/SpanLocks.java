@@ -3,8 +3,8 @@ package io.sandrift.server.store.checksum;
 import java.util.Arrays;
 
 /**
- * The locks of an extent file's spans. A span is the blocks whose checksums share a page, and many spans
- * share a lock. Safe for all threads.
+ * The locks of an extent file's spans. A span is the blocks whose checksums share a page, and many
+ * spans share a lock. Safe for all threads.
  */
 final class SpanLocks {
 

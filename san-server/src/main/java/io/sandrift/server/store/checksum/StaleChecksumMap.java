@@ -13,14 +13,18 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * A durable bitmap that marks the 16 MiB regions of one extent file in which a power cut may leave data and checksums inconsistent. A region's mark is durable before the region is written. Safe for all threads; only one at a time clears marks.
+ * A durable bitmap that marks the 16 MiB regions of one extent file in which a power cut may leave
+ * data and checksums inconsistent. A region's mark is durable before the region is written. Safe
+ * for all threads; only one at a time clears marks.
  *
  * <pre>
  *   CLEAR ──mark, a sync──▶ WRITTEN ──turn──▶ IDLE ──data and sums are synced──▶ CLEAR
  *                              ▲─────mark──────┘
  * </pre>
  *
- * <p>The file is a {@link ChecksummedSector} with two bitmaps: the marks, and the regions that have damaged or unverified blocks, so that a start need not read all checksums. If the file is lost, all bits count as set.
+ * <p>The file is a {@link ChecksummedSector} with two bitmaps: the marks, and the regions that have
+ * damaged or unverified blocks, so that a start need not read all checksums. If the file is lost,
+ * all bits count as set.
  */
 public final class StaleChecksumMap implements Closeable {
 

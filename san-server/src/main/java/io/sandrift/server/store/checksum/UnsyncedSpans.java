@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Tracks the spans (2 MiB ranges) of an extent file that have changes which no sync has covered. Once a sync has failed, a read there may return older data. Safe for all threads.
+ * Tracks the spans (2 MiB ranges) of an extent file that have changes which no sync has covered.
+ * Once a sync has failed, a read there may return older data. Safe for all threads.
  */
 final class UnsyncedSpans {
   private static final int WORDS =

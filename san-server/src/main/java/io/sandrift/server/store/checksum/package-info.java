@@ -1,5 +1,6 @@
 /**
- * Extent files with a checksum for each 4 KiB block, and the marks that record where a power cut may leave checksums stale. This package knows neither slots nor volumes.
+ * Extent files with a checksum for each 4 KiB block, and the marks that record where a power cut
+ * may leave checksums stale. This package knows neither slots nor volumes.
  */
 @NullMarked
 package io.sandrift.server.store.checksum;

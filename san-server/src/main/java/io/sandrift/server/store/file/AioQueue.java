@@ -28,7 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A queue of Linux's native asynchronous I/O (io_submit), for descriptors with O_DIRECT. Each event loop thread has its own queue. The thread submits I/O in one of its {@link LoopDiskCalls}, since submitting may block, and the loop completes the I/O when the kernel signals it.
+ * A queue of Linux's native asynchronous I/O (io_submit), for descriptors with O_DIRECT. Each event
+ * loop thread has its own queue. The thread submits I/O in one of its {@link LoopDiskCalls}, since
+ * submitting may block, and the loop completes the I/O when the kernel signals it.
  */
 public final class AioQueue {
   private static final Logger LOG = LoggerFactory.getLogger(AioQueue.class);

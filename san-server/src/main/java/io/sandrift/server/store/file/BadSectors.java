@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Retries a failed read or write, and distinguishes a bad sector from a disk that fails as a whole. Only a bad sector is a reason to declare data lost, since the failure of a whole disk may be temporary.
+ * Retries a failed read or write, and distinguishes a bad sector from a disk that fails as a whole.
+ * Only a bad sector is a reason to declare data lost, since the failure of a whole disk may be
+ * temporary.
  *
  * @param probe a scratch file on the same disk, used to test whether the disk works
  */

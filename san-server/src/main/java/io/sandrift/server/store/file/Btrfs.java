@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds a mounted Btrfs file system and its devices in sysfs. The usual ways fail: its {@code st_dev} names no block device, and a sandboxed server may not see {@code /dev}.
+ * Finds a mounted Btrfs file system and its devices in sysfs. The usual ways fail: its {@code
+ * st_dev} names no block device, and a sandboxed server may not see {@code /dev}.
  */
 public final class Btrfs {
 

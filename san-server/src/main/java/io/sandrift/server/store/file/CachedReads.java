@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Reads from the page cache without ever waiting for the disk, by preadv2 with RWF_NOWAIT on 64-bit Linux. It is linked separately from the other system calls, since older C libraries lack this one: the first use then throws a {@link LinkageError}.
+ * Reads from the page cache without ever waiting for the disk, by preadv2 with RWF_NOWAIT on 64-bit
+ * Linux. It is linked separately from the other system calls, since older C libraries lack this
+ * one: the first use then throws a {@link LinkageError}.
  */
 final class CachedReads {
 

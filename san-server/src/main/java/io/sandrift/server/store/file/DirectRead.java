@@ -8,7 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Does a blocking read of an arbitrary range through a descriptor with O_DIRECT, which itself accepts only whole, aligned pages.
+ * Does a blocking read of an arbitrary range through a descriptor with O_DIRECT, which itself
+ * accepts only whole, aligned pages.
  */
 final class DirectRead {
 

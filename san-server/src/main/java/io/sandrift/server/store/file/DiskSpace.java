@@ -9,9 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether a store's file system has free space beyond the reserve. The reserve is kept for the extent index, the embedded ZooKeeper and the logs. Safe for all threads; callers pass the time as {@link System#nanoTime}.
+ * Tracks whether a store's file system has free space beyond the reserve. The reserve is kept for
+ * the extent index, the embedded ZooKeeper and the logs. Safe for all threads; callers pass the
+ * time as {@link System#nanoTime}.
  *
- * <p>Every write asks, so the answer is cached: for a second at most, and never long enough for writes to reach the reserve.
+ * <p>Every write asks, so the answer is cached: for a second at most, and never long enough for
+ * writes to reach the reserve.
  */
 public final class DiskSpace {
 
@@ -43,7 +46,10 @@ public final class DiskSpace {
     refresh(now);
   }
 
-  /** An out-of-space error that Sandrift has detected itself. The operating system's can be recognized only by its message. */
+  /**
+   * An out-of-space error that Sandrift has detected itself. The operating system's can be
+   * recognized only by its message.
+   */
   public static final class OutOfSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file system interface through which a store and the replicas' metadata do all file I/O. Tests use an implementation that drops unsynced data, and runs out of space on demand.
+ * The file system interface through which a store and the replicas' metadata do all file I/O. Tests
+ * use an implementation that drops unsynced data, and runs out of space on demand.
  */
 public interface FileLayer {
 

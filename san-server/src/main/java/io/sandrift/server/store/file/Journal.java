@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A small append-only file whose entries survive a crash of the process, but not a power cut. The extent index uses it for layer records that it hasn't yet written to RocksDB. Used by one thread at a time.
+ * A small append-only file whose entries survive a crash of the process, but not a power cut. The
+ * extent index uses it for layer records that it hasn't yet written to RocksDB. Used by one thread
+ * at a time.
  *
  * <pre>
  * end (4)  its complement (4),  then up to the end:  length (4)  CRC32C (4)  content

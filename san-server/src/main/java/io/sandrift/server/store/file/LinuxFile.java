@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Linux system calls on a file that Java lacks: punching and finding holes, starting writeback, and controlling the page cache. It holds a second descriptor of a file that is already open. Safe for all threads. Calls after {@link #close} fail, or do nothing.
+ * The Linux system calls on a file that Java lacks: punching and finding holes, starting writeback,
+ * and controlling the page cache. It holds a second descriptor of a file that is already open. Safe
+ * for all threads. Calls after {@link #close} fail, or do nothing.
  */
 final class LinuxFile implements AutoCloseable {
 

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * Syncs a range of a file, as fdatasync(2) does for a whole file. Linux offers that only as msync(2). The mapping is never touched, so it causes no page fault.
+ * Syncs a range of a file, as fdatasync(2) does for a whole file. Linux offers that only as
+ * msync(2). The mapping is never touched, so it causes no page fault.
  */
 final class RangeSync {
 

@@ -13,9 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records how a store's last run ended, and decides from that whether unsynced writes may be lost. They may be after a reboot or a possible remount without a clean shutdown, and after a failed sync. The store, the replicas' metadata and the loss notices to hosts all use this one answer. Safe for all threads.
+ * Records how a store's last run ended, and decides from that whether unsynced writes may be lost.
+ * They may be after a reboot or a possible remount without a clean shutdown, and after a failed
+ * sync. The store, the replicas' metadata and the loss notices to hosts all use this one answer.
+ * Safe for all threads.
  *
- * <p>The file is one sector of text lines. A missing file counts as a loss. An empty or damaged file counts as a failed sync.
+ * <p>The file is one sector of text lines. A missing file counts as a loss. An empty or damaged
+ * file counts as a failed sync.
  *
  * <pre>
  *   closed | sync failed | running BOOT-ID
@@ -97,7 +101,8 @@ public final class RunRecord {
   }
 
   /**
-   * Whether this start has found a loss, or an earlier start has found one and ended before it had recorded it everywhere.
+   * Whether this start has found a loss, or an earlier start has found one and ended before it had
+   * recorded it everywhere.
    */
   public synchronized boolean hasUnreportedLoss() {
     return hasUnreportedLoss;

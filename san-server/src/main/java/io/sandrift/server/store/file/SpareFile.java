@@ -9,7 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A ballast file that reserves disk space for metadata, and is deleted when the disk runs full. Freeing data begins with writing metadata, so a completely full disk could otherwise never be emptied.
+ * A ballast file that reserves disk space for metadata, and is deleted when the disk runs full.
+ * Freeing data begins with writing metadata, so a completely full disk could otherwise never be
+ * emptied.
  */
 public final class SpareFile {
   private static final Logger LOG = LoggerFactory.getLogger(SpareFile.class);
@@ -48,7 +50,8 @@ public final class SpareFile {
   /** Holds at least that much space, if the disk can spare it. */
   public void hold(long bytes) {
     long missing = bytes - path.toFile().length();
-    if (missing > 0 && path.resolveSibling(".").toFile().getUsableSpace() >= MIN_FREE_FACTOR * bytes) {
+    if (missing > 0
+        && path.resolveSibling(".").toFile().getUsableSpace() >= MIN_FREE_FACTOR * bytes) {
       // A file system that compresses would store zeros in no space.
       byte[] noise = new byte[Math.toIntExact(missing)];
       ThreadLocalRandom.current().nextBytes(noise);

@@ -1,7 +1,8 @@
 package io.sandrift.server.store.file;
 
 /**
- * Thrown when a store can't be opened or changed. The message names the file, what is wrong, and what to do.
+ * Thrown when a store can't be opened or changed. The message names the file, what is wrong, and
+ * what to do.
  */
 public final class StoreException extends Exception {
 

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The {@link FileLayer} that uses the operating system's real files.
- */
+/** The {@link FileLayer} that uses the operating system's real files. */
 public final class SystemFiles implements FileLayer {
   private static final Logger LOG = LoggerFactory.getLogger(SystemFiles.class);
   private static final int PAGE_BYTES = 4096;
@@ -190,7 +188,9 @@ public final class SystemFiles implements FileLayer {
       this.linux = linux;
       this.isInPlace = !CopyOnWrite.isUsedBy(fileSystem);
       this.growth =
-          linux != null && XfsFileExtender.isNeededBy(path, fileSystem) ? new XfsFileExtender(linux) : null;
+          linux != null && XfsFileExtender.isNeededBy(path, fileSystem)
+              ? new XfsFileExtender(linux)
+              : null;
     }
 
     private void growFor(ByteBuffer source, long position) throws IOException {

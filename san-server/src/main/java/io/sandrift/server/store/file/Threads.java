@@ -1,7 +1,8 @@
 package io.sandrift.server.store.file;
 
 /**
- * Joins a thread uninterruptibly. The store never interrupts its threads, since an interrupt would close their files.
+ * Joins a thread uninterruptibly. The store never interrupts its threads, since an interrupt would
+ * close their files.
  */
 public final class Threads {
 

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Extends an extent file on XFS before a write beyond its end, to avoid XFS's speculative preallocation. Safe for all threads.
+ * Extends an extent file on XFS before a write beyond its end, to avoid XFS's speculative
+ * preallocation. Safe for all threads.
  *
- * <p>For such a write, XFS preallocates more space after the end of the file, and keeps it once the file has grown past it. Slots that hold one block would then take their whole size. A write within the file's length gets only its own blocks, whatever the mount options are.
+ * <p>For such a write, XFS preallocates more space after the end of the file, and keeps it once the
+ * file has grown past it. Slots that hold one block would then take their whole size. A write
+ * within the file's length gets only its own blocks, whatever the mount options are.
  */
 final class XfsFileExtender {
   /** The smallest slot, so that the file never ends behind the slot that is written. */

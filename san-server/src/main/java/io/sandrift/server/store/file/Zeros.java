@@ -2,9 +2,7 @@ package io.sandrift.server.store.file;
 
 import java.nio.ByteBuffer;
 
-/**
- * A shared read-only buffer of zeros, for writes and comparisons.
- */
+/** A shared read-only buffer of zeros, for writes and comparisons. */
 public final class Zeros {
 
   private static final int BYTES = 256 * 1024;

@@ -17,11 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The persistent index of a store, in RocksDB: it maps each volume's stripe units to their slots and snapshot layers. Safe for all threads.
+ * The persistent index of a store, in RocksDB: it maps each volume's stripe units to their slots
+ * and snapshot layers. Safe for all threads.
  *
  * <p>{@link IndexKeys} lists its records.
  *
- * <p>When a call returns, its change has been written to a log file, so it survives a crash of the process. {@link #sync} makes it survive a power cut.
+ * <p>When a call returns, its change has been written to a log file, so it survives a crash of the
+ * process. {@link #sync} makes it survive a power cut.
  *
  * <p>See docs/decisions/0001-extents-in-flat-files-map-in-rocksdb.md.
  */
@@ -128,7 +130,9 @@ public final class ExtentIndex implements AutoCloseable {
     }
   }
 
-  /** Whether no version without checksums has opened the store since {@link #noteChecksumsValid}. */
+  /**
+   * Whether no version without checksums has opened the store since {@link #noteChecksumsValid}.
+   */
   public boolean areChecksumsValid() {
     return areChecksumsValid;
   }

@@ -7,7 +7,10 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stripe units of a volume that the snapshot garbage collector still has to visit; at first all of them. Only one bit for each page of stripe units is sure to stay in memory. The bitmap within a page is kept in the cache, and if that is evicted, all stripe units of the page are visited. Safe for all threads.
+ * The stripe units of a volume that the snapshot garbage collector still has to visit; at first all
+ * of them. Only one bit for each page of stripe units is sure to stay in memory. The bitmap within
+ * a page is kept in the cache, and if that is evicted, all stripe units of the page are visited.
+ * Safe for all threads.
  */
 final class GcCandidates {
   private static final int PAGE_BYTES = 40 + PAGE_BITS / Byte.SIZE;

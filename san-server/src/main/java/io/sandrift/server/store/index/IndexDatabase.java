@@ -33,15 +33,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps the RocksDB instance that holds the extent index. It detects the loss of synced changes, and recovers from a full disk. Safe for all threads once {@link #begin} has returned.
+ * Wraps the RocksDB instance that holds the extent index. It detects the loss of synced changes,
+ * and recovers from a full disk. Safe for all threads once {@link #begin} has returned.
  *
  * <pre>
  *   closed ──inspect──▶ closed ──begin──▶ open ──no space──▶ out of space ──space freed──▶ open
  * </pre>
  *
- * <p>After a power cut, RocksDB replays its log up to the first incomplete record. What follows was either never synced, or damaged by the disk. Sync numbers tell the two apart: each sync first writes its number into the log, and afterwards into the {@link SyncRecord}. A log that ends before the recorded number has lost durable changes, and is refused.
+ * <p>After a power cut, RocksDB replays its log up to the first incomplete record. What follows was
+ * either never synced, or damaged by the disk. Sync numbers tell the two apart: each sync first
+ * writes its number into the log, and afterwards into the {@link SyncRecord}. A log that ends
+ * before the recorded number has lost durable changes, and is refused.
  *
- * <p>When RocksDB finds no space for its log, it accepts no more writes. All changes that it has accepted are still in its memory and its log, so it is closed and reopened once there is free space.
+ * <p>When RocksDB finds no space for its log, it accepts no more writes. All changes that it has
+ * accepted are still in its memory and its log, so it is closed and reopened once there is free
+ * space.
  */
 public final class IndexDatabase implements AutoCloseable {
 

@@ -8,7 +8,9 @@ import org.rocksdb.Options;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * Configures the off-heap memory that the RocksDB indexes of all disks share, for as long as the process runs. Cached blocks, the tables' own indexes and write buffers all count against it. To be used only after RocksDB is loaded.
+ * Configures the off-heap memory that the RocksDB indexes of all disks share, for as long as the
+ * process runs. Cached blocks, the tables' own indexes and write buffers all count against it. To
+ * be used only after RocksDB is loaded.
  */
 final class IndexMemory {
 

@@ -22,7 +22,8 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Reads and writes the records of one volume's snapshot layers in the {@link ExtentIndex}. Safe for all threads.
+ * Reads and writes the records of one volume's snapshot layers in the {@link ExtentIndex}. Safe for
+ * all threads.
  *
  * <p>Reads include the records that the {@link IndexWriter} has deferred.
  */

@@ -10,7 +10,9 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * Caches which stripe units of a volume may have snapshot layers. For each it keeps a {@link LayerNumberFilter} of the layers, and whether the garbage collector is done with it. Any thread reads; a thread that changes an entry holds its stripe unit's lock.
+ * Caches which stripe units of a volume may have snapshot layers. For each it keeps a {@link
+ * LayerNumberFilter} of the layers, and whether the garbage collector is done with it. Any thread
+ * reads; a thread that changes an entry holds its stripe unit's lock.
  */
 public final class LayeredUnits {
 

@@ -10,9 +10,11 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * Scans a RocksDB write-ahead log for a corrupt record type that would make RocksDB read the log forever: a type of a recycled log. Sandrift never recycles logs, so such a type is always damage.
+ * Scans a RocksDB write-ahead log for a corrupt record type that would make RocksDB read the log
+ * forever: a type of a recycled log. Sandrift never recycles logs, so such a type is always damage.
  *
- * <p>A log consists of 32 KiB blocks, and a block of records: checksum (4), length (2), type (1), content. An incomplete record ends its block, both here and in RocksDB.
+ * <p>A log consists of 32 KiB blocks, and a block of records: checksum (4), length (2), type (1),
+ * content. An incomplete record ends its block, both here and in RocksDB.
  */
 final class LogFrames {
 

@@ -10,7 +10,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Builds an {@link IndexSummary} by reading all records of the index, and checks that they are consistent. Changes nothing.
+ * Builds an {@link IndexSummary} by reading all records of the index, and checks that they are
+ * consistent. Changes nothing.
  */
 final class SummaryBuilder {
   private final IndexSummary summary;

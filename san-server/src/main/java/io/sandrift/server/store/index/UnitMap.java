@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * A paged cache of the index that maps each stripe unit of a volume to a number, such as its slot. Pages are loaded on first use, and may be evicted at any time. Any thread reads. A writer holds the stripe unit's lock, and changes the index first. The map's own lock is never held during I/O.
+ * A paged cache of the index that maps each stripe unit of a volume to a number, such as its slot.
+ * Pages are loaded on first use, and may be evicted at any time. Any thread reads. A writer holds
+ * the stripe unit's lock, and changes the index first. The map's own lock is never held during I/O.
  */
 public final class UnitMap {
   public static final long NONE = -1;

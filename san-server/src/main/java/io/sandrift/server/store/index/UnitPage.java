@@ -3,7 +3,8 @@ package io.sandrift.server.store.index;
 import java.util.Arrays;
 
 /**
- * One page of a {@link UnitMap}: the values of 512 consecutive stripe units. A disk has only some of a volume's partitions, so the page is packed, and absent values take only a bit. Immutable.
+ * One page of a {@link UnitMap}: the values of 512 consecutive stripe units. A disk has only some
+ * of a volume's partitions, so the page is packed, and absent values take only a bit. Immutable.
  */
 final class UnitPage {
   static final int UNITS = 512;

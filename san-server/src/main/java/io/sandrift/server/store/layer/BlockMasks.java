@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Functions on bit masks that select 4 KiB blocks within a 64 KiB grain. Bit 0 is the first block. Offsets are bytes from the stripe unit's start.
+ * Functions on bit masks that select 4 KiB blocks within a 64 KiB grain. Bit 0 is the first block.
+ * Offsets are bytes from the stripe unit's start.
  */
 public final class BlockMasks {
 

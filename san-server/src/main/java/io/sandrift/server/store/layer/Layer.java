@@ -6,9 +6,13 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A snapshot layer: the blocks that one branch (a volume or a clone) changed in a stripe unit between two snapshots. Immutable.
+ * A snapshot layer: the blocks that one branch (a volume or a clone) changed in a stripe unit
+ * between two snapshots. Immutable.
  *
- * <p>A layer's index record may reach the disk before the data that it refers to. So a block that is new in a layer is <em>pending</em>, tagged with the flush generation in which it was written, until a flush has synced that generation. After a power cut, pending blocks are dropped, and those of older layers become visible again.
+ * <p>A layer's index record may reach the disk before the data that it refers to. So a block that
+ * is new in a layer is <em>pending</em>, tagged with the flush generation in which it was written,
+ * until a flush has synced that generation. After a power cut, pending blocks are dropped, and
+ * those of older layers become visible again.
  *
  * <p>See docs/decisions/0012-snapshots.md.
  */

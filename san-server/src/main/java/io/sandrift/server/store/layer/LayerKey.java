@@ -3,7 +3,8 @@ package io.sandrift.server.store.layer;
 import io.sandrift.volume.lineage.View;
 
 /**
- * Identifies a snapshot layer within a stripe unit. Of two layers that a view includes, the one with the greater key is the newer.
+ * Identifies a snapshot layer within a stripe unit. Of two layers that a view includes, the one
+ * with the greater key is the newer.
  */
 public record LayerKey(long branch, long number) implements Comparable<LayerKey> {
 

@@ -4,7 +4,9 @@ import io.sandrift.volume.lineage.View;
 import java.util.List;
 
 /**
- * A Bloom-like filter of layer numbers in the lower bits of a {@code long}, where several numbers share a bit. Two filters without a common bit have no common number, so a scan can skip most stripe units without reading them.
+ * A Bloom-like filter of layer numbers in the lower bits of a {@code long}, where several numbers
+ * share a bit. Two filters without a common bit have no common number, so a scan can skip most
+ * stripe units without reading them.
  */
 public final class LayerNumberFilter {
 

@@ -13,7 +13,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The existing views of a lineage (its volumes, snapshots and clones), each identified by its index in a list. It tells which views read a layer. For one thread.
+ * The existing views of a lineage (its volumes, snapshots and clones), each identified by its index
+ * in a list. It tells which views read a layer. For one thread.
  */
 public final class LiveViews {
 
@@ -73,8 +74,8 @@ public final class LiveViews {
   }
 
   /**
-   * The {@link LayerNumberFilter} of the layers that told a view which is gone from the next one of its
-   * branch. A unit without such a layer still needs all that it needed.
+   * The {@link LayerNumberFilter} of the layers that told a view which is gone from the next one of
+   * its branch. A unit without such a layer still needs all that it needed.
    *
    * @param number no layer has a higher one
    */

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The garbage collection plan for one grain: three steps that drop the blocks that no view needs, and merge its snapshot layers. No step changes the data of a
- * live view, and each must be durable before the next.
+ * The garbage collection plan for one grain: three steps that drop the blocks that no view needs,
+ * and merge its snapshot layers. No step changes the data of a live view, and each must be durable
+ * before the next.
  *
  * @param trimmed step one: the patches without the unread blocks
  * @param copies step two: copies into places that no trimmed patch holds

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Plans the garbage collection of a grain's layers after snapshots or clones are deleted. Blocks that no view reads are dropped.
- * Layers with the same readers are merged. An empty place in the main slot goes to the oldest layer
- * with data. A unit that all views see alike ends up wholly in its main extent. None of this takes
- * a new slot.
+ * Plans the garbage collection of a grain's layers after snapshots or clones are deleted. Blocks
+ * that no view reads are dropped. Layers with the same readers are merged. An empty place in the
+ * main slot goes to the oldest layer with data. A unit that all views see alike ends up wholly in
+ * its main extent. None of this takes a new slot.
  */
 public final class MergePlanner {
 

@@ -1,8 +1,8 @@
 package io.sandrift.server.store.layer;
 
 /**
- * The part of a snapshot layer that covers one 64 KiB grain: which blocks it has, and in which slot. A block lies at its own offset in the slot; the slot's other
- * blocks may contain anything.
+ * The part of a snapshot layer that covers one 64 KiB grain: which blocks it has, and in which
+ * slot. A block lies at its own offset in the slot; the slot's other blocks may contain anything.
  *
  * @param slot one of 64 KiB, {@link #MAIN} or {@link #NO_SLOT}
  * @param held the blocks that are in the slot

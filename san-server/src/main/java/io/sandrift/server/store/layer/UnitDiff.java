@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the blocks of a stripe unit in which two views differ: those that they don't read from the same layer.
+ * Finds the blocks of a stripe unit in which two views differ: those that they don't read from the
+ * same layer.
  */
 public final class UnitDiff {
 

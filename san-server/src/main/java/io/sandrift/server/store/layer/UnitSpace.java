@@ -3,7 +3,8 @@ package io.sandrift.server.store.layer;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Adds up the space of each volume and snapshot of a lineage, one stripe unit at a time: the written blocks that a view reads, and those that no other view reads. For one thread.
+ * Adds up the space of each volume and snapshot of a lineage, one stripe unit at a time: the
+ * written blocks that a view reads, and those that no other view reads. For one thread.
  */
 public final class UnitSpace {
 

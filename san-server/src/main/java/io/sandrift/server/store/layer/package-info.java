@@ -1,10 +1,10 @@
 /**
- * The logic of snapshot layers: what a view reads, where it writes, what may be dropped or merged. Pure; the
- * store does the I/O. Imports the lineage's views and nothing else.
+ * The logic of snapshot layers: what a view reads, where it writes, what may be dropped or merged.
+ * Pure; the store does the I/O. Imports the lineage's views and nothing else.
  *
  * <p>A stripe unit is divided into <em>grains</em> of 64 KiB, a grain into 16 <em>blocks</em>. A
- * <em>layer</em> is what one branch changed in a unit between two snapshots; it has a <em>patch</em>
- * for each grain that it touches.
+ * <em>layer</em> is what one branch changed in a unit between two snapshots; it has a
+ * <em>patch</em> for each grain that it touches.
  *
  * <pre>
  *                  grain 0          grain 1          grain 2

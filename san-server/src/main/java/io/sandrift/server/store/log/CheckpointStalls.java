@@ -3,7 +3,9 @@ package io.sandrift.server.store.log;
 import java.time.Duration;
 
 /**
- * Detects a disk that is limited by IOPS, as a hard disk or a cloud disk may be: its checkpoints are slow for their size, and stall the write log. Small durable overwrites then bypass the log. Times are in nanoseconds. Pure, and safe for all threads.
+ * Detects a disk that is limited by IOPS, as a hard disk or a cloud disk may be: its checkpoints
+ * are slow for their size, and stall the write log. Small durable overwrites then bypass the log.
+ * Times are in nanoseconds. Pure, and safe for all threads.
  */
 public final class CheckpointStalls {
 

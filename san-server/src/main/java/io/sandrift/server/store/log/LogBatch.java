@@ -7,7 +7,8 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
- * A batch of write log entries, which one disk write puts into the ring. It begins on a new page, so that a torn batch harms no earlier one. Used by one thread at a time.
+ * A batch of write log entries, which one disk write puts into the ring. It begins on a new page,
+ * so that a torn batch harms no earlier one. Used by one thread at a time.
  *
  * <pre>
  *   checksum of the rest (4)  length (4)  salt (8)  position (8),  then any of these:
@@ -15,9 +16,12 @@ import java.util.zip.CRC32C;
  *     negated number (8)                       the revocation of that write
  * </pre>
  *
- * <p>The checksum is a CRC32C xor a CRC32, since hosts' data may contain their own CRC32C. A log of version 0.5 or 0.6 has only the CRC32C.
+ * <p>The checksum is a CRC32C xor a CRC32, since hosts' data may contain their own CRC32C. A log of
+ * version 0.5 or 0.6 has only the CRC32C.
  *
- * <p>The first entry holds the {@link #checksumOfPage} of the page that followed the batch when it was written. It has the form of a revocation of a write that doesn't exist, so that version 0.5 ignores it.
+ * <p>The first entry holds the {@link #checksumOfPage} of the page that followed the batch when it
+ * was written. It has the form of a revocation of a write that doesn't exist, so that version 0.5
+ * ignores it.
  */
 final class LogBatch {
   static final int MAX_BYTES = 512 << 10;
@@ -102,7 +106,9 @@ final class LogBatch {
   void notePages(LogHeader header, long position, int[] pageChecksums, boolean isWritten) {
     int stored = LogHeader.inPages(length());
     int first = header.pageOf(position);
-    for (int i = 0; i < Math.min(stored / LogHeader.PAGE_BYTES, pageChecksums.length - first); i++) {
+    for (int i = 0;
+        i < Math.min(stored / LogHeader.PAGE_BYTES, pageChecksums.length - first);
+        i++) {
       pageChecksums[first + i] = isWritten ? checksumOfPage(bytes, i) : 0;
     }
   }

@@ -4,7 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory state of one record of a {@link WriteLog}, from when it is appended until a checkpoint retires it.
+ * The in-memory state of one record of a {@link WriteLog}, from when it is appended until a
+ * checkpoint retires it.
  */
 public abstract class LogEntry {
   private final LogRecord record;

@@ -10,18 +10,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of the write log's file. It defines the file's layout, and where the live records begin.
+ * The header of the write log's file. It defines the file's layout, and where the live records
+ * begin.
  *
  * <pre>
  *   the header (a page)   its copy (a page)   the ring   space for a batch that passes its end
  * </pre>
  *
- * <p>A <em>position</em> is a byte offset in the ring that keeps growing when the ring wraps around.
+ * <p>A <em>position</em> is a byte offset in the ring that keeps growing when the ring wraps
+ * around.
  *
- * @param salt new in each run, so that neither old batches nor a host's data can be mistaken for a batch
+ * @param salt new in each run, so that neither old batches nor a host's data can be mistaken for a
+ *     batch
  * @param tail the position of the oldest live batch
  * @param tailSum see {@link LogBatch#checksumOfPage}; 0 if it is unknown
- * @param isOfOldFormat whether version 0.5 or 0.6 wrote the log. Its batches then have another checksum, and it has no overwrite notices.
+ * @param isOfOldFormat whether version 0.5 or 0.6 wrote the log. Its batches then have another
+ *     checksum, and it has no overwrite notices.
  */
 record LogHeader(
     long salt, int ringBytes, long tail, State state, int tailSum, boolean isOfOldFormat) {

@@ -11,9 +11,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads the write log after a crash, and distinguishes its normal end from damage. Used by one thread.
+ * Reads the write log after a crash, and distinguishes its normal end from damage. Used by one
+ * thread.
  *
- * <p>Only one batch is written at a time, so a power cut can tear only the last one, which was never acknowledged. Each batch records the checksum of the old page that followed it. So the last complete batch must be followed either by that old page, or by a torn batch and then the old page that the torn batch records. Anything else is damage.
+ * <p>Only one batch is written at a time, so a power cut can tear only the last one, which was
+ * never acknowledged. Each batch records the checksum of the old page that followed it. So the last
+ * complete batch must be followed either by that old page, or by a torn batch and then the old page
+ * that the torn batch records. Anything else is damage.
  *
  * <pre>
  *   whole  whole  old          the end

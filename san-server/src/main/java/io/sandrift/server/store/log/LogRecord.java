@@ -7,14 +7,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a write in the write log: its lineage, view, stripe unit and byte range. It names no slot, so slots may be freed and reused before a replay.
+ * The header of a write in the write log: its lineage, view, stripe unit and byte range. It names
+ * no slot, so slots may be freed and reused before a replay.
  *
  * <pre>
  *   lineage (16)  unit (8)  offset (4)  length (4)  partition (4)  first grain (4)  grains (4)
  *   views (1), and for each from the root on:  branch (8)  from (8)  to (8)
  * </pre>
  *
- * <p>An <em>overwrite notice</em> has no data, and its length is stored negated. It says that a change which bypassed the log has replaced this range of all earlier records. That change may be only in the page cache, so the notice applies after a crash of the process, but not after a power cut.
+ * <p>An <em>overwrite notice</em> has no data, and its length is stored negated. It says that a
+ * change which bypassed the log has replaced this range of all earlier records. That change may be
+ * only in the page cache, so the notice applies after a crash of the process, but not after a power
+ * cut.
  *
  * @param offset in bytes within the stripe unit
  */

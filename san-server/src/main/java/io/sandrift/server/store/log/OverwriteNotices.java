@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Collects the overwrite notices of a write log, and computes which parts of each logged write a replay must still repeat. Used by one thread.
+ * Collects the overwrite notices of a write log, and computes which parts of each logged write a
+ * replay must still repeat. Used by one thread.
  */
 final class OverwriteNotices {
 

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads the write log's file sequentially from the disk, with readahead. The kernel does none for reads that bypass the page cache. Near a bad sector it reads only the requested range. Used by one thread.
+ * Reads the write log's file sequentially from the disk, with readahead. The kernel does none for
+ * reads that bypass the page cache. Near a bad sector it reads only the requested range. Used by
+ * one thread.
  */
 final class ReadAhead {
 

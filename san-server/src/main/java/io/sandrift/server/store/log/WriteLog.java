@@ -21,13 +21,19 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write-ahead log of one disk: it appends records to a ring in a file, with group commit. Records that arrive during one disk write share the next. Safe for all threads; only one at a time retires records.
+ * The write-ahead log of one disk: it appends records to a ring in a file, with group commit.
+ * Records that arrive during one disk write share the next. Safe for all threads; only one at a
+ * time retires records.
  *
- * <p>An event loop that commits submits the disk write asynchronously, and also completes it, so no other thread is woken. Where that isn't possible, the log's own thread writes.
+ * <p>An event loop that commits submits the disk write asynchronously, and also completes it, so no
+ * other thread is woken. Where that isn't possible, the log's own thread writes.
  *
- * <p>Nobody waits for free space in the ring, so two servers' full rings can't block each other: a record that doesn't fit is refused. Each record reserves a page for its revocation, so that always fits.
+ * <p>Nobody waits for free space in the ring, so two servers' full rings can't block each other: a
+ * record that doesn't fit is refused. Each record reserves a page for its revocation, so that
+ * always fits.
  *
- * <p>A broken invariant is a bug. The log then keeps its records and accepts no more, so that writes continue without it.
+ * <p>A broken invariant is a bug. The log then keeps its records and accepts no more, so that
+ * writes continue without it.
  *
  * <p>See docs/decisions/0020-a-write-log-on-each-disk.md.
  */
@@ -53,7 +59,10 @@ public final class WriteLog<E extends LogEntry> {
 
   /** The store that has the log. */
   public interface Owner {
-    /** Has the calling loop make a call after its current iteration. If it can't, the other task runs. */
+    /**
+     * Has the calling loop make a call after its current iteration. If it can't, the other task
+     * runs.
+     */
     void callOnLoop(Runnable call, Runnable otherwise);
 
     /** Told of each access. Must not block. */
@@ -107,14 +116,16 @@ public final class WriteLog<E extends LogEntry> {
    *
    * @param fillerChecksum what {@link #fill} has returned for the file
    */
-  public WriteLog(ExtentFile file, int ringBytes, int fillerChecksum, Owner owner) throws IOException {
+  public WriteLog(ExtentFile file, int ringBytes, int fillerChecksum, Owner owner)
+      throws IOException {
     this.file = file;
     this.owner = owner;
     this.headChecksum = fillerChecksum;
     this.pageChecksums = new int[ringBytes / PAGE_BYTES];
     Arrays.fill(pageChecksums, headChecksum);
     this.header =
-        new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, LogHeader.State.LIVE, headChecksum);
+        new LogHeader(
+            new SecureRandom().nextLong(), ringBytes, 0, LogHeader.State.LIVE, headChecksum);
     if (!header.write(file, headerPage)) {
       throw new DiskSpace.OutOfSpaceException("no space left for the header of the write log");
     }
@@ -442,7 +453,8 @@ public final class WriteLog<E extends LogEntry> {
   }
 
   /**
-   * Writes what was appended, and closes the file. Later revocations fail. It waits for a hung disk write, which could otherwise land in the ring of the next run.
+   * Writes what was appended, and closes the file. Later revocations fail. It waits for a hung disk
+   * write, which could otherwise land in the ring of the next run.
    */
   public void close(Duration timeout) throws IOException {
     CompletableFuture<?> lastOnLoop;

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The saved position and schedule of a scrub's pass over a store. Pure. A place is a byte position across all extent files. A pass starts
- * where the last one stopped and wraps around, so repeated restarts starve no file.
+ * The saved position and schedule of a scrub's pass over a store. Pure. A place is a byte position
+ * across all extent files. A pass starts where the last one stopped and wraps around, so repeated
+ * restarts starve no file.
  *
  * @param place the next place to check
  * @param end where the pass ends

@@ -29,7 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that reads all extent files of a store at a steady rate and verifies their checksums. It finds damage before a host does, and computes checksums for the blocks that have none. It saves its position in a file. Its methods are safe for all threads.
+ * The thread that reads all extent files of a store at a steady rate and verifies their checksums.
+ * It finds damage before a host does, and computes checksums for the blocks that have none. It
+ * saves its position in a file. Its methods are safe for all threads.
  */
 public final class Scrubber {
 
@@ -67,8 +69,8 @@ public final class Scrubber {
   private volatile boolean isClosed;
 
   /**
-   * Whether regions that a power cut has left unverified still wait to be checked. Only this run knows which, so the
-   * record meanwhile asks the next run for a whole pass.
+   * Whether regions that a power cut has left unverified still wait to be checked. Only this run
+   * knows which, so the record meanwhile asks the next run for a whole pass.
    */
   private volatile boolean hasUncheckedRegions;
 
@@ -94,7 +96,8 @@ public final class Scrubber {
     this.interval = interval;
     this.usualRate = bytesPerSecond;
     load();
-    if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().lacksChecksums())) {
+    if (!interval.isZero()
+        && openFiles().stream().anyMatch(file -> file.upkeep().lacksChecksums())) {
       begin(0);
     }
     if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().hasUnchecked())) {

@@ -3,7 +3,8 @@ package io.sandrift.server.store.slot;
 import java.time.Duration;
 
 /**
- * Estimates how many write requests a second a disk completes, from recent writeback batches. Pure. Used by one thread.
+ * Estimates how many write requests a second a disk completes, from recent writeback batches. Pure.
+ * Used by one thread.
  */
 final class DiskRate {
   /** The weight that is left to the past at each batch. */

@@ -3,9 +3,9 @@ package io.sandrift.server.store.slot;
 import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
 
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.server.store.checksum.ChecksumException;
 import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ChecksummedFileOpener;
-import io.sandrift.server.store.checksum.ChecksumException;
 import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.server.store.file.FileLayer;
@@ -28,13 +28,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocates the slots of one size in a store's extent files, maps each slot to its file and offset, and reads and writes it there. Safe for all threads.
+ * Allocates the slots of one size in a store's extent files, maps each slot to its file and offset,
+ * and reads and writes it there. Safe for all threads.
  *
  * <pre>
  *   never used ──take──▶ in use ──free──▶ freed ──cleared and synced──▶ clean ──take──▶ in use
  * </pre>
  *
- * <p>Only memory records which slots are clean, with a bit for each. After a start, all slots without an owner count as freed; punching a hole that already exists writes nothing. The files are truncated after the last slot that the index knows. Otherwise a slot could be assumed to hold zeros, although it was filled by a write whose index entry a power cut has lost.
+ * <p>Only memory records which slots are clean, with a bit for each. After a start, all slots
+ * without an owner count as freed; punching a hole that already exists writes nothing. The files
+ * are truncated after the last slot that the index knows. Otherwise a slot could be assumed to hold
+ * zeros, although it was filled by a write whose index entry a power cut has lost.
  */
 public final class SlotPool implements Closeable {
 
@@ -92,7 +96,8 @@ public final class SlotPool implements Closeable {
   /** The length of each file at the start. It holds until the file is opened. */
   private volatile List<Long> startLengths = List.of();
 
-  public SlotPool(ChecksummedFileOpener opener, Writeback writeback, Path directory, int slotBytes) {
+  public SlotPool(
+      ChecksummedFileOpener opener, Writeback writeback, Path directory, int slotBytes) {
     this.opener = opener;
     this.writeback = writeback;
     this.directory = directory;
@@ -149,8 +154,8 @@ public final class SlotPool implements Closeable {
   }
 
   /**
-   * After a power cut, before any write: the checksums of a logged write may have outlasted its slot and
-   * the file's length, and would make the next owner's zeros look damaged.
+   * After a power cut, before any write: the checksums of a logged write may have outlasted its
+   * slot and the file's length, and would make the next owner's zeros look damaged.
    */
   public synchronized void dropChecksumsAfterLastSlot() throws IOException {
     if (position(fresh) > 0) {
@@ -371,7 +376,10 @@ public final class SlotPool implements Closeable {
             .isAnyIn((int) ((position(slot) + offset) / BLOCK_BYTES), length / BLOCK_BYTES);
   }
 
-  /** Accepts the unverified blocks in a range of whole blocks; see {@link ChecksummedFile#acceptUnverified}. */
+  /**
+   * Accepts the unverified blocks in a range of whole blocks; see {@link
+   * ChecksummedFile#acceptUnverified}.
+   */
   public void acceptUnverified(long slot, int offset, int length) throws IOException {
     for (int at = offset;
         at < offset + length && isUnverified(slot, at, offset + length - at);

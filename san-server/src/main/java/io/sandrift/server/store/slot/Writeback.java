@@ -17,9 +17,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes dirty pages back to the disk steadily, so that a flush has little left to do. Linux by itself waits for 30 s or until a tenth of the memory is dirty, and a flush of scattered writes can then outlast the initiator's timeout. Safe for all threads; one of them runs it.
+ * Writes dirty pages back to the disk steadily, so that a flush has little left to do. Linux by
+ * itself waits for 30 s or until a tenth of the memory is dirty, and a flush of scattered writes
+ * can then outlast the initiator's timeout. Safe for all threads; one of them runs it.
  *
- * <p>Writes may outrun the disk until the backlog would take the flush target to write. Then they are throttled to the disk's speed.
+ * <p>Writes may outrun the disk until the backlog would take the flush target to write. Then they
+ * are throttled to the disk's speed.
  */
 public final class Writeback implements Runnable {
   /** Fewer requests than this are left to the next flush. */

@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntConsumer;
 
 /**
- * Estimates how many disk requests it will take to write back the dirty pages of each region of a file. Safe for all threads.
+ * Estimates how many disk requests it will take to write back the dirty pages of each region of a
+ * file. Safe for all threads.
  *
  * <p>A region is <em>hot</em> while it gets more than about 2 MiB a second. Writing it back then
  * would be wasted, and would scatter new blocks over the disk that are about to get neighbours.

@@ -15,9 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bitmap of the blocks of one extent file that take disk space. It is kept in the file {@code written-SIZE-N}, and not in memory. The bits are used only for space accounting: no read, write or copy depends on them. So they are synced only at shutdown, and their failure fails no request. Safe for all threads.
+ * A bitmap of the blocks of one extent file that take disk space. It is kept in the file {@code
+ * written-SIZE-N}, and not in memory. The bits are used only for space accounting: no read, write
+ * or copy depends on them. So they are synced only at shutdown, and their failure fails no request.
+ * Safe for all threads.
  *
- * <p>A slot is <em>uncounted</em> while its volume's total doesn't include it, and its changes are then not reported. So a volume can be counted while it is being written.
+ * <p>A slot is <em>uncounted</em> while its volume's total doesn't include it, and its changes are
+ * then not reported. So a volume can be counted while it is being written.
  */
 final class WrittenBlocks implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(WrittenBlocks.class);

@@ -532,8 +532,7 @@ class AdminServerTest {
   private static List<AdminResource> resources(
       FakeVolumes volumes, FakePeers peers, CatalogMirror mirror) {
     FakeServer status = new FakeServer();
-    UsageQuery usageQuery =
-        new UsageQuery(status, volumes, volumes::list, new PeerQueries(peers));
+    UsageQuery usageQuery = new UsageQuery(status, volumes, volumes::list, new PeerQueries(peers));
     ReplicaAdmission admission =
         new ReplicaAdmission(
             status,

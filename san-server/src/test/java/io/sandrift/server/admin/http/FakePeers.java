@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A fake transport between servers that delivers every call to the local handlers, whichever server it names. Calls to the servers in {@code silent} fail as unreachable.
+ * A fake transport between servers that delivers every call to the local handlers, whichever server
+ * it names. Calls to the servers in {@code silent} fail as unreachable.
  */
 public final class FakePeers implements PeerCalls {
 

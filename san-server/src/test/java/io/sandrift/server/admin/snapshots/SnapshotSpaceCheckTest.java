@@ -36,7 +36,8 @@ class SnapshotSpaceCheckTest {
     server.space = new ServerStatus.StoreSpace(1000, 1000 - bytes);
     Volume volume = volumes.create(VolumeSpec.of(new VolumeName("db"), 1 << 20)).volume();
     try (PeerQueries peers = new PeerQueries(new FakePeers())) {
-      new SnapshotSpaceCheck(volumes, new UsageQuery(server, volumes, List::of, peers)).require(volume);
+      new SnapshotSpaceCheck(volumes, new UsageQuery(server, volumes, List::of, peers))
+          .require(volume);
     }
   }
 }

@@ -197,7 +197,8 @@ class IntakePolicyTest {
     SystemLoad load = system(server("a").unheard(), server("b"));
     Instant began = NOW.minusSeconds(7);
     assertThat(policy.review(id("b"), load, NodeTopology.NONE, began, NOW)).isEmpty();
-    assertThat(policy.review(id("b"), load, NodeTopology.NONE, began, NOW.plusSeconds(2))).isPresent();
+    assertThat(policy.review(id("b"), load, NodeTopology.NONE, began, NOW.plusSeconds(2)))
+        .isPresent();
   }
 
   @Test

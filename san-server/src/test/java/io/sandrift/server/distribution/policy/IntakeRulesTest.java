@@ -201,7 +201,8 @@ class IntakeRulesTest {
     Instant heard = NOW;
     Instant free = heard.plus(rules.silence());
     assertThat(rules.takeoverTime(A_SINCE_LONG, id("b"), heard, all)).contains(free);
-    assertThat(rules.takeoverTime(A_SINCE_LONG, id("c"), heard, all)).contains(free.plus(rules.step()));
+    assertThat(rules.takeoverTime(A_SINCE_LONG, id("c"), heard, all))
+        .contains(free.plus(rules.step()));
     assertThat(rules.takeoverTime(A_SINCE_LONG, id("a"), heard, all)).isEmpty();
     assertThat(rules.asOther(A_SINCE_LONG, id("b"), heard, all, free.minusMillis(1))).isEmpty();
     assertThat(rules.asOther(A_SINCE_LONG, id("b"), heard, all, free))
@@ -215,7 +216,8 @@ class IntakeRulesTest {
     IntakeRules rules = rules(IntakeChoice.RATING);
     IntakeState named = A_SINCE_LONG.takenBy(id("b"), NOW);
     List<IntakeCandidate> all = List.of(candidate("a", 0.5, 0.5), candidate("b", 0.9, 0.1));
-    assertThat(rules.takeoverTime(named, id("a"), Instant.EPOCH, all)).contains(NOW.plus(rules.silence()));
+    assertThat(rules.takeoverTime(named, id("a"), Instant.EPOCH, all))
+        .contains(NOW.plus(rules.silence()));
   }
 
   @Test

@@ -219,7 +219,8 @@ class WaitingClientsTest {
       double bytes, double millis, double failed, boolean hurts) {
     MoveGain gain =
         new MoveGain(
-            new MoveGain.Performance(1, 100, 10, 0), new MoveGain.Performance(1, bytes, millis, failed));
+            new MoveGain.Performance(1, 100, 10, 0),
+            new MoveGain.Performance(1, bytes, millis, failed));
     assertThat(MoveGain.in(gain.addedTo(Map.of())).orElseThrow().hasHurt()).isEqualTo(hurts);
   }
 

@@ -10,9 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * An in-memory fake of {@link CacheMarks} for one volume, which counts as open at all servers.
- */
+/** An in-memory fake of {@link CacheMarks} for one volume, which counts as open at all servers. */
 public final class MemoryMarks implements CacheMarks {
 
   private final Supplier<CompletableFuture<?>> trip;

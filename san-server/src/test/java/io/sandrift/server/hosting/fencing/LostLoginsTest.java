@@ -20,8 +20,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -122,7 +122,9 @@ class LostLoginsTest {
     fenceExcept(HERE);
 
     assertThat(
-            atOther.isCurrent(LineageSpec.of(volume), NexusScope.FIRST.ownNexus(OTHER), epoch).get())
+            atOther
+                .isCurrent(LineageSpec.of(volume), NexusScope.FIRST.ownNexus(OTHER), epoch)
+                .get())
         .isTrue();
   }
 
@@ -135,7 +137,8 @@ class LostLoginsTest {
     lost.fence(primary, clone).revokeExceptAt(Set.of(HERE)).get();
 
     assertThat(lost.wasLost(volume.id(), clone.name(NEXUS)).get()).isTrue();
-    assertThat(atOther.isCurrent(LineageSpec.of(volume), clone.ownNexus(OTHER), own).get()).isTrue();
+    assertThat(atOther.isCurrent(LineageSpec.of(volume), clone.ownNexus(OTHER), own).get())
+        .isTrue();
     assertThat(wasLost()).isFalse();
   }
 
@@ -363,7 +366,9 @@ class LostLoginsTest {
             0,
             Collections.nCopies(map.size(), PartitionState.first(List.of(HERE, OTHER))));
 
-    abandoned.fenceBeforeLogin(new MemoryLineage(HERE, volume, replicated, Optional::empty), "new").get();
+    abandoned
+        .fenceBeforeLogin(new MemoryLineage(HERE, volume, replicated, Optional::empty), "new")
+        .get();
   }
 
   private boolean wasLost() throws Exception {

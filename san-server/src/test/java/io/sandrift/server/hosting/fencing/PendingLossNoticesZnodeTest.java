@@ -17,7 +17,8 @@ class PendingLossNoticesZnodeTest {
 
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
-  private final PendingLossNoticesZnode owed = new PendingLossNoticesZnode(ENSEMBLE.client(), VolumeId.random());
+  private final PendingLossNoticesZnode owed =
+      new PendingLossNoticesZnode(ENSEMBLE.client(), VolumeId.random());
 
   @Test
   void aHostThatHasWrittenIsOwedANoticeUnderANewIsid() {

@@ -47,7 +47,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three servers that keep no volume open. Each test continues from the state that the previous one left. */
+/**
+ * Three servers that keep no volume open. Each test continues from the state that the previous one
+ * left.
+ */
 @Tag("S12")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

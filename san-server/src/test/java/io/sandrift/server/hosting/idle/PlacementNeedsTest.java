@@ -7,8 +7,8 @@ import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
@@ -90,7 +90,10 @@ class PlacementNeedsTest {
     PlacementNeeds needs =
         new PlacementNeeds(
             new ReconcileInputs(
-                new PlacementTopology(sites, Set.of(), Set.of(), Set.of()), Set.of(), Map.of(), space));
+                new PlacementTopology(sites, Set.of(), Set.of(), Set.of()),
+                Set.of(),
+                Map.of(),
+                space));
 
     assertThat(needs.needsWork(map("ab", "ab"), 2, () -> p -> new CopySize(bytes, 0)))
         .isEqualTo(needsWork);
@@ -100,7 +103,8 @@ class PlacementNeedsTest {
     Set<ServerId> away = new HashSet<>(ids("abc"));
     ids(present).forEach(away::remove);
     return new PlacementTopology(
-        ids(present).stream().collect(Collectors.toMap(id -> id, id -> new PlacementTopology.Site("", 1))),
+        ids(present).stream()
+            .collect(Collectors.toMap(id -> id, id -> new PlacementTopology.Site("", 1))),
         away,
         Set.copyOf(ids(draining)),
         Set.of());

@@ -20,7 +20,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Simulates a cluster of servers that run the real {@link SplitRule}, in virtual time. Each server is named by a letter, and {@code w} is the witness. A server sees ZooKeeper's data one tick late. Replication is only modelled: a primary, or a replica that takes over, asks to remove the members that it hasn't reached for a second, or that yield to it.
+ * Simulates a cluster of servers that run the real {@link SplitRule}, in virtual time. Each server
+ * is named by a letter, and {@code w} is the witness. A server sees ZooKeeper's data one tick late.
+ * Replication is only modelled: a primary, or a replica that takes over, asks to remove the members
+ * that it hasn't reached for a second, or that yield to it.
  */
 final class SplitCluster {
   static final ServerId WITNESS = new ServerId("w");

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks which side of a network split keeps serving, and when. {@link EverySplitTest} checks that somebody does. */
+/**
+ * Checks which side of a network split keeps serving, and when. {@link EverySplitTest} checks that
+ * somebody does.
+ */
 @Tag("S12")
 @Tag("D6")
 class SplitRuleTest {
@@ -289,6 +292,7 @@ class SplitRuleTest {
     cluster.run(10_000);
 
     assertThat(cluster.sets(volume)).isEqualTo("q r s 4");
-    assertThat(cluster.servers.values()).allMatch(each -> each.mostPings <= PeerLinkStates.MAX_PINGS);
+    assertThat(cluster.servers.values())
+        .allMatch(each -> each.mostPings <= PeerLinkStates.MAX_PINGS);
   }
 }

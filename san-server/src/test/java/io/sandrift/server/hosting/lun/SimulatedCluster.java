@@ -42,9 +42,9 @@ import java.util.stream.Collectors;
 import org.eclipse.jetty.server.Handler;
 
 /**
- * Simulates servers, their network and ZooKeeper in one thread and in virtual time: all that happens is an
- * event, and the seed decides how long everything takes. Servers can be killed, started again,
- * paused, and cut off from ZooKeeper or from each other.
+ * Simulates servers, their network and ZooKeeper in one thread and in virtual time: all that
+ * happens is an event, and the seed decides how long everything takes. Servers can be killed,
+ * started again, paused, and cut off from ZooKeeper or from each other.
  */
 final class SimulatedCluster {
 
@@ -405,7 +405,8 @@ final class SimulatedCluster {
                   } else {
                     client.later(
                         2000 * MILLI,
-                        () -> answer.completeExceptionally(new LunSyncException("connection loss")));
+                        () ->
+                            answer.completeExceptionally(new LunSyncException("connection loss")));
                   }
                 });
           });

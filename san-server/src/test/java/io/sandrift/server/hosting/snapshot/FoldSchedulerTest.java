@@ -17,8 +17,8 @@ import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +68,16 @@ class FoldSchedulerTest {
 
     private static SnapshotPoint deletedSnapshot(long number, long branch) {
       return new SnapshotPoint(
-          number, branch, DB.id(), "", Instant.EPOCH, 1 << 20, SnapshotPoint.State.NAMELESS, false, "", 0);
+          number,
+          branch,
+          DB.id(),
+          "",
+          Instant.EPOCH,
+          1 << 20,
+          SnapshotPoint.State.NAMELESS,
+          false,
+          "",
+          0);
     }
 
     @Override

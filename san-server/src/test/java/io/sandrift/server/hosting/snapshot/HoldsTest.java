@@ -9,9 +9,9 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
-import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -20,11 +20,11 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -163,7 +163,9 @@ class HoldsTest {
         lineages.begin(List.of(helper), "", any -> {}),
         helper,
         new NewClone(spec("db"), cloneId, CompanionZnodes.NONE));
-    assertThat(lineages.read(db.id()).points()).extracting(SnapshotPoint::name).containsExactly("monday");
+    assertThat(lineages.read(db.id()).points())
+        .extracting(SnapshotPoint::name)
+        .containsExactly("monday");
   }
 
   @Test

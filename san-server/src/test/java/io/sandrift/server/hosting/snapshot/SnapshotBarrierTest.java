@@ -16,8 +16,8 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,16 @@ class SnapshotBarrierTest {
           List.of(new Branch(0, 0, ID)),
           List.of(
               new SnapshotPoint(
-                  1, 0, ID, "monday", Instant.EPOCH, 1 << 20, SnapshotPoint.State.TAKING, false, "", 1)));
+                  1,
+                  0,
+                  ID,
+                  "monday",
+                  Instant.EPOCH,
+                  1 << 20,
+                  SnapshotPoint.State.TAKING,
+                  false,
+                  "",
+                  1)));
 
   /** Its time passes only when a test says so. */
   private final EmbeddedChannel clock = new EmbeddedChannel();
@@ -160,7 +169,8 @@ class SnapshotBarrierTest {
   }
 
   private void cut() {
-    SnapshotBarrier cut = new SnapshotBarrier(Set.of(ID), servers.get(A), new PeerRpc(servers.get(A)));
+    SnapshotBarrier cut =
+        new SnapshotBarrier(Set.of(ID), servers.get(A), new PeerRpc(servers.get(A)));
     stored = TAKING;
     cut.announce(List.of(TAKING));
     cut.make(Duration.ofMillis(100));

@@ -62,6 +62,16 @@ class SnapshotGcTimesTest {
         1 + deleted,
         List.of(new Branch(0, 0, ID)),
         List.of(
-            new SnapshotPoint(1, 0, ID, "kept", Instant.EPOCH, 1 << 20, SnapshotPoint.State.READY, false, "", 0)));
+            new SnapshotPoint(
+                1,
+                0,
+                ID,
+                "kept",
+                Instant.EPOCH,
+                1 << 20,
+                SnapshotPoint.State.READY,
+                false,
+                "",
+                0)));
   }
 }

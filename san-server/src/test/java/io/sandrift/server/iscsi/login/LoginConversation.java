@@ -11,7 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
 /**
- * A scripted test initiator that sends a {@link LoginPhase} exactly the requests that a test specifies.
+ * A scripted test initiator that sends a {@link LoginPhase} exactly the requests that a test
+ * specifies.
  */
 final class LoginConversation {
 

@@ -173,7 +173,8 @@ class LimiterTest {
     limit(0, 4 * MIB, "none");
     Throttle throttle = servers.get(0).throttle;
 
-    assertThat(List.of(throttle.maxWaiting(MIB), throttle.maxWaiting(16 * MIB))).containsExactly(4, 1);
+    assertThat(List.of(throttle.maxWaiting(MIB), throttle.maxWaiting(16 * MIB)))
+        .containsExactly(4, 1);
   }
 
   private void limit(int iops, int bytesPerSecond, String burst) {

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a session refuses, and how: the initiator learns which PDU was wrong, and the session continues.
+ * What a session refuses, and how: the initiator learns which PDU was wrong, and the session
+ * continues.
  */
 @Tag("S11")
 class RefusalTest extends SessionOnAWire {

@@ -55,7 +55,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 
 /**
- * A test harness that runs a real {@link Session} on an in-memory channel, with a fake SCSI device that the test controls. Time stands still until the test advances it.
+ * A test harness that runs a real {@link Session} on an in-memory channel, with a fake SCSI device
+ * that the test controls. Time stands still until the test advances it.
  */
 abstract class SessionOnAWire {
 

@@ -9,8 +9,8 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.partition.PackedMap;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.VolumeReplicaReport;
@@ -63,7 +63,8 @@ class VolumeFindingsTest {
 
   @Test
   void aStallBeginsOnlyWhenTheServerIsNoLongerWaitedFor() {
-    Redundancy volume = lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING));
+    Redundancy volume =
+        lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING));
     assertThat(found(volume)).containsExactly(AlertType.COPIES_MISSING);
     nowNanos = Duration.ofHours(2).toNanos();
 
@@ -83,13 +84,15 @@ class VolumeFindingsTest {
   void aRemovedServerIsNotWaitedFor() {
     removed = Set.of(B);
 
-    assertThat(found(lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING))))
+    assertThat(
+            found(lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING))))
         .contains(AlertType.REBUILD_STALLED);
   }
 
   @Test
   void aRestartOfTheOtherHolderDoesNotBeginTheWaitAnew() {
-    Redundancy volume = lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING));
+    Redundancy volume =
+        lackingB(Map.of(A, VolumeReplicaReport.NOTHING, C, VolumeReplicaReport.NOTHING));
     found(volume);
     nowNanos = Duration.ofHours(2).toNanos();
     found(lackingB(Map.of(C, VolumeReplicaReport.NOTHING)));
@@ -101,8 +104,10 @@ class VolumeFindingsTest {
   void anOpenStallLastsUntilSomethingIsCopied() {
     open = stallOf("db");
 
-    assertThat(found(lackingB(Map.of(A, VolumeReplicaReport.NOTHING)))).contains(AlertType.REBUILD_STALLED);
-    assertThat(found(lackingB(Map.of(C, VolumeReplicaReport.NOTHING)))).contains(AlertType.REBUILD_STALLED);
+    assertThat(found(lackingB(Map.of(A, VolumeReplicaReport.NOTHING))))
+        .contains(AlertType.REBUILD_STALLED);
+    assertThat(found(lackingB(Map.of(C, VolumeReplicaReport.NOTHING))))
+        .contains(AlertType.REBUILD_STALLED);
     assertThat(found(copyingAt(1000))).doesNotContain(AlertType.REBUILD_STALLED);
   }
 
@@ -125,7 +130,12 @@ class VolumeFindingsTest {
   }
 
   private static Redundancy copyingAt(long bytesPerSecond) {
-    return lackingB(Map.of(A, new VolumeReplicaReport(Map.of(), 0, bytesPerSecond), B, VolumeReplicaReport.NOTHING));
+    return lackingB(
+        Map.of(
+            A,
+            new VolumeReplicaReport(Map.of(), 0, bytesPerSecond),
+            B,
+            VolumeReplicaReport.NOTHING));
   }
 
   private static Redundancy lackingB(Map<ServerId, VolumeReplicaReport> reports) {

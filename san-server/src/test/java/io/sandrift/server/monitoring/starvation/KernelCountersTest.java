@@ -19,7 +19,8 @@ class KernelCountersTest {
 
   @Test
   void aSystemWithoutTheFilesReportsNothing() {
-    assertThat(read()).isEqualTo(new StarvationReading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE));
+    assertThat(read())
+        .isEqualTo(new StarvationReading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE));
   }
 
   @Test

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class StarvationRuleTest {
 
-  private StarvationReading now = new StarvationReading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE);
+  private StarvationReading now =
+      new StarvationReading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE);
   private final StarvationRule rule = new StarvationRule(now);
 
   // What happens in each second from now on.

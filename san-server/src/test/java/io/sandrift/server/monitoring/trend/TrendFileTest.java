@@ -103,7 +103,8 @@ class TrendFileTest {
     IntStream.range(0, count)
         .forEach(
             hour ->
-                trend.add(new TrendReading(START.getEpochSecond() + 3600L * hour, 1, quantity -> hour)));
+                trend.add(
+                    new TrendReading(START.getEpochSecond() + 3600L * hour, 1, quantity -> hour)));
   }
 
   private List<Double> hoursUntil(int hour) {

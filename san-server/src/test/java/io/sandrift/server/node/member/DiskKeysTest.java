@@ -3,8 +3,8 @@ package io.sandrift.server.node.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
-import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.QuorumMember;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

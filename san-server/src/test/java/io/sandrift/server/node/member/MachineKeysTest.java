@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.load.Program;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
-import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.QuorumMember;
+import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
@@ -149,7 +149,8 @@ class MachineKeysTest {
 
     CertificateAuthorities.trusting(CertificateAuthorities.read(directory.trusted()))
         .checkClientTrusted(
-            CertificateAuthorities.read(directory.certificate()).toArray(X509Certificate[]::new), "EC");
+            CertificateAuthorities.read(directory.certificate()).toArray(X509Certificate[]::new),
+            "EC");
   }
 
   @Test
@@ -207,7 +208,8 @@ class MachineKeysTest {
   @Test
   void theLeaderTellsAnAbsentMemberItsList() throws Exception {
     try (JoinListener listener = listen();
-        AbsentMemberNotifier absent = new AbsentMemberNotifier(tlsOf(directory), new ServerRuntime())) {
+        AbsentMemberNotifier absent =
+            new AbsentMemberNotifier(tlsOf(directory), new ServerRuntime())) {
       absent.notifyAbsent(
           new EnsembleState(Roster.of(STATE.machine()), LIST.seats(), LIST.version(), Map.of()));
 
@@ -220,7 +222,9 @@ class MachineKeysTest {
     SSLContext anonymous = SSLContext.getInstance("TLSv1.3");
     anonymous.init(
         null,
-        new TrustManager[] {CertificateAuthorities.trusting(CertificateAuthorities.read(directory.trusted()))},
+        new TrustManager[] {
+          CertificateAuthorities.trusting(CertificateAuthorities.read(directory.trusted()))
+        },
         null);
     try (JoinListener listener = listen();
         Socket socket = anonymous.getSocketFactory().createSocket(ADDRESS, Machine.JOIN_PORT)) {

@@ -19,7 +19,8 @@ class RestoreGuardTest {
 
   private static final QuorumMember OWN = new QuorumMember(1, "192.0.2.11", true);
   private static final List<QuorumMember> THREE =
-      List.of(OWN, new QuorumMember(2, "192.0.2.12", true), new QuorumMember(3, "192.0.2.13", true));
+      List.of(
+          OWN, new QuorumMember(2, "192.0.2.12", true), new QuorumMember(3, "192.0.2.13", true));
   private static final long SAVED = 0x10000000aL;
   private static final QuorumConfiguration NEWER = new QuorumConfiguration(SAVED + 1, THREE);
 
@@ -78,7 +79,8 @@ class RestoreGuardTest {
   void aLeaderOfSeveralVotersDoesNotYieldToALoneOne() throws IOException {
     zooKeeperSaves(THREE);
 
-    guard.onLeaderConfiguration(new QuorumConfiguration(SAVED + 1, List.of(new QuorumMember(2, "192.0.2.12", true))), true);
+    guard.onLeaderConfiguration(
+        new QuorumConfiguration(SAVED + 1, List.of(new QuorumMember(2, "192.0.2.12", true))), true);
 
     assertThat(guard.isOutdated()).isFalse();
   }

@@ -93,7 +93,8 @@ class DiskTest {
 
   private void noteFailedSyncInLedger() throws Exception {
     String id = Superblock.readOrCreate(directory.resolve("store.json"), false).id();
-    ReplicaMetadataStore.Store failed = new ReplicaMetadataStore.Store(id, Set.of(), () -> false, false, Wait.UNCOUNTED);
+    ReplicaMetadataStore.Store failed =
+        new ReplicaMetadataStore.Store(id, Set.of(), () -> false, false, Wait.UNCOUNTED);
     ReplicaMetadataStore.open(new SystemFiles(), directory.resolve("ledger"), failed, "").close();
   }
 

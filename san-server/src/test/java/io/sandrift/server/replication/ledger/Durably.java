@@ -6,9 +6,7 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Blocking test helpers that use a partition's metadata as replication does.
- */
+/** Blocking test helpers that use a partition's metadata as replication does. */
 final class Durably {
 
   private Durably() {}

@@ -64,7 +64,8 @@ class GrainFileTest {
         ReplicaMetadataStore.open(
             files,
             Path.of("ledger"),
-            new ReplicaMetadataStore.Store("store", Set.of(VOLUME), () -> true, false, Wait.UNCOUNTED),
+            new ReplicaMetadataStore.Store(
+                "store", Set.of(VOLUME), () -> true, false, Wait.UNCOUNTED),
             "boot");
   }
 

@@ -45,7 +45,8 @@ class LedgerCrashTest {
       ReplicaMetadataStore.Store store =
           new ReplicaMetadataStore.Store(
               STORE.id(), STORE.volumes(), () -> true, hasStoreLostWrites, Wait.UNCOUNTED);
-      try (ReplicaMetadataStore ledger = ReplicaMetadataStore.open(files, Path.of("ledger"), store, "boot " + boot)) {
+      try (ReplicaMetadataStore ledger =
+          ReplicaMetadataStore.open(files, Path.of("ledger"), store, "boot " + boot)) {
         hasStoreLostWrites = false;
         models.forEach(model -> model.logged.clear());
         LineageMetadata volume = ledger.volume(VOLUME, models.size());
@@ -123,7 +124,9 @@ class LedgerCrashTest {
         case 1 -> turn(partition);
         case 2 -> drop(partition);
         case 3 -> {
-          for (int left = random.nextInt(2 * ResyncBitmapSegment.STICKY_CLEARINGS); left > 0; left--) {
+          for (int left = random.nextInt(2 * ResyncBitmapSegment.STICKY_CLEARINGS);
+              left > 0;
+              left--) {
             turn(partition);
             drop(partition);
           }
@@ -158,7 +161,9 @@ class LedgerCrashTest {
             first,
             count,
             (grain, length) -> false,
-            random.nextBoolean() ? PartitionMetadata.Writer.LOGGED : PartitionMetadata.Writer.CACHED);
+            random.nextBoolean()
+                ? PartitionMetadata.Writer.LOGGED
+                : PartitionMetadata.Writer.CACHED);
         logged.set(first, first + count);
       } else if (Durably.marking(
               partition, first, count, (grain, length) -> grain / length % 3 != 0)

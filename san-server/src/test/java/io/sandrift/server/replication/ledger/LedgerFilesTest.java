@@ -121,7 +121,8 @@ class LedgerFilesTest {
 
   @Test
   void aNewerFormatIsRefused() throws IOException {
-    try (ReplicaMetadataFiles tables = ReplicaMetadataFiles.open(new SystemFiles(), directory, "store")) {
+    try (ReplicaMetadataFiles tables =
+        ReplicaMetadataFiles.open(new SystemFiles(), directory, "store")) {
       MirroredTable table = tables.records();
       table.put(0, MirroredTable.content().putInt(2));
       table.commit();

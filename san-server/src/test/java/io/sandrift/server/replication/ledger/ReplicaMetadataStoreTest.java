@@ -59,7 +59,9 @@ class ReplicaMetadataStoreTest {
     partition(0).dropMarks();
 
     assertThat(partition(0).record()).isEqualTo(RECORD);
-    assertThat(partition(0).marks().stream()).contains(300, 301).hasSize(ResyncBitmapSegment.REGION_GRAINS);
+    assertThat(partition(0).marks().stream())
+        .contains(300, 301)
+        .hasSize(ResyncBitmapSegment.REGION_GRAINS);
   }
 
   @Test

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class ResyncMarkBudgetTest {
   private static final VolumeId VOLUME = VolumeId.random();
-  private static final int SPARE_GRAINS = ResyncMarkBudget.SPARE_REGIONS * ResyncBitmapSegment.REGION_GRAINS;
+  private static final int SPARE_GRAINS =
+      ResyncMarkBudget.SPARE_REGIONS * ResyncBitmapSegment.REGION_GRAINS;
   private static final int WRITES = 200;
 
   private final ScriptedDrive files = new ScriptedDrive();
@@ -94,7 +95,8 @@ class ResyncMarkBudgetTest {
 
     assertThat(written.without(partition().marks()).size()).as("lost").isZero();
     assertThat(partition().marks().size())
-        .isLessThanOrEqualTo(ResyncMarkBudget.KEPT_REGIONS * ResyncBitmapSegment.REGION_GRAINS + WRITES);
+        .isLessThanOrEqualTo(
+            ResyncMarkBudget.KEPT_REGIONS * ResyncBitmapSegment.REGION_GRAINS + WRITES);
   }
 
   @Test
@@ -200,7 +202,9 @@ class ResyncMarkBudgetTest {
     open(false);
     GrainSet old = new GrainSet();
     for (int region = 0; region < 8 * ResyncBitmapSegment.REGIONS; region += 2) {
-      old.add(region * ResyncBitmapSegment.REGION_GRAINS, (region + 1) * ResyncBitmapSegment.REGION_GRAINS);
+      old.add(
+          region * ResyncBitmapSegment.REGION_GRAINS,
+          (region + 1) * ResyncBitmapSegment.REGION_GRAINS);
     }
     writeFirst(8 * ResyncBitmapSegment.GRAINS, old);
 
@@ -315,7 +319,8 @@ class ResyncMarkBudgetTest {
         ReplicaMetadataStore.open(
             files,
             Path.of("ledger"),
-            new ReplicaMetadataStore.Store("store", Set.of(VOLUME), () -> true, hasLostWrites, Wait.UNCOUNTED),
+            new ReplicaMetadataStore.Store(
+                "store", Set.of(VOLUME), () -> true, hasLostWrites, Wait.UNCOUNTED),
             "boot " + boot);
   }
 

@@ -25,7 +25,8 @@ class LocationChoiceTest {
   private static final PartitionState IN_SYNC = PartitionState.first(List.of(SELF, OTHER));
   private static final PartitionState RECOVERED = IN_SYNC.afterLoss(List.of(SELF));
   private static final PartitionState BEHIND = IN_SYNC.without(Set.of(SELF));
-  private static final PartitionState WAITING = RestoreDetection.RULES.withoutOldCopy(RECOVERED, SELF);
+  private static final PartitionState WAITING =
+      RestoreDetection.RULES.withoutOldCopy(RECOVERED, SELF);
   private static final PartitionState ELSEWHERE = PartitionState.first(List.of(OTHER));
 
   private record State(Catalog catalog, List<Copy> copies) implements LocationChoice.DiskFacts {

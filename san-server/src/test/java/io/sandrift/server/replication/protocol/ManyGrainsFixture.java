@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A test fixture with one simulated partition of many grains, whose primary is {@link #a}. It checks no invariants.
+ * A test fixture with one simulated partition of many grains, whose primary is {@link #a}. It
+ * checks no invariants.
  */
 final class ManyGrainsFixture {
   static final int GRAINS = 64;

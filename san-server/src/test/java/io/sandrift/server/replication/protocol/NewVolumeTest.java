@@ -226,7 +226,8 @@ class NewVolumeTest {
             OnePartitionFixture::ofNewVolume,
             scene -> {
               scene.replaceEntry(
-                  new RestoreDetection(rules).recovered(scene.entry(), Set.of(scene.a.id, scene.b.id)));
+                  new RestoreDetection(rules)
+                      .recovered(scene.entry(), Set.of(scene.a.id, scene.b.id)));
               startBoth(scene);
               scene.requireLead(scene.a);
             })

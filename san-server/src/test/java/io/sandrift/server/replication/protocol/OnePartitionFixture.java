@@ -13,7 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A test fixture with one simulated partition, in which only the faults that a test injects occur. It begins with all replicas in sync, and {@link #a} as primary. Wrong data throw {@link ProtocolInvariants.Violation}.
+ * A test fixture with one simulated partition, in which only the faults that a test injects occur.
+ * It begins with all replicas in sync, and {@link #a} as primary. Wrong data throw {@link
+ * ProtocolInvariants.Violation}.
  */
 final class OnePartitionFixture {
 
@@ -48,7 +50,8 @@ final class OnePartitionFixture {
     return new OnePartitionFixture(2, rules, 0.1, true, PartitionState::blank);
   }
 
-  private OnePartitionFixture(int servers, SafetyRule.Book rules, double slower, boolean hasLeases) {
+  private OnePartitionFixture(
+      int servers, SafetyRule.Book rules, double slower, boolean hasLeases) {
     this(servers, rules, slower, hasLeases, UnaryOperator.identity());
     a.start();
     awaitLead(a);

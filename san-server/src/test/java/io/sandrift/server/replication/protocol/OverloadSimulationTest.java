@@ -23,7 +23,9 @@ class OverloadSimulationTest {
   @Seeded(4)
   void theResyncsAfterAPauseDropNoFurtherCopy(long seed) {
     start(seed, 900);
-    world.servers().forEach(server -> server.messageCost = (3 + world.random(3)) * SimulatedWorld.MILLI);
+    world
+        .servers()
+        .forEach(server -> server.messageCost = (3 + world.random(3)) * SimulatedWorld.MILLI);
     SimulatedServer paused = world.servers().get(world.random(3));
     paused.pause();
     pass(4 + world.random(3));

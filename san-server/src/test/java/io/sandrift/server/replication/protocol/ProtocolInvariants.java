@@ -8,9 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Checks the replication protocol's invariants after every simulated event.
- */
+/** Checks the replication protocol's invariants after every simulated event. */
 final class ProtocolInvariants {
 
   /** A rule of the protocol was broken; the message says how. */
@@ -32,7 +30,8 @@ final class ProtocolInvariants {
 
   private final Map<GrainModel, Owed> owed = new HashMap<>();
 
-  ProtocolInvariants(SimulatedWorld world, List<PartitionId> partitions, int grains, boolean hasLeases) {
+  ProtocolInvariants(
+      SimulatedWorld world, List<PartitionId> partitions, int grains, boolean hasLeases) {
     this.world = world;
     this.grains = grains;
     this.hasLeases = hasLeases;

@@ -12,7 +12,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * One deterministic simulation of the replication protocol: servers with two partitions, clients that read and write, and random faults of machines, disks, networks and ZooKeeper, all in virtual time and derived from one seed.
+ * One deterministic simulation of the replication protocol: servers with two partitions, clients
+ * that read and write, and random faults of machines, disks, networks and ZooKeeper, all in virtual
+ * time and derived from one seed.
  */
 final class ReplicaSimulation {
 
@@ -74,7 +76,8 @@ final class ReplicaSimulation {
     this.rules = run.rules();
     this.world = new SimulatedWorld(run.seed(), run.isRecorded());
     this.check =
-        new ProtocolInvariants(world, partitions, SimulatedClient.WRITERS * SimulatedClient.OWN + 1, hasLeases);
+        new ProtocolInvariants(
+            world, partitions, SimulatedClient.WRITERS * SimulatedClient.OWN + 1, hasLeases);
     this.pause = world.random(200 * SimulatedWorld.MILLI, 4 * SimulatedWorld.SECOND);
     world.changed = check::lost;
     world.leads = this::leads;
@@ -182,14 +185,16 @@ final class ReplicaSimulation {
       any().yieldedTo.add(any().id);
     }
     if (world.now() < TROUBLE) {
-      world.after(world.random(100 * SimulatedWorld.MILLI, 2 * SimulatedWorld.SECOND), this::nextYield);
+      world.after(
+          world.random(100 * SimulatedWorld.MILLI, 2 * SimulatedWorld.SECOND), this::nextYield);
     }
   }
 
   private void nextAside() {
     world.aside = world.now() < TROUBLE && world.happens(0.5) ? any().id : null;
     if (world.now() < TROUBLE) {
-      world.after(world.random(100 * SimulatedWorld.MILLI, 4 * SimulatedWorld.SECOND), this::nextAside);
+      world.after(
+          world.random(100 * SimulatedWorld.MILLI, 4 * SimulatedWorld.SECOND), this::nextAside);
     }
   }
 
@@ -210,7 +215,8 @@ final class ReplicaSimulation {
     }
     any().stretch = world.happens(0.3) ? 1 : 2 + world.random(9);
     any().queuedUntil = world.now() + world.random(0, 2 * SimulatedWorld.SECOND);
-    world.after(world.random(100 * SimulatedWorld.MILLI, 3 * SimulatedWorld.SECOND), this::nextOverload);
+    world.after(
+        world.random(100 * SimulatedWorld.MILLI, 3 * SimulatedWorld.SECOND), this::nextOverload);
   }
 
   /** A schedule in which links are also slow, and servers judge their own. */
@@ -229,7 +235,8 @@ final class ReplicaSimulation {
       server.linkDelay = world.random(100 * SimulatedWorld.MILLI, 2 * SimulatedWorld.SECOND);
       world.say(() -> server.id + "  has a link that takes " + server.linkDelay / 1e9 + " s");
       world.after(time, () -> server.linkDelay = 0);
-      world.after(world.random(SimulatedWorld.SECOND, 12 * SimulatedWorld.SECOND), this::nextSlowLink);
+      world.after(
+          world.random(SimulatedWorld.SECOND, 12 * SimulatedWorld.SECOND), this::nextSlowLink);
     }
   }
 
@@ -268,10 +275,12 @@ final class ReplicaSimulation {
     for (SimulatedServer server : world.servers()) {
       server.opensAt = firstUse + world.random(0, 200 * SimulatedWorld.MILLI);
       world.after(
-          firstUse + world.random(0, 600 * SimulatedWorld.MILLI), () -> simulation.fault(simulation.any()));
+          firstUse + world.random(0, 600 * SimulatedWorld.MILLI),
+          () -> simulation.fault(simulation.any()));
     }
     world.after(world.random(0, firstUse), simulation::placeBlankEntriesAnew);
-    world.after(firstUse + world.random(0, 200 * SimulatedWorld.MILLI), simulation::placeBlankEntriesAnew);
+    world.after(
+        firstUse + world.random(0, 200 * SimulatedWorld.MILLI), simulation::placeBlankEntriesAnew);
     return simulation.run();
   }
 
@@ -469,7 +478,8 @@ final class ReplicaSimulation {
     if (shortReigns > 0 && world.now() < TROUBLE) {
       shortReigns--;
       world.after(world.random(0, 5 * SimulatedWorld.MILLI), server::kill);
-      world.after(world.random(10 * SimulatedWorld.MILLI, 6 * SimulatedWorld.SECOND), server::start);
+      world.after(
+          world.random(10 * SimulatedWorld.MILLI, 6 * SimulatedWorld.SECOND), server::start);
     }
   }
 

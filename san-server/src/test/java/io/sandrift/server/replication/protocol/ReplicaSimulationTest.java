@@ -30,7 +30,8 @@ class ReplicaSimulationTest {
 
   @Test
   void noLossIsMissedWhileCacheMarksComeAndGo() {
-    Schedules.assertNoViolation(ReplicaSimulation::violationWithPowerCuts, SimulationParameters.Cache.CHANGING);
+    Schedules.assertNoViolation(
+        ReplicaSimulation::violationWithPowerCuts, SimulationParameters.Cache.CHANGING);
   }
 
   @Test

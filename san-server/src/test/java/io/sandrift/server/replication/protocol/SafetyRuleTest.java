@@ -52,10 +52,12 @@ class SafetyRuleTest {
           scene(2, SecondaryReadsTest::aPrimaryRestartsAndResumesWithoutItsReader);
       case READ_LEASES_NEED_THE_OTHER_MEMBERS ->
           scene(
-              rules -> OnePartitionFixture.withoutLeases(3, rules), SecondaryReadsTest::aReplacedPrimaryIsAsked);
+              rules -> OnePartitionFixture.withoutLeases(3, rules),
+              SecondaryReadsTest::aReplacedPrimaryIsAsked);
       case READ_LEASES_END_WITH_THE_PRIMARYS ->
           scene(
-              rules -> new OnePartitionFixture(3, rules, 0.2), SecondaryReadsTest::aReaderIsCutOffWithItsPrimary);
+              rules -> new OnePartitionFixture(3, rules, 0.2),
+              SecondaryReadsTest::aReaderIsCutOffWithItsPrimary);
       case READ_LEASES_STOP_BEFORE_A_CHANGE -> scene(3, SecondaryReadsTest::aReaderIsDroppedLate);
       case RETURNED_READ_LEASES_END -> scene(2, SecondaryReadsTest::aReaderHasNoSpaceForAWrite);
       case TAKEOVERS_WAIT_FOR_READERS ->
@@ -96,13 +98,17 @@ class SafetyRuleTest {
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
       case EMPTY_DISKS_DONT_LEAD -> seed(rule, 93);
       case THE_FIRST_PRIMARY_CLEARS_THE_BLANK_FLAG ->
-          scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::aMemberGetsANewDiskAfterTheFirstWrite);
+          scene(
+              OnePartitionFixture::ofNewVolume,
+              NewVolumeTest::aMemberGetsANewDiskAfterTheFirstWrite);
       case THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS ->
           scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::thePrimaryDiesAfterTheFirstWrite);
       case BLANK_COPIES_ARE_RECORDED_FIRST ->
           scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::thePrimaryDiesAsItBeginsToLead);
       case BLANK_COPIES_ARE_SYNCED_FIRST ->
-          scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::thePowerFailsAsThePrimaryBeginsToLead);
+          scene(
+              OnePartitionFixture::ofNewVolume,
+              NewVolumeTest::thePowerFailsAsThePrimaryBeginsToLead);
       case ONLY_EMPTY_COPIES_ARE_BLANK ->
           scene(OnePartitionFixture::ofNewVolume, NewVolumeTest::aMemberHasLeftovers);
       case RECOVERIES_KEEP_ENTRIES_BLANK -> NewVolumeTest::theCatalogIsRecoveredBeforeTheFirstUse;
@@ -126,7 +132,11 @@ class SafetyRuleTest {
       case UNFINISHED_WRITES_ARE_SETTLED ->
           scene(3, SafetyRuleTest::aPrimaryDiesBeforeAWriteIsEverywhere);
       case UNSURE_COPIES_LEAVE_A_GAP ->
-          search(rule, 54, SimulationParameters.Cache.WRITE_THROUGH, ReplicaSimulation::violationWithPowerCuts);
+          search(
+              rule,
+              54,
+              SimulationParameters.Cache.WRITE_THROUGH,
+              ReplicaSimulation::violationWithPowerCuts);
       case LOSSES_ARE_COUNTED -> scene(2, UnsureCopiesTest::allCopiesLoseAWrite);
       case COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN ->
           scene(2, UnsureCopiesTest::aCopyIsIdleBeforeAPowerCut);
@@ -140,24 +150,39 @@ class SafetyRuleTest {
   }
 
   private static Schedule seed(SafetyRule rule, long recorded) {
-    return search(rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violation);
+    return search(
+        rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violation);
   }
 
   private static Schedule seedWithRestores(SafetyRule rule, long recorded) {
-    return search(rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violationWithRestores);
+    return search(
+        rule,
+        recorded,
+        SimulationParameters.Cache.WRITE_BACK,
+        ReplicaSimulation::violationWithRestores);
   }
 
   private static Schedule seedWithDurableWrites(SafetyRule rule, long recorded) {
     return search(
-        rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violationWithDurableWrites);
+        rule,
+        recorded,
+        SimulationParameters.Cache.WRITE_BACK,
+        ReplicaSimulation::violationWithDurableWrites);
   }
 
   private static Schedule seedWithDisks(SafetyRule rule, long recorded) {
-    return search(rule, recorded, SimulationParameters.Cache.WRITE_BACK, ReplicaSimulation::violationWithDisks);
+    return search(
+        rule,
+        recorded,
+        SimulationParameters.Cache.WRITE_BACK,
+        ReplicaSimulation::violationWithDisks);
   }
 
   private static Schedule search(
-      SafetyRule rule, long recorded, SimulationParameters.Cache cache, Schedules.Simulation simulation) {
+      SafetyRule rule,
+      long recorded,
+      SimulationParameters.Cache cache,
+      Schedules.Simulation simulation) {
     LongFunction<Schedule> schedules =
         seed -> rules -> simulation.violation(new SimulationParameters(seed, cache, rules, false));
     for (long seed = recorded; seed <= recorded + SEARCH; seed++) {
@@ -176,7 +201,8 @@ class SafetyRuleTest {
     return scene(rules -> new OnePartitionFixture(servers, rules), script);
   }
 
-  static Schedule scene(Function<SafetyRule.Book, OnePartitionFixture> stage, Consumer<OnePartitionFixture> script) {
+  static Schedule scene(
+      Function<SafetyRule.Book, OnePartitionFixture> stage, Consumer<OnePartitionFixture> script) {
     return rules -> {
       OnePartitionFixture scene = stage.apply(rules);
       try {

@@ -28,8 +28,11 @@ final class Schedules {
     Seeds.each(
         COUNT,
         seed -> {
-          if (simulation.violation(new SimulationParameters(seed, cache, SafetyRule.Book.ALL, false)).isPresent()) {
-            SimulationParameters recorded = new SimulationParameters(seed, cache, SafetyRule.Book.ALL, true);
+          if (simulation
+              .violation(new SimulationParameters(seed, cache, SafetyRule.Book.ALL, false))
+              .isPresent()) {
+            SimulationParameters recorded =
+                new SimulationParameters(seed, cache, SafetyRule.Book.ALL, true);
             fail(
                 cache
                     + ": "

@@ -58,7 +58,9 @@ final class SimulatedCache {
   void changeModesAllTheTime() {
     if (world.now() < ReplicaSimulation.TROUBLE) {
       setMode(world.happens(0.6) ? CacheMode.WRITE_BACK : CacheMode.WRITE_THROUGH);
-      world.after(world.random(SimulatedWorld.SECOND / 2, 8 * SimulatedWorld.SECOND), this::changeModesAllTheTime);
+      world.after(
+          world.random(SimulatedWorld.SECOND / 2, 8 * SimulatedWorld.SECOND),
+          this::changeModesAllTheTime);
     }
   }
 
@@ -66,7 +68,9 @@ final class SimulatedCache {
     world.say(() -> "the volume is " + mode.word());
     volume =
         volume.changed(JsonNodeFactory.instance.objectNode().put(CacheMode.FIELD, mode.word()));
-    servers.forEach(server -> world.after(world.random(SimulatedWorld.MILLI, SimulatedWorld.SECOND), server::hear));
+    servers.forEach(
+        server ->
+            world.after(world.random(SimulatedWorld.MILLI, SimulatedWorld.SECOND), server::hear));
   }
 
   private CachedWrites at(String server) {

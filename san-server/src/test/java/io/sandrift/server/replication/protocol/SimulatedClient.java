@@ -55,7 +55,8 @@ final class SimulatedClient {
   private long restUntil;
   private boolean isBusy;
 
-  SimulatedClient(SimulatedWorld world, ProtocolInvariants check, int number, List<PartitionId> partitions) {
+  SimulatedClient(
+      SimulatedWorld world, ProtocolInvariants check, int number, List<PartitionId> partitions) {
     this.world = world;
     this.check = check;
     this.number = number;
@@ -480,7 +481,8 @@ final class SimulatedClient {
         done.accept(outcome, content);
         world.touch(partition);
       } else if (attempt == current) {
-        world.after(world.random(SimulatedWorld.MILLI, 50 * SimulatedWorld.MILLI), () -> again(attempt));
+        world.after(
+            world.random(SimulatedWorld.MILLI, 50 * SimulatedWorld.MILLI), () -> again(attempt));
       }
       server.ended(number);
     }

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.checksum.ChecksumKind;
+import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.volume.lineage.View;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -286,7 +286,9 @@ final class SimulatedCopy implements ReplicaStorage {
       action.run();
     } else {
       world.after(
-          world.random(SimulatedWorld.MILLI / 100, (world.happens(world.slowness) ? 300 : 1) * SimulatedWorld.MILLI),
+          world.random(
+              SimulatedWorld.MILLI / 100,
+              (world.happens(world.slowness) ? 300 : 1) * SimulatedWorld.MILLI),
           () -> {
             if (isStuck) {
               stuck.add(() -> server.run(run, action));

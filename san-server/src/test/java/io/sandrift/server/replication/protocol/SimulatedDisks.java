@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * The two added disks of a server: partitions move between them, and they are lost, restored, late,
- * or newer than their records. {@link LocationChoice} and {@link RestoreDetection} decide what a start
- * makes of that. Each event stops the server, as the end of a move stops a replica.
+ * or newer than their records. {@link LocationChoice} and {@link RestoreDetection} decide what a
+ * start makes of that. Each event stops the server, as the end of a move stops a replica.
  *
  * <p>A partition's {@link SimulatedCopy} holds what the disk in use has of it. What the other disk
  * has is kept as an image.
@@ -85,7 +85,10 @@ final class SimulatedDisks {
   boolean isPending;
 
   SimulatedDisks(
-      SimulatedWorld world, SimulatedServer server, List<PartitionId> partitions, SafetyRule.Book rules) {
+      SimulatedWorld world,
+      SimulatedServer server,
+      List<PartitionId> partitions,
+      SafetyRule.Book rules) {
     this.world = world;
     this.server = server;
     this.partitions = partitions;
@@ -205,7 +208,8 @@ final class SimulatedDisks {
       isDirectoryOld = true;
       if (world.happens(0.5)) {
         away = world.random(DISKS.size());
-        world.after(world.random(SimulatedWorld.SECOND, 3 * SimulatedWorld.SECOND), () -> away = -1);
+        world.after(
+            world.random(SimulatedWorld.SECOND, 3 * SimulatedWorld.SECOND), () -> away = -1);
       }
     };
   }

@@ -3,7 +3,8 @@ package io.sandrift.server.replication.protocol;
 import io.sandrift.volume.partition.PartitionState;
 
 /**
- * Keeps a replica of one partition running in a simulated process for as long as the partition's entry places one there.
+ * Keeps a replica of one partition running in a simulated process for as long as the partition's
+ * entry places one there.
  */
 final class SimulatedLifecycle {
 

@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Simulates restoring old backups of disks and of ZooKeeper, and how servers and the operator react, following {@link RestoreDetection}. Until {@link #begin}, all its checks pass at once.
+ * Simulates restoring old backups of disks and of ZooKeeper, and how servers and the operator
+ * react, following {@link RestoreDetection}. Until {@link #begin}, all its checks pass at once.
  */
 final class SimulatedRestores {
   /** What a server's disk holds beside its copies. */
@@ -145,7 +146,9 @@ final class SimulatedRestores {
 
   private void later(SimulatedServer server, Runnable action) {
     long run = server.run();
-    world.after(world.random(SimulatedWorld.MILLI, 50 * SimulatedWorld.MILLI), () -> server.run(run, action));
+    world.after(
+        world.random(SimulatedWorld.MILLI, 50 * SimulatedWorld.MILLI),
+        () -> server.run(run, action));
   }
 
   private void save(ServerId server, PartitionId partition) {
@@ -211,7 +214,9 @@ final class SimulatedRestores {
     world.say(() -> "the catalog is recovered from " + new TreeSet<>(waiting));
     disks.forEach(
         (server, disk) ->
-            counters.put(server, disk.sent + (waiting.contains(server) ? 0 : RestoreDetection.RECOVERY_INCREMENT)));
+            counters.put(
+                server,
+                disk.sent + (waiting.contains(server) ? 0 : RestoreDetection.RECOVERY_INCREMENT)));
     partitions.forEach(
         partition -> world.replace(partition, freshness.recovered(newest.get(partition), waiting)));
     checked.addAll(disks.keySet());
@@ -261,7 +266,8 @@ final class SimulatedRestores {
       }
     }
     if (world.now() < ReplicaSimulation.TROUBLE) {
-      world.after(world.random(100 * SimulatedWorld.MILLI, SimulatedWorld.SECOND), this::nextDiskEvent);
+      world.after(
+          world.random(100 * SimulatedWorld.MILLI, SimulatedWorld.SECOND), this::nextDiskEvent);
     }
   }
 
@@ -298,7 +304,8 @@ final class SimulatedRestores {
         world.say(() -> server.id + "  gets its disk back from a backup");
         disks.put(server.id, disk);
         copies.forEach(Runnable::run);
-        world.after(world.random(10 * SimulatedWorld.MILLI, 3 * SimulatedWorld.SECOND), server::start);
+        world.after(
+            world.random(10 * SimulatedWorld.MILLI, 3 * SimulatedWorld.SECOND), server::start);
       }
     };
   }
@@ -341,7 +348,9 @@ final class SimulatedRestores {
           .servers()
           .forEach(
               server ->
-                  world.after(world.random(10 * SimulatedWorld.MILLI, 4 * SimulatedWorld.SECOND), server::start));
+                  world.after(
+                      world.random(10 * SimulatedWorld.MILLI, 4 * SimulatedWorld.SECOND),
+                      server::start));
     };
   }
 

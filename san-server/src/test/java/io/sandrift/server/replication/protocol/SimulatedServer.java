@@ -78,7 +78,8 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   private Map<Integer, List<Runnable>> inFlight = new HashMap<>();
 
-  SimulatedServer(SimulatedWorld world, String id, double speed, boolean hasLeases, SafetyRule.Book rules) {
+  SimulatedServer(
+      SimulatedWorld world, String id, double speed, boolean hasLeases, SafetyRule.Book rules) {
     this.world = world;
     this.id = new ServerId(id);
     this.speed = speed;
@@ -231,7 +232,9 @@ final class SimulatedServer implements ReplicaEnvironment {
         () -> {
           requireNoMissedWakeUp();
           replicas.tick(isWell());
-          world.after(world.random(20 * SimulatedWorld.MILLI, 80 * SimulatedWorld.MILLI), () -> tick(which));
+          world.after(
+              world.random(20 * SimulatedWorld.MILLI, 80 * SimulatedWorld.MILLI),
+              () -> tick(which));
         });
   }
 

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The discrete-event simulator: virtual time, the network and ZooKeeper. The seed decides when and in which order events happen.
+ * The discrete-event simulator: virtual time, the network and ZooKeeper. The seed decides when and
+ * in which order events happen.
  */
 final class SimulatedWorld {
 
@@ -76,7 +77,10 @@ final class SimulatedWorld {
   /** Null while the cache is in use all the time. */
   Supplier<CompletableFuture<Boolean>> mayHaveCachedWrites;
 
-  /** The server whose copies are to be kept out of sync as slow, as long as enough others stay in sync. */
+  /**
+   * The server whose copies are to be kept out of sync as slow, as long as enough others stay in
+   * sync.
+   */
   ServerId aside;
 
   /** The server that was removed; null if none was. */

@@ -11,7 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which replica falls out of sync when a primary and a secondary cannot reach each other in time. */
+/**
+ * Which replica falls out of sync when a primary and a secondary cannot reach each other in time.
+ */
 @Tag("S12")
 class SlowLinkTest {
 

@@ -16,8 +16,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.Fullness;
 import java.time.Duration;
@@ -39,7 +39,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A fake primary (server a) with one volume, for testing the reconciler in virtual time. Its entries change as the reconciler asks, and no replica resyncs unless the test says so. Servers are named by letters.
+ * A fake primary (server a) with one volume, for testing the reconciler in virtual time. Its
+ * entries change as the reconciler asks, and no replica resyncs unless the test says so. Servers
+ * are named by letters.
  */
 final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
 

@@ -3,9 +3,9 @@ package io.sandrift.server.replication.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,7 +99,8 @@ class NewReplicaAdmissionTest {
   void aCopyForTheSakeOfItsZoneNeedsASettledServerThatIsRoomyWithAllThatArrives() {
     Transfer spread = Transfer.of(new CopySize(0, GIB), false, SpaceAdmission.BALANCE, 0);
     var request = new AdmissionMessages.Request(List.of(spread), List.of(spread, spread, spread));
-    FreeSpace three = new FreeSpace(ModelPrimary.room(room, 1).disks(), size -> size.fullBytes() <= 3 * GIB);
+    FreeSpace three =
+        new FreeSpace(ModelPrimary.room(room, 1).disks(), size -> size.fullBytes() <= 3 * GIB);
 
     assertThat(admission.admit(new ServerId("a"), request, three, now).admitted().isEmpty())
         .isTrue();

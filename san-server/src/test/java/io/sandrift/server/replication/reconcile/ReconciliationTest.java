@@ -209,7 +209,8 @@ class ReconciliationTest {
     primary.full.add(id('c'));
 
     primary.after(2);
-    assertThat(primary.orders.status(move).orElseThrow().obstacle()).contains("c has no free space");
+    assertThat(primary.orders.status(move).orElseThrow().obstacle())
+        .contains("c has no free space");
     assertThat(primary.orders.status(move).orElseThrow().isSuperseded()).isFalse();
   }
 

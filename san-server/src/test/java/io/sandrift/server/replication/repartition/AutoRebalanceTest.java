@@ -61,7 +61,8 @@ class AutoRebalanceTest {
       assertThat(
               look(
                   standing(OLD, NEW),
-                  List.of(record(PlanState.DONE, NOW.minus(AutoRebalance.COOLDOWN).plusSeconds(5)))))
+                  List.of(
+                      record(PlanState.DONE, NOW.minus(AutoRebalance.COOLDOWN).plusSeconds(5)))))
           .isEmpty();
     }
   }

@@ -21,8 +21,8 @@ import io.sandrift.server.hosting.StorageServer;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.reconcile.ClusterView;
-import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.reconcile.FreeSpace;
+import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -51,7 +51,9 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * A test fixture of servers a and b in one process, with real stores and replicas, and a volume that begins at a. The test sets the servers' state. The caller supplies ZooKeeper, and empties it.
+ * A test fixture of servers a and b in one process, with real stores and replicas, and a volume
+ * that begins at a. The test sets the servers' state. The caller supplies ZooKeeper, and empties
+ * it.
  */
 final class MovingCluster implements ClusterView, AutoCloseable {
 

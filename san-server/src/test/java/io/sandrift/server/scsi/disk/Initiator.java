@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A test double for an initiator port and its transport. It performs a command's execution as a transport does, in deliberately unaligned pieces.
+ * A test double for an initiator port and its transport. It performs a command's execution as a
+ * transport does, in deliberately unaligned pieces.
  */
 public final class Initiator implements AutoCloseable {
 

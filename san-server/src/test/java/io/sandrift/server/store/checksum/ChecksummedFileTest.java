@@ -4,9 +4,9 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.server.store.file.CrashingFiles;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
-import io.sandrift.server.store.file.CrashingFiles;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.file.VolatileFiles;
 import java.io.IOException;
@@ -361,7 +361,9 @@ class ChecksummedFileTest {
     if (file != null) {
       file.close();
     }
-    file = new ChecksummedFileOpener(layer, hasLostPower, () -> true, () -> hasRoom).open(path("extents"));
+    file =
+        new ChecksummedFileOpener(layer, hasLostPower, () -> true, () -> hasRoom)
+            .open(path("extents"));
   }
 
   private Path path(String kind) {

@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A file layer for tests that simulates a crash of the process between any two changes, or a disk that fills up in the middle of a write.
+ * A file layer for tests that simulates a crash of the process between any two changes, or a disk
+ * that fills up in the middle of a write.
  */
 public final class CrashingFiles implements FileLayer {
 

@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An in-memory file layer that simulates power cuts. What was written after a file's last sync is then lost, except for a random subset of its pages, which the kernel happened to have written back. On request it also fills up, fails or responds slowly, but only for extent files, and not for the small file that records what was synced.
+ * An in-memory file layer that simulates power cuts. What was written after a file's last sync is
+ * then lost, except for a random subset of its pages, which the kernel happened to have written
+ * back. On request it also fills up, fails or responds slowly, but only for extent files, and not
+ * for the small file that records what was synced.
  */
 public final class VolatileFiles implements FileLayer {
 

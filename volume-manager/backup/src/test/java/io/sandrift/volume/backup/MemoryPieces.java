@@ -1,8 +1,8 @@
 package io.sandrift.volume.backup;
 
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.PieceDevice;
+import io.sandrift.volume.backup.transfer.PieceRanges;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;

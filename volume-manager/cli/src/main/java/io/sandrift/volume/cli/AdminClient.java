@@ -23,7 +23,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line's HTTP client for one server's admin API. It turns error responses into failures with an exit code.
+ * The command line's HTTP client for one server's admin API. It turns error responses into failures
+ * with an exit code.
  *
  * <p>Uses java.net's old HTTP client. The newer client takes 100 ms to load, and its selector
  * thread delays the end of the process by another 300 ms, which together would be most of a
@@ -70,7 +71,10 @@ public final class AdminClient {
   private final Duration responseTimeout;
 
   private AdminClient(
-      URI server, @Nullable String token, @Nullable SSLSocketFactory tls, Duration responseTimeout) {
+      URI server,
+      @Nullable String token,
+      @Nullable SSLSocketFactory tls,
+      Duration responseTimeout) {
     this.responseTimeout = responseTimeout;
     this.server = server;
     this.token = token;
@@ -182,7 +186,8 @@ public final class AdminClient {
   }
 
   /**
-   * Sends a PUT at most once, unlike {@link #put}, which Java silently repeats after a broken connection. In this mode, Java drops the response's body if the status is 401.
+   * Sends a PUT at most once, unlike {@link #put}, which Java silently repeats after a broken
+   * connection. In this mode, Java drops the response's body if the status is 401.
    */
   public JsonNode putOnce(String path, JsonNode body) {
     return exchange("PUT", path, body, true).body();
@@ -283,7 +288,8 @@ public final class AdminClient {
       return "only root can look up this machine's server, so repeat the command with sudo, or give --admin, --admin-ca and your --token-file";
     }
     return (server.getScheme().equals("https")
-                || (DEFAULT_ADDRESS.equals(server.getAuthority()) && LocalServerLookup.isInstalled())
+                || (DEFAULT_ADDRESS.equals(server.getAuthority())
+                    && LocalServerLookup.isInstalled())
             ? "see 'systemctl status sandrift-server' there"
             : "start one with 'sandrift demo' or 'sandrift server'")
         + ", or give a running server's admin address with --admin or SANDRIFT_ADMIN";
@@ -329,7 +335,8 @@ public final class AdminClient {
           default -> ExitCode.FAILURE;
         };
     // The message may quote names or text from other users.
-    return new CommandFailure(code, ControlCharacters.escapeLine(detail), new Refused(status, type));
+    return new CommandFailure(
+        code, ControlCharacters.escapeLine(detail), new Refused(status, type));
   }
 
   /** A further query parameter; nothing for an empty value. */

@@ -12,7 +12,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Sets up the command line's TLS connections to a server whose certificate comes from a private certificate authority, and explains TLS failures.
+ * Sets up the command line's TLS connections to a server whose certificate comes from a private
+ * certificate authority, and explains TLS failures.
  */
 public final class AdminTls {
 

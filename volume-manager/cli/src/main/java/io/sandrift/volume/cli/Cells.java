@@ -5,9 +5,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 
-/**
- * Formats fields of an admin API response, such as sizes and lists, as table cells.
- */
+/** Formats fields of an admin API response, such as sizes and lists, as table cells. */
 public final class Cells {
 
   private Cells() {}

@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code --yes} option and the confirmation prompt of destructive commands. A command mixes in one of three policies, which differ in what happens without the option.
+ * The {@code --yes} option and the confirmation prompt of destructive commands. A command mixes in
+ * one of three policies, which differ in what happens without the option.
  */
 public final class Consent {
 
@@ -29,7 +30,9 @@ public final class Consent {
       }
     }
 
-    /** Prints the command's risks to redundancy or data, and asks for confirmation if there are any. */
+    /**
+     * Prints the command's risks to redundancy or data, and asks for confirmation if there are any.
+     */
     public void require(List<String> costs, PrintWriter err) {
       require(costs, err, Terminal.user());
     }

@@ -1,8 +1,6 @@
 package io.sandrift.volume.cli;
 
-/**
- * The commands' exit codes, and their descriptions that every {@code --help} shows.
- */
+/** The commands' exit codes, and their descriptions that every {@code --help} shows. */
 public final class ExitCode {
 
   public static final int OK = 0;

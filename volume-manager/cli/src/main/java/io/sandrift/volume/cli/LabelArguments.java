@@ -35,13 +35,16 @@ public final class LabelArguments {
       } else {
         throw new CommandFailure(
             ExitCode.USAGE,
-            "'" + ControlCharacters.escapeLine(argument) + "' is no label; write KEY=VALUE, such as tier=gold");
+            "'"
+                + ControlCharacters.escapeLine(argument)
+                + "' is no label; write KEY=VALUE, such as tier=gold");
       }
     }
     try {
       Labels.of(changes);
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, ControlCharacters.escapeLine(String.valueOf(e.getMessage())), e);
+      throw new CommandFailure(
+          ExitCode.USAGE, ControlCharacters.escapeLine(String.valueOf(e.getMessage())), e);
     }
     return changes;
   }

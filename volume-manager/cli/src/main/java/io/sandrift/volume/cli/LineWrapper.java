@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Wraps text at word boundaries for the terminal, without breaking a quoted command.
- */
+/** Wraps text at word boundaries for the terminal, without breaking a quoted command. */
 public final class LineWrapper {
 
   /** A word with the spaces before it. A quoted command is one word, so that it can be copied. */

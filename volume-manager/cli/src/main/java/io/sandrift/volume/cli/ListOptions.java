@@ -7,9 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The search and pagination options of the commands that print long lists.
- */
+/** The search and pagination options of the commands that print long lists. */
 public final class ListOptions {
   private static final int DEFAULT_PAGE_SIZE = 100;
 
@@ -46,7 +44,8 @@ public final class ListOptions {
     if (isPaged()) {
       if (size() < 1 || size() > AdminClient.MAX_PAGE_SIZE || number() < 1) {
         throw new CommandFailure(
-            ExitCode.USAGE, "--limit must be 1 to " + AdminClient.MAX_PAGE_SIZE + ", and --page 1 or more");
+            ExitCode.USAGE,
+            "--limit must be 1 to " + AdminClient.MAX_PAGE_SIZE + ", and --page 1 or more");
       }
       parameters.put("limit", Integer.toString(size()));
       parameters.put("offset", offset() == 0 ? "" : Long.toString(offset()));

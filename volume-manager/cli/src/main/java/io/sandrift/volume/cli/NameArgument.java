@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
 /**
- * The positional argument {@code NAME}, which names the volume in the subcommands of {@code sandrift volume}.
+ * The positional argument {@code NAME}, which names the volume in the subcommands of {@code
+ * sandrift volume}.
  */
 public final class NameArgument {
 

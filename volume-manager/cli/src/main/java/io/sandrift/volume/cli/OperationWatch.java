@@ -7,7 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Polls a long-running operation of the admin API, and prints its progress until it ends. Used by one thread.
+ * Polls a long-running operation of the admin API, and prints its progress until it ends. Used by
+ * one thread.
  */
 public final class OperationWatch {
 

@@ -13,7 +13,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The options {@code --since} and {@code --until}, which limit a listing to a period. They use this machine's time zone.
+ * The options {@code --since} and {@code --until}, which limit a listing to a period. They use this
+ * machine's time zone.
  */
 public final class PeriodOptions {
   private static final DateTimeFormatter SHOWN =

@@ -4,7 +4,8 @@ import io.sandrift.volume.catalog.VolumeName;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Checks an iSCSI target name that a user gave in place of a volume name. After a rename, the last part of the target name may be another volume's name, and the command must not touch that volume.
+ * Checks an iSCSI target name that a user gave in place of a volume name. After a rename, the last
+ * part of the target name may be another volume's name, and the command must not touch that volume.
  */
 final class TargetArguments {
   private TargetArguments() {}

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Detects whether the program runs at an interactive terminal, and asks the user yes-or-no questions there.
+ * Detects whether the program runs at an interactive terminal, and asks the user yes-or-no
+ * questions there.
  */
 public final class Terminal {
 
@@ -31,7 +32,10 @@ public final class Terminal {
     }
   }
 
-  /** Returns a predicate that asks the user a question; empty without a terminal. Anything but yes is no. */
+  /**
+   * Returns a predicate that asks the user a question; empty without a terminal. Anything but yes
+   * is no.
+   */
   public static Optional<Predicate<String>> user() {
     return console().map(console -> question -> agrees(console, question));
   }

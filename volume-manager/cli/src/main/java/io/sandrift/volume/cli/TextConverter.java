@@ -5,7 +5,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A picocli converter that delegates to a parsing function, and reports the function's {@code IllegalArgumentException} as a usage error.
+ * A picocli converter that delegates to a parsing function, and reports the function's {@code
+ * IllegalArgumentException} as a usage error.
  */
 public class TextConverter<T> implements ITypeConverter<T> {
   private final Function<String, T> parser;

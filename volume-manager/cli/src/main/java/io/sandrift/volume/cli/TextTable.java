@@ -8,7 +8,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Prints a command's result as a table with aligned columns. Line breaks and control characters in cells are escaped. Used by one thread. */
+/**
+ * Prints a command's result as a table with aligned columns. Line breaks and control characters in
+ * cells are escaped. Used by one thread.
+ */
 public final class TextTable {
 
   /** The width within which commands print, unless the user asks for {@code -o wide}. */

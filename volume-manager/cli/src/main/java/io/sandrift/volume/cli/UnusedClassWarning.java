@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Warns when a command names a service class that no volume has. Any name is accepted as a class, so a typo would otherwise go unnoticed.
+ * Warns when a command names a service class that no volume has. Any name is accepted as a class,
+ * so a typo would otherwise go unnoticed.
  */
 public final class UnusedClassWarning {
   private UnusedClassWarning() {}
@@ -22,7 +23,9 @@ public final class UnusedClassWarning {
     err.printf(
         "No volume is of class '%s' yet; %s'sandrift volume create NAME --size 10GiB --service-class %s' makes one.%n",
         name,
-        SpellingSuggestion.to(name, used).map(near -> "did you mean '" + near + "'? Otherwise ").orElse(""),
+        SpellingSuggestion.to(name, used)
+            .map(near -> "did you mean '" + near + "'? Otherwise ")
+            .orElse(""),
         name);
     err.flush();
   }

@@ -10,7 +10,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The arguments with which commands such as export and import name a volume and its iSCSI URL, together with the admin API requests that they need for that volume.
+ * The arguments with which commands such as export and import name a volume and its iSCSI URL,
+ * together with the admin API requests that they need for that volume.
  */
 public final class VolumeAddress {
 
@@ -37,7 +38,8 @@ public final class VolumeAddress {
   private @Nullable AdminClient server;
 
   /**
-   * The credentials that let one command log in to copy a volume, whatever the volume's access list says.
+   * The credentials that let one command log in to copy a volume, whatever the volume's access list
+   * says.
    *
    * @param initiator the name to log in under
    * @param user the CHAP name

@@ -4,9 +4,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/**
- * The positional argument {@code VOLUME}, which names the volume that a command works on.
- */
+/** The positional argument {@code VOLUME}, which names the volume that a command works on. */
 public final class VolumeArgument {
 
   @Parameters(

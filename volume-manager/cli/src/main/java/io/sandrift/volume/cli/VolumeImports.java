@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Sets, reads and removes a volume's import mark through the admin API. The mark shows that an import has begun to write the volume, and hasn't finished.
+ * Sets, reads and removes a volume's import mark through the admin API. The mark shows that an
+ * import has begun to write the volume, and hasn't finished.
  */
 public final class VolumeImports {
 

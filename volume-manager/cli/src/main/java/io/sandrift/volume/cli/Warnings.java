@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 
-/**
- * Prints the warnings in an admin API response. They don't change the exit code.
- */
+/** Prints the warnings in an admin API response. They don't change the exit code. */
 public final class Warnings {
   private Warnings() {}
 
@@ -15,7 +13,8 @@ public final class Warnings {
     if (format == OutputFormat.table) {
       answer
           .path("warnings")
-          .forEach(warning -> out.println("Warning: " + ControlCharacters.escapeLine(warning.asText())));
+          .forEach(
+              warning -> out.println("Warning: " + ControlCharacters.escapeLine(warning.asText())));
       out.flush();
     }
   }

@@ -6,7 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Loads the manual's pages for the dashboard, and finds the procedure for an alert. The build copies all pages into one folder beside the dashboard, so a URL needs only the page's name. Safe for all threads.
+ * Loads the manual's pages for the dashboard, and finds the procedure for an alert. The build
+ * copies all pages into one folder beside the dashboard, so a URL needs only the page's name. Safe
+ * for all threads.
  */
 public final class Manual {
 

@@ -5,7 +5,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** A maximum-flow solver that tells whether data can fit on the servers at all, independently of the product's placement rules. */
+/**
+ * A maximum-flow solver that tells whether data can fit on the servers at all, independently of the
+ * product's placement rules.
+ */
 final class MaximumFlow {
   private static final Object SOURCE = "source";
   private static final Object SINK = "sink";

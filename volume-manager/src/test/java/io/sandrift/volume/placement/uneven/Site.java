@@ -3,27 +3,27 @@ package io.sandrift.volume.placement.uneven;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.DataPlanner;
-import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.balance.DiskOrServer;
+import io.sandrift.volume.balance.PlannerInput;
+import io.sandrift.volume.balance.ReplicaMove;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
-import io.sandrift.volume.balance.ReplicaMove;
-import io.sandrift.volume.balance.PlannerInput;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.placement.PlacementCandidates;
+import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.placement.FreeSpaceByClass;
+import io.sandrift.volume.placement.PartitionPlacementState;
+import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.placement.PlacementStep;
+import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.placement.ReplicaPolicy;
 import io.sandrift.volume.placement.ReplicaShares;
-import io.sandrift.volume.placement.PartitionPlacementState;
-import io.sandrift.volume.placement.PlacementTopology;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.PartitionFacts;
@@ -32,11 +32,11 @@ import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanResult;
 import io.sandrift.volume.repartition.ServerFacts;
 import io.sandrift.volume.repartition.VolumeFacts;
-import io.sandrift.volume.space.SpaceAdmission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.ServerRanking;
+import io.sandrift.volume.space.SpaceAdmission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +52,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A simulated cluster whose replicas are placed by the real ranking, replica policy, plans and planner. A server's disks are equally large, and it spreads its replicas over them. Copying takes no time, but the primaries choose by the figures from the beginning of each step. */
+/**
+ * A simulated cluster whose replicas are placed by the real ranking, replica policy, plans and
+ * planner. A server's disks are equally large, and it spreads its replicas over them. Copying takes
+ * no time, but the primaries choose by the figures from the beginning of each step.
+ */
 final class Site {
   static final int PARTITIONS = 16;
   private static final int ROUND_SECONDS = 40;
@@ -244,7 +248,9 @@ final class Site {
     volumes.removeAll(stopped);
     for (Lineage volume : volumes) {
       long bytes = lost.get(volume).size() * volume.bytes;
-      if (bytes <= SpaceAdmission.REBUILD.availableBytes(new Fullness(servers.get(server).capacity, used))) {
+      if (bytes
+          <= SpaceAdmission.REBUILD.availableBytes(
+              new Fullness(servers.get(server).capacity, used))) {
         used += bytes;
         copiedBytes += bytes;
       } else {
@@ -325,7 +331,8 @@ final class Site {
     boolean hasChanged = false;
     for (Lineage volume :
         volumes.stream().sorted(Comparator.comparingLong(its -> its.bytes)).toList()) {
-      ReplicaShares shares = new ReplicaShares(volume.map(), volume.spec.replicas(), topology, space);
+      ReplicaShares shares =
+          new ReplicaShares(volume.map(), volume.spec.replicas(), topology, space);
       CopySize size = volume.spec.copyOf(volume.bytes);
       for (int partition = 0; partition < PARTITIONS; partition++) {
         PartitionState entry = volume.entries.get(partition);

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.ChapKey;
+import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.PublishContext;
-import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.load.json.Json;
@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Implements the CSI calls that attach a volume to a node and detach it. Detaching fences the node, so that none of its writes can reach the volume afterwards.
+ * Implements the CSI calls that attach a volume to a node and detach it. Detaching fences the node,
+ * so that none of its writes can reach the volume afterwards.
  */
 public final class AttachmentCalls {
 

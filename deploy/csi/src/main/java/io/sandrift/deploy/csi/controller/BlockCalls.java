@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Implements the CSI SnapshotMetadata service, which tells backup programs which blocks of a snapshot are allocated or have changed.
+ * Implements the CSI SnapshotMetadata service, which tells backup programs which blocks of a
+ * snapshot are allocated or have changed.
  */
 final class BlockCalls {
 
@@ -43,7 +44,8 @@ final class BlockCalls {
     String path = SnapshotCalls.pathOf(view);
     long size = view.path("sizeBytes").asLong();
     if (start < 0 || start > size) {
-      throw CsiException.outOfRange("the starting offset is outside the snapshot's " + size + " bytes");
+      throw CsiException.outOfRange(
+          "the starting offset is outside the snapshot's " + size + " bytes");
     }
     if (maxResults < 0) {
       throw CsiException.invalid("max_results can't be negative");

@@ -2,8 +2,8 @@ package io.sandrift.deploy.csi.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.CsiException;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.VolumeProperty;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.sandrift.deploy.csi.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
-import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.deploy.csi.wire.CsiException;
+import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -19,7 +19,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The CSI controller's client for the REST API of one Sandrift cluster. It tries the servers one after another until one answers, which is safe because all the driver's requests are idempotent. Failures are {@link CsiException}s. Safe for all threads.
+ * The CSI controller's client for the REST API of one Sandrift cluster. It tries the servers one
+ * after another until one answers, which is safe because all the driver's requests are idempotent.
+ * Failures are {@link CsiException}s. Safe for all threads.
  */
 public final class ClusterApiClient {
 
@@ -75,7 +77,10 @@ public final class ClusterApiClient {
     return "/v1/snapshots/" + id;
   }
 
-  /** Rejects a volume outside the token's prefix. The API reports it as not found, which must not be taken for a successful fence. */
+  /**
+   * Rejects a volume outside the token's prefix. The API reports it as not found, which must not be
+   * taken for a successful fence.
+   */
   void requireVisible(String volume) {
     if (!volume.startsWith(tokenPrefix)) {
       throw CsiException.precondition(
@@ -137,7 +142,10 @@ public final class ClusterApiClient {
                 : ""));
   }
 
-  /** Checks once that the server belongs to the right cluster. Another cluster would answer a deletion or a fence with 404, which counts as success. */
+  /**
+   * Checks once that the server belongs to the right cluster. Another cluster would answer a
+   * deletion or a fence with 404, which counts as success.
+   */
   private AdminClient verified(AdminClient server) {
     if (!verified.contains(server)) {
       JsonNode quota;

@@ -5,9 +5,7 @@ import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.IdentityService;
 
-/**
- * Registers the handlers of the CSI controller's gRPC methods, and declares its capabilities.
- */
+/** Registers the handlers of the CSI controller's gRPC methods, and declares its capabilities. */
 public final class ControllerService {
 
   private static final int CREATE_VOLUME = 1;
@@ -66,12 +64,17 @@ public final class ControllerService {
         .change(CsiMethods.ATTACH, Csi.PublishVolumeRequest::getVolumeId, attachments::attach)
         .change(CsiMethods.DETACH, Csi.UnpublishVolumeRequest::getVolumeId, attachments::detach)
         .change(
-            CsiMethods.CREATE_SNAPSHOT, request -> "snapshot " + request.getName(), snapshots::create)
+            CsiMethods.CREATE_SNAPSHOT,
+            request -> "snapshot " + request.getName(),
+            snapshots::create)
         .change(CsiMethods.DELETE_SNAPSHOT, Csi.SnapshotRequest::getSnapshotId, snapshots::delete)
         .read(CsiMethods.GET_SNAPSHOT, snapshots::get)
         .read(CsiMethods.LIST_SNAPSHOTS, snapshots::list)
         .read(CsiMethods.GROUP_CAPABILITIES, none -> IdentityService.capabilities(GROUP_SNAPSHOTS))
-        .change(CsiMethods.CREATE_GROUP, request -> "group " + request.getName(), snapshots::createGroup)
+        .change(
+            CsiMethods.CREATE_GROUP,
+            request -> "group " + request.getName(),
+            snapshots::createGroup)
         .change(
             CsiMethods.DELETE_GROUP,
             request -> "group " + request.getGroupSnapshotId(),

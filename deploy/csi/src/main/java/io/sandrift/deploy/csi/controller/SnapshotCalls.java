@@ -3,9 +3,9 @@ package io.sandrift.deploy.csi.controller;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.IdentityService;
-import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.deploy.csi.wire.CsiException;
+import io.sandrift.deploy.csi.wire.CsiNames;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminClient;
 import java.time.Instant;
@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Implements the CSI calls that create, list and delete snapshots and group snapshots. A snapshot id is {@code VOLUME:NAME}.
+ * Implements the CSI calls that create, list and delete snapshots and group snapshots. A snapshot
+ * id is {@code VOLUME:NAME}.
  */
 final class SnapshotCalls {
 
@@ -89,7 +90,8 @@ final class SnapshotCalls {
   Csi.GroupResponse getGroup(Csi.GroupRequest request) {
     List<Csi.Snapshot> members = members(request);
     if (members.isEmpty()) {
-      throw CsiException.notFound("there is no group snapshot '" + request.getGroupSnapshotId() + "'");
+      throw CsiException.notFound(
+          "there is no group snapshot '" + request.getGroupSnapshotId() + "'");
     }
     return group(members);
   }

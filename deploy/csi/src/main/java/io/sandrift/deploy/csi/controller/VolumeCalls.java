@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.IdentityService;
-import io.sandrift.deploy.csi.wire.CsiNames;
 import io.sandrift.deploy.csi.wire.CsiException;
+import io.sandrift.deploy.csi.wire.CsiNames;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CacheMode;
@@ -15,9 +15,7 @@ import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Implements the CSI calls that create, list, expand, modify and delete volumes.
- */
+/** Implements the CSI calls that create, list, expand, modify and delete volumes. */
 final class VolumeCalls {
 
   private final ClusterApiClient cluster;
@@ -26,7 +24,10 @@ final class VolumeCalls {
   private final String prefix;
 
   VolumeCalls(
-      ClusterApiClient cluster, SnapshotCalls snapshots, AttachmentCalls attachments, String prefix) {
+      ClusterApiClient cluster,
+      SnapshotCalls snapshots,
+      AttachmentCalls attachments,
+      String prefix) {
     this.cluster = cluster;
     this.snapshots = snapshots;
     this.attachments = attachments;
@@ -53,7 +54,8 @@ final class VolumeCalls {
         source.hasSnapshot()
             ? source.getSnapshot().getSnapshotId()
             : source.getVolume().getVolumeId();
-    JsonNode existing = ClusterApiClient.ifFound(() -> cluster.get(ClusterApiClient.volume(id))).orElse(null);
+    JsonNode existing =
+        ClusterApiClient.ifFound(() -> cluster.get(ClusterApiClient.volume(id))).orElse(null);
     if (existing == null) {
       if (!body.has(CacheMode.FIELD)) {
         // Write-back caching is safe, because Linux hosts send flushes.
@@ -62,7 +64,9 @@ final class VolumeCalls {
       long least = isXfs ? VolumeSizing.MIN_XFS_BYTES : 0;
       if (request.hasVolumeContentSource()) {
         JsonNode origin =
-            source.hasSnapshot() ? snapshots.find(from) : cluster.get(ClusterApiClient.volume(from));
+            source.hasSnapshot()
+                ? snapshots.find(from)
+                : cluster.get(ClusterApiClient.volume(from));
         body.set("from", origin.path("name"));
         least = size(origin);
       } else {
@@ -86,7 +90,10 @@ final class VolumeCalls {
         .build();
   }
 
-  /** Deletes a volume; the server refuses if it is attached or in use. If it has only scheduled snapshots, they are deleted with it, because Kubernetes would never delete them. */
+  /**
+   * Deletes a volume; the server refuses if it is attached or in use. If it has only scheduled
+   * snapshots, they are deleted with it, because Kubernetes would never delete them.
+   */
   Csi.Empty delete(Csi.VolumeRequest request) {
     ClusterApiClient.ifFound(
         () ->
@@ -136,7 +143,8 @@ final class VolumeCalls {
                 .path("diskClass")
                 .asText()
                 .equalsIgnoreCase(volume.path("diskClass").asText());
-    // A claim may change only its own volume, not the clones that share its replicas. Only the server knows which volume is the oldest.
+    // A claim may change only its own volume, not the clones that share its replicas. Only the
+    // server knows which volume is the oldest.
     if (movesRelatives
         || change.judge(volume.path("relatives")::isEmpty, () -> true)
             != ReplicaChange.Verdict.ALLOWED) {
@@ -219,7 +227,10 @@ final class VolumeCalls {
     }
   }
 
-  /** Refuses a new volume in a full cluster, where it could be created but not written. Clones are exempt, since they can still be read. */
+  /**
+   * Refuses a new volume in a full cluster, where it could be created but not written. Clones are
+   * exempt, since they can still be read.
+   */
   private void requireFreeSpace() {
     if (cluster.get("/v1/quota").path("full").asBoolean()) {
       throw new CsiException(

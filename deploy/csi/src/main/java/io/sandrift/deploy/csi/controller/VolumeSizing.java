@@ -4,9 +4,7 @@ import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.volume.catalog.ByteSize;
 
-/**
- * Chooses a volume's size within the capacity range of a Kubernetes claim.
- */
+/** Chooses a volume's size within the capacity range of a Kubernetes claim. */
 final class VolumeSizing {
 
   private static final long MIB = 1 << 20;

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 
 /**
- * A minimal client for the Kubernetes API, with only the requests that pod failover needs. The usual client libraries are larger than all of Sandrift's other dependencies together.
+ * A minimal client for the Kubernetes API, with only the requests that pod failover needs. The
+ * usual client libraries are larger than all of Sandrift's other dependencies together.
  */
 public final class KubernetesClient {
 

@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Detects Kubernetes nodes that have stopped renewing their leases. It measures time with this process's clock, so the nodes' clocks don't matter. It does no I/O.
+ * Detects Kubernetes nodes that have stopped renewing their leases. It measures time with this
+ * process's clock, so the nodes' clocks don't matter. It does no I/O.
  */
 final class NodeLeases {
 

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.controller.AttachmentCalls;
-import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.CsiException;
+import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.load.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the pods of an unresponsive Kubernetes node, so that they restart elsewhere. It fences the node from the pods' volumes first, so it doesn't need to know whether the node is really dead. Every step is idempotent, so all controller instances run it, without a leader election.
+ * Deletes the pods of an unresponsive Kubernetes node, so that they restart elsewhere. It fences
+ * the node from the pods' volumes first, so it doesn't need to know whether the node is really
+ * dead. Every step is idempotent, so all controller instances run it, without a leader election.
  */
 public final class PodFailover {
 
@@ -51,7 +53,8 @@ public final class PodFailover {
   private long rounds;
   private String lastComplaint = "";
 
-  public PodFailover(KubernetesClient kubernetes, AttachmentCalls attachments, LongSupplier nanoClock) {
+  public PodFailover(
+      KubernetesClient kubernetes, AttachmentCalls attachments, LongSupplier nanoClock) {
     this.kubernetes = kubernetes;
     this.attachments = attachments;
     this.nanoClock = nanoClock;

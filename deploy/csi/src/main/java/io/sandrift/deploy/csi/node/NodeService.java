@@ -1,23 +1,23 @@
 package io.sandrift.deploy.csi.node;
 
 import io.sandrift.deploy.csi.proto.Csi;
-import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.ChapKey;
+import io.sandrift.deploy.csi.wire.CsiException;
+import io.sandrift.deploy.csi.wire.CsiMethods;
 import io.sandrift.deploy.csi.wire.GrpcEndpoint;
 import io.sandrift.deploy.csi.wire.IdentityService;
 import io.sandrift.deploy.csi.wire.PublishContext;
-import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.linux.FileSystems;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.HostFailure;
+import io.sandrift.deploy.linux.KernelWait;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.deploy.linux.Mounts;
 import io.sandrift.deploy.linux.ReadOnlyDevices;
 import io.sandrift.deploy.linux.TargetQueries;
 import io.sandrift.deploy.linux.TargetQueries.Admission;
-import io.sandrift.deploy.linux.KernelWait;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements the CSI Node service: it logs in to volumes, and formats, mounts and expands them for kubelet. It also ends the sessions of volumes that were fenced or deleted.
+ * Implements the CSI Node service: it logs in to volumes, and formats, mounts and expands them for
+ * kubelet. It also ends the sessions of volumes that were fenced or deleted.
  */
 public final class NodeService {
 
@@ -44,7 +45,10 @@ public final class NodeService {
   private static final int INODES = 2;
   private static final int SECTOR_BYTES = 512;
 
-  /** The marker file of an unfinished mkfs is lost with its node, so other nodes see only unrecognised data. */
+  /**
+   * The marker file of an unfinished mkfs is lost with its node, so other nodes see only
+   * unrecognised data.
+   */
   private static final FileSystems.Advice ADVICE =
       new FileSystems.Advice(
           "if the claim was made empty (no dataSource, no existing volume) and no pod has ever used it, its first formatting was interrupted: delete the claim, and make it anew. Otherwise look at it with volumeMode Block, or restore a snapshot",
@@ -317,14 +321,16 @@ public final class NodeService {
             disk ->
                 path.startsWith("/")
                     && mounts.at(path).filter(mount -> mounts.shows(mount, disk)).isPresent())
-        .orElseThrow(() -> CsiException.notFound("volume '" + volume + "' is not mounted at " + path));
+        .orElseThrow(
+            () -> CsiException.notFound("volume '" + volume + "' is not mounted at " + path));
   }
 
   private Mounts.Mount staged(HostDisks.Disk disk, String point) {
     return mounts
         .at(point)
         .filter(mount -> mounts.shows(mount, disk))
-        .orElseThrow(() -> CsiException.precondition(disk.target() + " is not mounted at " + point));
+        .orElseThrow(
+            () -> CsiException.precondition(disk.target() + " is not mounted at " + point));
   }
 
   private long sizeOf(HostDisks.Disk disk) {

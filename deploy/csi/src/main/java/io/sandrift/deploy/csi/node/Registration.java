@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Registers the CSI driver with kubelet, so that no node-driver-registrar sidecar is needed.
- */
+/** Registers the CSI driver with kubelet, so that no node-driver-registrar sidecar is needed. */
 public final class Registration {
 
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);

@@ -4,7 +4,8 @@ import io.grpc.Status;
 import io.sandrift.deploy.linux.HostFailure;
 
 /**
- * The failure of a CSI call, with its gRPC status code. Users read the message in the events of their claim or pod.
+ * The failure of a CSI call, with its gRPC status code. Users read the message in the events of
+ * their claim or pod.
  */
 public final class CsiException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -5,9 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.sandrift.deploy.csi.proto.Csi;
 
-/**
- * The gRPC method descriptors of all calls that the CSI driver implements.
- */
+/** The gRPC method descriptors of all calls that the CSI driver implements. */
 public final class CsiMethods {
 
   public static final MethodDescriptor<Csi.Empty, Csi.GetPluginInfoResponse> PLUGIN_INFO =

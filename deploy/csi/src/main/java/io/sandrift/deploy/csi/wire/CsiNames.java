@@ -4,9 +4,7 @@ import io.sandrift.deploy.linux.ShortHash;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/**
- * Converts the names that Kubernetes requests into valid Sandrift volume and snapshot names.
- */
+/** Converts the names that Kubernetes requests into valid Sandrift volume and snapshot names. */
 public final class CsiNames {
 
   private static final Pattern FORM = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?");

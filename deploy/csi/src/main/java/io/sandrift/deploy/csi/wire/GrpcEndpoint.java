@@ -36,9 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A gRPC server on a Unix socket. Register all handlers first, and then call {@link #listen}.
- */
+/** A gRPC server on a Unix socket. Register all handlers first, and then call {@link #listen}. */
 public final class GrpcEndpoint implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(GrpcEndpoint.class);
@@ -78,7 +76,8 @@ public final class GrpcEndpoint implements AutoCloseable {
   }
 
   /** Answers a call with a stream, no faster than the caller reads it. */
-  public <Q, A> GrpcEndpoint stream(MethodDescriptor<Q, A> call, BiConsumer<Q, Consumer<A>> answers) {
+  public <Q, A> GrpcEndpoint stream(
+      MethodDescriptor<Q, A> call, BiConsumer<Q, Consumer<A>> answers) {
     return add(
         call,
         ServerCalls.asyncServerStreamingCall(
@@ -170,7 +169,8 @@ public final class GrpcEndpoint implements AutoCloseable {
     }
   }
 
-  private static void refuse(MethodDescriptor<?, ?> call, StreamObserver<?> out, CsiException refusal) {
+  private static void refuse(
+      MethodDescriptor<?, ?> call, StreamObserver<?> out, CsiException refusal) {
     LOG.info(
         "{} is refused with {}: {}",
         call.getBareMethodName(),

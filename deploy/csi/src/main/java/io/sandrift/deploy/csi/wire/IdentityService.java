@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Implements the CSI Identity service, which reports the driver's name and capabilities. Also converts between host names and CSI node ids.
+ * Implements the CSI Identity service, which reports the driver's name and capabilities. Also
+ * converts between host names and CSI node ids.
  */
 public final class IdentityService {
 
@@ -22,7 +23,10 @@ public final class IdentityService {
 
   private IdentityService() {}
 
-  /** Registers the handlers. The probe doesn't contact the cluster, since restarting the driver would not bring an unreachable cluster back. */
+  /**
+   * Registers the handlers. The probe doesn't contact the cluster, since restarting the driver
+   * would not bring an unreachable cluster back.
+   */
   public static void serve(GrpcEndpoint endpoint, String version) {
     Csi.GetPluginCapabilitiesResponse.Builder all = Csi.GetPluginCapabilitiesResponse.newBuilder();
     for (int service : List.of(CONTROLLER, GROUP_CONTROLLER, SNAPSHOT_METADATA)) {

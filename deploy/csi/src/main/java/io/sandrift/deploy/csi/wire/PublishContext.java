@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts a {@link Login} to and from the CSI publish context, which the controller passes to a node. Anyone in the Kubernetes cluster may read it, so it holds no secret.
+ * Converts a {@link Login} to and from the CSI publish context, which the controller passes to a
+ * node. Anyone in the Kubernetes cluster may read it, so it holds no secret.
  */
 public final class PublishContext {
 
@@ -32,7 +33,8 @@ public final class PublishContext {
 
   public static Login login(Map<String, String> context) {
     UnaryOperator<String> field =
-        name -> CsiException.require(context.getOrDefault(name, ""), name + " in its publish context");
+        name ->
+            CsiException.require(context.getOrDefault(name, ""), name + " in its publish context");
     try {
       return new Login(
           field.apply("initiator"),

@@ -1,6 +1,6 @@
 /**
- * The gRPC layer of the CSI driver, and the types that its controller plugin and node plugin share. Calls
- * run on gRPC's threads, and may block.
+ * The gRPC layer of the CSI driver, and the types that its controller plugin and node plugin share.
+ * Calls run on gRPC's threads, and may block.
  */
 @NullMarked
 package io.sandrift.deploy.csi.wire;

@@ -36,7 +36,8 @@ class SnapshotCallsTest {
       AdminOption admin =
           CommandLine.populateCommand(
               new AdminOption(), "--admin", "127.0.0.1:" + api.getAddress().getPort());
-      SnapshotCalls snapshots = new SnapshotCalls(new ClusterApiClient(admin.connectAll(), "", "k8s-"));
+      SnapshotCalls snapshots =
+          new SnapshotCalls(new ClusterApiClient(admin.connectAll(), "", "k8s-"));
 
       assertThat(snapshots.areAllDisposable("k8s-a")).isEqualTo(!isPublished);
     } finally {

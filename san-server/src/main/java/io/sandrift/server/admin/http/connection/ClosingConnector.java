@@ -11,7 +11,8 @@ import org.eclipse.jetty.util.IO;
 /**
  * A Jetty connector that closes every accepted socket when it stops.
  *
- * <p>Jetty itself leaks a socket that it has accepted but not yet passed to its selector. If the server restarts within the same process, that client would wait forever. Safe for all threads.
+ * <p>Jetty itself leaks a socket that it has accepted but not yet passed to its selector. If the
+ * server restarts within the same process, that client would wait forever. Safe for all threads.
  */
 public final class ClosingConnector extends ServerConnector {
 

@@ -20,7 +20,9 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the admin API's open HTTP connections. It limits their number for each address, and closes a connection whose request takes too long to arrive. Jetty's idle timeout is not enough, because an occasional byte resets it. Safe for all threads.
+ * Tracks the admin API's open HTTP connections. It limits their number for each address, and closes
+ * a connection whose request takes too long to arrive. Jetty's idle timeout is not enough, because
+ * an occasional byte resets it. Safe for all threads.
  *
  * <pre>
  *   HEADER ──header received──▶ BODY ──body received──▶ ANSWER ──answered──▶ IDLE ──a byte──▶ HEADER
@@ -124,7 +126,10 @@ final class ConnectionTracker implements Connection.Listener {
     };
   }
 
-  /** Jetty reports an unknown length if the request declares none, as most requests without a body do. */
+  /**
+   * Jetty reports an unknown length if the request declares none, as most requests without a body
+   * do.
+   */
   private static boolean hasBody(Request request) {
     return request.getLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
   }

@@ -11,7 +11,8 @@ import org.eclipse.jetty.server.handler.EagerContentHandler.RetainedContentLoade
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /**
- * Protects the admin API from slow or flooding clients, so that they cannot lock others out. It installs these Jetty handlers in front of the routes:
+ * Protects the admin API from slow or flooding clients, so that they cannot lock others out. It
+ * installs these Jetty handlers in front of the routes:
  *
  * <pre>
  *   socket ─▶ {@link ConnectionTracker}: counted by address, closed at a deadline
@@ -58,7 +59,8 @@ public final class RequestLimiter {
   /** Puts itself before the server's handler, which is to be added behind it. */
   public void install(Server server) {
     server.addBean(new NetworkConnectionLimit(limits.connections(), server));
-    Handler.Wrapper workers = new RequestThreads(limits.waiting(), new ResponseBuffers(RESPONSE_BUFFER_BYTES));
+    Handler.Wrapper workers =
+        new RequestThreads(limits.waiting(), new ResponseBuffers(RESPONSE_BUFFER_BYTES));
     EagerContentHandler gathering =
         new EagerContentHandler(
             workers, new RetainedContentLoaderFactory(limits.gatheredBytes(), -1, false));

@@ -13,7 +13,9 @@ import org.eclipse.jetty.util.Callback;
 /**
  * Dispatches each admin API request to a thread pool, where its route may block.
  *
- * <p>Health probes are answered even when all workers are blocked. Liveness probes run on Jetty's own threads, which never block. Readiness probes wait for ZooKeeper and the other servers, so they have a separate pool.
+ * <p>Health probes are answered even when all workers are blocked. Liveness probes run on Jetty's
+ * own threads, which never block. Readiness probes wait for ZooKeeper and the other servers, so
+ * they have a separate pool.
  */
 final class RequestThreads extends Handler.Wrapper {
 

@@ -11,7 +11,9 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers HTTP responses in memory, so that no worker thread waits for a client that reads slowly. The worker writes directly if a response is very long, if the buffer is full, or if it is a stream of events. Safe for all threads.
+ * Buffers HTTP responses in memory, so that no worker thread waits for a client that reads slowly.
+ * The worker writes directly if a response is very long, if the buffer is full, or if it is a
+ * stream of events. Safe for all threads.
  */
 final class ResponseBuffers {
 

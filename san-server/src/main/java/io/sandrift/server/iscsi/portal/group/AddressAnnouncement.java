@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * A gratuitous ARP packet or an unsolicited IPv6 neighbour advertisement, which tells all machines on an Ethernet that an IP address has moved to this machine.
+ * A gratuitous ARP packet or an unsolicited IPv6 neighbour advertisement, which tells all machines
+ * on an Ethernet that an IP address has moved to this machine.
  */
 final class AddressAnnouncement {
 

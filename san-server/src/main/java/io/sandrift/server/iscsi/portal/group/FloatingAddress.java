@@ -3,7 +3,8 @@ package io.sandrift.server.iscsi.portal.group;
 import java.io.IOException;
 
 /**
- * A floating (virtual) IP address, which is assigned to one machine at a time. Used by one thread; its methods may block.
+ * A floating (virtual) IP address, which is assigned to one machine at a time. Used by one thread;
+ * its methods may block.
  */
 public interface FloatingAddress {
 

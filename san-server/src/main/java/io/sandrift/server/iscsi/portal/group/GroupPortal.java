@@ -20,7 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this server's part of the failover for a group portal: a floating IP address at which one live server answers logins and redirects them. The elected holder takes the address and listens on it.
+ * Runs this server's part of the failover for a group portal: a floating IP address at which one
+ * live server answers logins and redirects them. The elected holder takes the address and listens
+ * on it.
  *
  * <pre>
  * standby ────wins the {@link HolderElection}──▶ holder: has the address, and listens
@@ -29,9 +31,11 @@ import org.slf4j.LoggerFactory;
  *     └──── backs off, so that another wins ◀──┘
  * </pre>
  *
- * <p>The holder keeps the portal while ZooKeeper confirms it, or else the other servers do; see {@link GroupPortalCalls}. Two holders for a moment harm no data: both only redirect.
+ * <p>The holder keeps the portal while ZooKeeper confirms it, or else the other servers do; see
+ * {@link GroupPortalCalls}. Two holders for a moment harm no data: both only redirect.
  *
- * <p>The thread {@code group-election} waits for ZooKeeper, and {@code group-portal} owns the address and the socket, so that neither a lost ZooKeeper nor a slow hook holds up the other.
+ * <p>The thread {@code group-election} waits for ZooKeeper, and {@code group-portal} owns the
+ * address and the socket, so that neither a lost ZooKeeper nor a slow hook holds up the other.
  */
 public final class GroupPortal implements AutoCloseable {
 

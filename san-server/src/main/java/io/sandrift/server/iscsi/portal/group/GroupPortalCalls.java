@@ -16,7 +16,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The calls between servers that back up a group portal's election: they confirm the holder while ZooKeeper is unreachable, detect a dead holder, and announce a vacancy. Safe for all threads; calls block.
+ * The calls between servers that back up a group portal's election: they confirm the holder while
+ * ZooKeeper is unreachable, detect a dead holder, and announce a vacancy. Safe for all threads;
+ * calls block.
  */
 final class GroupPortalCalls {
 
@@ -66,7 +68,8 @@ final class GroupPortalCalls {
    * names another. This distinguishes a ZooKeeper outage from a holder that is cut off.
    */
   boolean confirm() {
-    List<CompletableFuture<Vote>> asked = others().map(other -> ask(other, ANSWER_TIMEOUT)).toList();
+    List<CompletableFuture<Vote>> asked =
+        others().map(other -> ask(other, ANSWER_TIMEOUT)).toList();
     List<Vote> votes =
         asked.stream()
             .map(CompletableFuture::join)

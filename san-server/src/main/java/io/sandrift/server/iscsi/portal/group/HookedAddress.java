@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A floating IP address that is moved by running the administrator's hook program, as {@code HOOK take ADDRESS} and {@code HOOK
- * release ADDRESS}. The program's standard error goes to the server's.
+ * A floating IP address that is moved by running the administrator's hook program, as {@code HOOK
+ * take ADDRESS} and {@code HOOK release ADDRESS}. The program's standard error goes to the
+ * server's.
  *
  * @param limit the time after which the program is killed, and counts as failed
  */

@@ -15,7 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A floating IP address that this server adds to a network interface with a lifetime of a few seconds, and keeps renewing. If the process is killed or hangs, the kernel removes the address by itself. Linux only.
+ * A floating IP address that this server adds to a network interface with a lifetime of a few
+ * seconds, and keeps renewing. If the process is killed or hangs, the kernel removes the address by
+ * itself. Linux only.
  */
 public final class LeasedAddress implements FloatingAddress {
 
@@ -24,7 +26,10 @@ public final class LeasedAddress implements FloatingAddress {
   private static final Duration LIFETIME = Duration.ofSeconds(3);
   private static final Duration RENEWAL = Duration.ofMillis(750);
 
-  /** For this long the previous holder's kernel may still answer for the address, so announcements are repeated at every poll. */
+  /**
+   * For this long the previous holder's kernel may still answer for the address, so announcements
+   * are repeated at every poll.
+   */
   private static final Duration CONTESTED = LIFETIME.plusSeconds(1);
 
   /** Between announcements after that, for neighbours that were out of reach. */
@@ -44,7 +49,8 @@ public final class LeasedAddress implements FloatingAddress {
   }
 
   /**
-   * Checks the interface and the permissions now, so that a problem doesn't first show during a failover. Changes nothing.
+   * Checks the interface and the permissions now, so that a problem doesn't first show during a
+   * failover. Changes nothing.
    *
    * @param interfaceName empty for the one that is in the address's network
    * @throws IOException saying what is missing, and what to do

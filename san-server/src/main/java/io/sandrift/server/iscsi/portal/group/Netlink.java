@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * Adds and removes a network interface's IP addresses through rtnetlink(7). Each is added as a host address (/32 or /128) and marked deprecated, so that this machine's own connections never use it as their source.
+ * Adds and removes a network interface's IP addresses through rtnetlink(7). Each is added as a host
+ * address (/32 or /128) and marked deprecated, so that this machine's own connections never use it
+ * as their source.
  */
 final class Netlink {
 

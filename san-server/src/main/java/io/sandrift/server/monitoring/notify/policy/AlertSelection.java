@@ -15,7 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which raised and cleared alerts a notification channel still needs, by comparing the open alerts with those already reported to it. It groups related alerts, so that one incident causes one message. For one thread.
+ * Decides which raised and cleared alerts a notification channel still needs, by comparing the open
+ * alerts with those already reported to it. It groups related alerts, so that one incident causes
+ * one message. For one thread.
  */
 final class AlertSelection {
   /** A server's alert ends this long after its return, together with those of its volumes. */
@@ -76,7 +78,8 @@ final class AlertSelection {
         ended(told.values(), isAbsent));
   }
 
-  private boolean needsNotification(Alert alert, Outbox.@Nullable ReportedAlert told, List<Silence> silences) {
+  private boolean needsNotification(
+      Alert alert, Outbox.@Nullable ReportedAlert told, List<Silence> silences) {
     Instant at = Instant.ofEpochMilli(now);
     if (told == null
         || !told.open()
@@ -104,7 +107,10 @@ final class AlertSelection {
         .anyMatch(each -> each.open() || now - each.atMillis() <= RESYNC_WAIT.toMillis());
   }
 
-  /** The cleared alerts to report. A server's return is held back briefly, until another alert clears too, so that they share a message. */
+  /**
+   * The cleared alerts to report. A server's return is held back briefly, until another alert
+   * clears too, so that they share a message.
+   */
   private List<Alert> ended(Collection<Alert> told, Predicate<String> isAbsent) {
     List<Alert> gone =
         told.stream()

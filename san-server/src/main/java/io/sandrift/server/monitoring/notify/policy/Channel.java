@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A destination for notifications: mail recipients or a webhook that receive alerts, or a URL that expects heartbeats.
+ * A destination for notifications: mail recipients or a webhook that receive alerts, or a URL that
+ * expects heartbeats.
  *
  * @param destination what may be shown: the recipients, or a URL's scheme and host
  * @param sealedSecret the URL, or the mail server's password, encrypted; empty if there is none

@@ -62,7 +62,8 @@ public record Message(
     return alerts.stream()
         .map(
             alert ->
-                alert.withSummary("this channel refused the details; see 'sandrift cluster alerts'"))
+                alert.withSummary(
+                    "this channel refused the details; see 'sandrift cluster alerts'"))
         .toList();
   }
 }

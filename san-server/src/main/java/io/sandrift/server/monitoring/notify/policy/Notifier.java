@@ -16,11 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Decides which alert notifications are due, and which server sends them, even while ZooKeeper is down. Each server runs one instance.
+ * Decides which alert notifications are due, and which server sends them, even while ZooKeeper is
+ * down. Each server runs one instance.
  *
- * <p>Every server computes what is due. Before it sends, it exchanges {@link Outbox}es with the others, and proceeds only if it is the first in order among those that answer. A message is replicated to the others before it is delivered, and again afterwards. So another server can take over without ZooKeeper, and repeats a message only if the sender died between the delivery and the second exchange.
+ * <p>Every server computes what is due. Before it sends, it exchanges {@link Outbox}es with the
+ * others, and proceeds only if it is the first in order among those that answer. A message is
+ * replicated to the others before it is delivered, and again afterwards. So another server can take
+ * over without ZooKeeper, and repeats a message only if the sender died between the delivery and
+ * the second exchange.
  *
- * <p>While nothing is due and ZooKeeper is reachable, servers exchange nothing. One thread calls {@link #runOnce}; {@link #answer} and {@link #outbox} are for any thread, and don't block.
+ * <p>While nothing is due and ZooKeeper is reachable, servers exchange nothing. One thread calls
+ * {@link #runOnce}; {@link #answer} and {@link #outbox} are for any thread, and don't block.
  */
 public final class Notifier {
   /** A registered server must be silent for this long before the others act without it. */
@@ -41,7 +47,10 @@ public final class Notifier {
   private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
   private final Map<ServerId, Instant> silentSince = new HashMap<>();
 
-  /** For each channel, the number of runs for which it has had unsent changes. Unlike time, runs don't advance while a server hangs. */
+  /**
+   * For each channel, the number of runs for which it has had unsent changes. Unlike time, runs
+   * don't advance while a server hangs.
+   */
   private final Map<String, Integer> gathered = new HashMap<>();
 
   private int dueRuns;
@@ -94,7 +103,10 @@ public final class Notifier {
       int rounds = gathered.getOrDefault(channel.id(), 0);
       gathered.put(channel.id(), changes(channel).isEmpty() ? 0 : rounds + 1);
     }
-    dueRuns = channels.stream().anyMatch(each -> hasGroupWaitEnded(each) || isDue(each)) ? dueRuns + 1 : 0;
+    dueRuns =
+        channels.stream().anyMatch(each -> hasGroupWaitEnded(each) || isDue(each))
+            ? dueRuns + 1
+            : 0;
     if (dueRuns > (environment.servers().indexOf(self) == 0 ? 0 : HEAD_START)) {
       act(channels, senders(answers == null ? share() : answers));
     } else if (answers == null) {
@@ -152,7 +164,9 @@ public final class Notifier {
     }
   }
 
-  /** After a failure the next server tries, since it may have a network route that this one lacks. */
+  /**
+   * After a failure the next server tries, since it may have a network route that this one lacks.
+   */
   private ServerId nextSender(Channel channel, List<ServerId> senders) {
     Outbox.Attempt last = outbox(channel).attempt();
     int failed =
@@ -207,7 +221,10 @@ public final class Notifier {
         .toList();
   }
 
-  /** Without ZooKeeper, the alerts that each server reports directly replace its recorded ones, and a server that doesn't answer counts as down. */
+  /**
+   * Without ZooKeeper, the alerts that each server reports directly replace its recorded ones, and
+   * a server that doesn't answer counts as down.
+   */
   private List<Alert> reportedAlerts(Map<ServerId, NotifierStatus> answers) {
     Set<String> answering =
         answers.keySet().stream().map(ServerId::value).collect(Collectors.toSet());

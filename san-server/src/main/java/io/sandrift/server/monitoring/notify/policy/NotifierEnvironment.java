@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Everything outside a {@link Notifier} that it reads or acts on: servers, alerts, channels, storage and delivery. Tests replace it with a simulation. Only {@link #share} and {@link #deliver} block.
+ * Everything outside a {@link Notifier} that it reads or acts on: servers, alerts, channels,
+ * storage and delivery. Tests replace it with a simulation. Only {@link #share} and {@link
+ * #deliver} block.
  */
 public interface NotifierEnvironment {
 

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The status with which a server's notifier replies to an exchange of outboxes. The servers use it to decide which of them sends.
+ * The status with which a server's notifier replies to an exchange of outboxes. The servers use it
+ * to decide which of them sends.
  *
  * @param able false until its periodic runs have begun, and while they hang
  * @param connected whether it has ZooKeeper, and so knows the cluster's alerts

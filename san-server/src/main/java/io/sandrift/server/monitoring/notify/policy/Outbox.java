@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The delivery state of one notification channel: the alerts already reported to it, the queued messages, and the last attempt. Every server has a copy. Copies
- * merge to the same result in any order, so they need neither ZooKeeper nor a leader.
+ * The delivery state of one notification channel: the alerts already reported to it, the queued
+ * messages, and the last attempt. Every server has a copy. Copies merge to the same result in any
+ * order, so they need neither ZooKeeper nor a leader.
  *
  * @param told by {@link Alert#key}
  * @param messages the oldest first
@@ -66,7 +67,8 @@ public record Outbox(Map<String, ReportedAlert> told, List<Message> messages, At
                 key,
                 theirs,
                 BinaryOperator.maxBy(
-                    Comparator.comparingLong(ReportedAlert::atMillis).thenComparing(ReportedAlert::toString))));
+                    Comparator.comparingLong(ReportedAlert::atMillis)
+                        .thenComparing(ReportedAlert::toString))));
     alerts.values().removeIf(each -> !each.open && now - each.atMillis > ENDS_KEPT.toMillis());
     List<Message> all =
         Stream.concat(messages.stream(), other.messages.stream())
@@ -95,7 +97,10 @@ public record Outbox(Map<String, ReportedAlert> told, List<Message> messages, At
             Comparator.comparingLong(Attempt::atMillis).thenComparing(Attempt::toString)));
   }
 
-  /** Marks the open alerts of an undelivered message as unreported again. Those of a reminder stay reported. */
+  /**
+   * Marks the open alerts of an undelivered message as unreported again. Those of a reminder stay
+   * reported.
+   */
   private static void markUnreported(Message dropped, Map<String, ReportedAlert> alerts) {
     for (Alert alert : dropped.opened()) {
       ReportedAlert last = alerts.get(alert.key());
@@ -114,7 +119,10 @@ public record Outbox(Map<String, ReportedAlert> told, List<Message> messages, At
         .toList();
   }
 
-  /** Other messages may overtake a brief one, which must then not arrive after a later notification about its alert. */
+  /**
+   * Other messages may overtake a brief one, which must then not arrive after a later notification
+   * about its alert.
+   */
   private boolean isOvertaken(Message message) {
     return message.isBrief()
         && message.alerts().stream()
@@ -122,7 +130,10 @@ public record Outbox(Map<String, ReportedAlert> told, List<Message> messages, At
             .anyMatch(last -> last.atMillis > message.atMillis());
   }
 
-  /** The oldest message. Brief ones may be refused permanently, so they come last, and are tried in rotation. */
+  /**
+   * The oldest message. Brief ones may be refused permanently, so they come last, and are tried in
+   * rotation.
+   */
   @Nullable Message next() {
     List<Message> waiting = waiting();
     if (waiting.isEmpty()) {

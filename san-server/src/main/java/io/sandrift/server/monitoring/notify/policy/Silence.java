@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A rule that suppresses the notifications of matching alerts until a given time. Empty criteria match everything.
+ * A rule that suppresses the notifications of matching alerts until a given time. Empty criteria
+ * match everything.
  *
  * @param alert the name of an alert
  * @param by the user who set it

@@ -9,7 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether this server has lost its connection to ZooKeeper, for the notifier. An outage counts as continuing until the servers have had time to register and record their alerts again. For one thread.
+ * Tracks whether this server has lost its connection to ZooKeeper, for the notifier. An outage
+ * counts as continuing until the servers have had time to register and record their alerts again.
+ * For one thread.
  */
 final class ZooKeeperOutage {
   /** Shorter interruptions, such as the election of a ZooKeeper leader, are no alert. */

@@ -8,7 +8,8 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 
 /**
- * Thrown when a notification could not be delivered. The text names the cause, and contains no secret.
+ * Thrown when a notification could not be delivered. The text names the cause, and contains no
+ * secret.
  */
 public final class DeliveryException extends Exception {
   public DeliveryException(String message) {

@@ -30,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a notification as plain-text mail over SMTP, and validates a mail channel's settings. With TLS, the certificate and its name are checked, and TLS is required.
+ * Sends a notification as plain-text mail over SMTP, and validates a mail channel's settings. With
+ * TLS, the certificate and its name are checked, and TLS is required.
  */
 public final class Mail {
   private static final Logger LOG = LoggerFactory.getLogger(Mail.class);
@@ -193,7 +194,8 @@ public final class Mail {
     properties.put("mail.smtp.ssl.enable", Boolean.toString(smtp.tls() == Channel.Tls.IMPLICIT));
     properties.put("mail.smtp.ssl.checkserveridentity", "true");
     properties.put(
-        "mail.smtp.ssl.socketFactory", CertificateAuthorities.context(authority).getSocketFactory());
+        "mail.smtp.ssl.socketFactory",
+        CertificateAuthorities.context(authority).getSocketFactory());
     properties.put("mail.smtp.socketFactory.fallback", "false");
     properties.put("mail.smtp.auth", Boolean.toString(!smtp.user().isEmpty()));
     properties.put("mail.smtp.sendpartial", "true");

@@ -15,7 +15,8 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /**
- * The readable subject and text lines of a notification. No part of it holds a line break or a control character. Pure.
+ * The readable subject and text lines of a notification. No part of it holds a line break or a
+ * control character. Pure.
  *
  * @param subject such as {@code [Sandrift] CRITICAL: ServerDown (server-2)}
  */
@@ -73,10 +74,7 @@ record MessageText(String subject, List<String> lines) {
   }
 
   private static String names(List<Alert> alerts) {
-    return alerts.stream()
-            .limit(MAX_NAMED)
-            .map(MessageText::name)
-            .collect(Collectors.joining(", "))
+    return alerts.stream().limit(MAX_NAMED).map(MessageText::name).collect(Collectors.joining(", "))
         + (alerts.size() > MAX_NAMED ? " and " + (alerts.size() - MAX_NAMED) + " more" : "");
   }
 

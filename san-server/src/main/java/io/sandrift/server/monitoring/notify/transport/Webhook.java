@@ -24,7 +24,8 @@ import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a notification or a heartbeat to an HTTP URL. Everything in the URL except the scheme, host and port is treated as a secret.
+ * Sends a notification or a heartbeat to an HTTP URL. Everything in the URL except the scheme, host
+ * and port is treated as a secret.
  */
 public final class Webhook {
   private static final int MAX_CHARACTERS = 2000;
@@ -63,14 +64,16 @@ public final class Webhook {
   }
 
   /** Posts the message; a heartbeat is a GET. Follows no redirect. */
-  void call(Channel channel, @Nullable Message message, ChannelTransport courier) throws DeliveryException {
+  void call(Channel channel, @Nullable Message message, ChannelTransport courier)
+      throws DeliveryException {
     Duration timeout = courier.timeout();
     HttpURLConnection connection = null;
     try {
       String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
       connection = open(URI.create(origin() + url.getRawPath() + query), System.getenv());
       if (connection instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(CertificateAuthorities.context(channel.authority()).getSocketFactory());
+        secure.setSSLSocketFactory(
+            CertificateAuthorities.context(channel.authority()).getSocketFactory());
       }
       connection.setConnectTimeout((int) timeout.toMillis());
       connection.setReadTimeout((int) timeout.toMillis());

@@ -12,7 +12,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Builds the JSON body of a webhook notification, in the plain format or for Slack, Mattermost or Teams. The text is escaped, so that no name becomes a link, a mention or markup. Does no I/O.
+ * Builds the JSON body of a webhook notification, in the plain format or for Slack, Mattermost or
+ * Teams. The text is escaped, so that no name becomes a link, a mention or markup. Does no I/O.
  */
 final class WebhookBody {
   /** Mattermost takes 16,383 characters. */

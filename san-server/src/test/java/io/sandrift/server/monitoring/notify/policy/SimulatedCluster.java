@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Simulates the notifiers of several servers in virtual time, with one webhook channel. Tests inject faults by setting its fields.
+ * Simulates the notifiers of several servers in virtual time, with one webhook channel. Tests
+ * inject faults by setting its fields.
  */
 final class SimulatedCluster {
   static final int GATHER_ROUNDS = 10;
@@ -182,7 +183,8 @@ final class SimulatedCluster {
     }
 
     @Override
-    public Map<ServerId, NotifierStatus> share(List<ServerId> others, Map<String, Outbox> outboxes) {
+    public Map<ServerId, NotifierStatus> share(
+        List<ServerId> others, Map<String, Outbox> outboxes) {
       shares++;
       return others.stream()
           .map(other -> server(other.value()))

@@ -58,7 +58,8 @@ final class TlsFront implements AutoCloseable {
             if (startsPlain) {
               skipLine(server);
               client.getOutputStream().write("220 front\r\n".getBytes(StandardCharsets.US_ASCII));
-              for (String answer : List.of("250-front\r\n250 STARTTLS\r\n", "220 Ready to start TLS\r\n")) {
+              for (String answer :
+                  List.of("250-front\r\n250 STARTTLS\r\n", "220 Ready to start TLS\r\n")) {
                 skipLine(client);
                 client.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
               }

@@ -5,7 +5,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates and parses the encryption key of a backup target: 32 random bytes, written as 64 hexadecimal digits.
+ * Generates and parses the encryption key of a backup target: 32 random bytes, written as 64
+ * hexadecimal digits.
  */
 public final class BackupKey {
 

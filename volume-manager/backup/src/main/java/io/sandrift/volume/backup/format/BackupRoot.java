@@ -9,7 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manifest, or root, of one backup: the volume's properties and access list, and the top of the index tree of its data. A backup exists once its root is written.
+ * The manifest, or root, of one backup: the volume's properties and access list, and the top of the
+ * index tree of its data. A backup exists once its root is written.
  *
  * @param volumeName at the time of the backup
  * @param lineage the id that the volume shares with its clones
@@ -99,7 +100,10 @@ public record BackupRoot(
     return descent == null ? null : descent.relatives();
   }
 
-  /** The backups that were made together with this one, including itself; empty if it was made alone, or doesn't say. */
+  /**
+   * The backups that were made together with this one, including itself; empty if it was made
+   * alone, or doesn't say.
+   */
   public List<BackupName> group() {
     RelatedBackups its = relatives();
     return its == null

@@ -7,9 +7,10 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Warms up the JIT compiler for AES-GCM, once in each process. Java uses the processor's AES instructions only
- * in code that was called many thousand times, which takes gigabytes with one call for each piece.
- * This costs about half a second, and makes the cipher some twenty times faster.
+ * Warms up the JIT compiler for AES-GCM, once in each process. Java uses the processor's AES
+ * instructions only in code that was called many thousand times, which takes gigabytes with one
+ * call for each piece. This costs about half a second, and makes the cipher some twenty times
+ * faster.
  */
 final class CipherWarmUp {
 

@@ -10,7 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Visits all objects of several backups' index trees, for garbage collection. It walks the trees in step, so that an index page which they share is read only once. Memory grows with the number of trees, not with their size. Used by one thread.
+ * Visits all objects of several backups' index trees, for garbage collection. It walks the trees in
+ * step, so that an index page which they share is read only once. Memory grows with the number of
+ * trees, not with their size. Used by one thread.
  */
 public final class ForestWalk {
 

@@ -18,11 +18,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of an S3 bucket with Object Lock that shows the original backups even after an intruder has tampered with it. With the credentials and the key, an intruder can hide objects behind delete markers, and add versions and objects that look right, but can't erase a locked version. So:
+ * A view of an S3 bucket with Object Lock that shows the original backups even after an intruder
+ * has tampered with it. With the credentials and the key, an intruder can hide objects behind
+ * delete markers, and add versions and objects that look right, but can't erase a locked version.
+ * So:
  *
  * <ul>
  *   <li>Delete markers are ignored. Sandrift erases versions here, and sets none.
- *   <li>For a root and for the repository's marker, the oldest intact version is used. MinIO lets a client backdate one.
+ *   <li>For a root and for the repository's marker, the oldest intact version is used. MinIO lets a
+ *       client backdate one.
  *   <li>For a piece or an index page, any version with the right hash is used.
  *   <li>Only the time at which it was stored tells a forged root from a true one.
  * </ul>

@@ -16,7 +16,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes, compresses and encrypts the content of backup objects, and reverses that. Safe for all threads.
+ * Hashes, compresses and encrypts the content of backup objects, and reverses that. Safe for all
+ * threads.
  */
 final class ObjectCodec {
 
@@ -66,7 +67,8 @@ final class ObjectCodec {
   }
 
   /**
-   * @throws BackupDamageException if the bytes aren't an object of that name and at most that length
+   * @throws BackupDamageException if the bytes aren't an object of that name and at most that
+   *     length
    */
   byte[] decode(String name, byte[] stored, int mostBytes) {
     byte[] body = cipherKey == null ? stored : decrypt(name, stored);

@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The part of a backup's manifest that records its relation to other backups, so that backups can be grouped and ordered without trusting their timestamps.
+ * The part of a backup's manifest that records its relation to other backups, so that backups can
+ * be grouped and ordered without trusting their timestamps.
  *
  * @param group the ids of all volumes that were backed up together with it; empty if it is alone
  * @param namesakes the highest sequence, at that time, of each other volume that had its name
@@ -22,9 +23,15 @@ public record RelatedBackups(List<String> group, Map<String, Long> namesakes, St
     namesakes = Map.copyOf(namesakes);
   }
 
-  /** Concatenates the last four digits of each id. They are random, and storing no more keeps the root small. */
+  /**
+   * Concatenates the last four digits of each id. They are random, and storing no more keeps the
+   * root small.
+   */
   public static String suffixesOf(List<BackupName> backups) {
-    return backups.stream().limit(MAX_EARLIER).map(RelatedBackups::end).collect(Collectors.joining());
+    return backups.stream()
+        .limit(MAX_EARLIER)
+        .map(RelatedBackups::end)
+        .collect(Collectors.joining());
   }
 
   /**

@@ -25,7 +25,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Reads and writes the objects of the backups at one target, with compression and encryption. Every piece, index page and root that it returns has been verified against its hash. Safe for all
+ * Reads and writes the objects of the backups at one target, with compression and encryption. Every
+ * piece, index page and root that it returns has been verified against its hash. Safe for all
  * threads. Methods block, and throw {@link TargetException} or {@link BackupDamageException}.
  */
 public final class Repository {

@@ -8,7 +8,8 @@ import java.util.Optional;
  * The result of listing the backups at a target.
  *
  * @param backups sorted by volume and id
- * @param hidden the backup folders that look empty while an object has the same name; on MinIO, such an object hides the folder's contents
+ * @param hidden the backup folders that look empty while an object has the same name; on MinIO,
+ *     such an object hides the folder's contents
  */
 public record RepositoryListing(List<BackupName> backups, List<String> hidden) {
 

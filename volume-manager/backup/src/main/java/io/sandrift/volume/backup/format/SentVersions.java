@@ -7,7 +7,9 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
- * Remembers which S3 object versions one backup job has uploaded, so that they needn't be read back before they are locked. It is a Bloom filter of 4 MiB, whose false positives become frequent only after some TiB. Safe for all threads.
+ * Remembers which S3 object versions one backup job has uploaded, so that they needn't be read back
+ * before they are locked. It is a Bloom filter of 4 MiB, whose false positives become frequent only
+ * after some TiB. Safe for all threads.
  */
 final class SentVersions {
 

@@ -4,8 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits the parts in which a backup's index tree differs from another tree, in ascending order. Equal
- * subtrees aren't read. Used by one thread.
+ * Visits the parts in which a backup's index tree differs from another tree, in ascending order.
+ * Equal subtrees aren't read. Used by one thread.
  */
 public final class TreeWalk {
 

@@ -2,10 +2,10 @@ package io.sandrift.volume.backup.retention;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeWalk;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.transfer.RequestWindow;
@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets S3 Object Locks on all objects that an immutable backup needs, before its root is written and declares it locked.
+ * Sets S3 Object Locks on all objects that an immutable backup needs, before its root is written
+ * and declares it locked.
  *
  * <p>Each lock costs requests, and an unchanged piece belongs to every backup. So locks are set for
  * twice the period. With 30 days, the backups of days 0 to 30 are locked until day 60, and lock

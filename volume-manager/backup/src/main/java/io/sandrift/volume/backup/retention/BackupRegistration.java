@@ -1,11 +1,11 @@
 package io.sandrift.volume.backup.retention;
 
-import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupDamageException;
-import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
-import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.transfer.PieceDevice;
+import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.TransferControl;
 import io.sandrift.volume.backup.transfer.Upload;
 import java.time.Instant;
@@ -17,7 +17,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects one backup in progress from concurrent garbage collection. It takes the backup through the steps that {@link TargetLedger} requires: register, upload, and write the root.
+ * Protects one backup in progress from concurrent garbage collection. It takes the backup through
+ * the steps that {@link TargetLedger} requires: register, upload, and write the root.
  */
 public final class BackupRegistration {
 

@@ -1,12 +1,12 @@
 package io.sandrift.volume.backup.retention;
 
-import io.sandrift.volume.backup.format.BackupName;
-import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.ForestWalk;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.RepositoryListing;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.transfer.RequestWindow;
 import java.time.Duration;
@@ -23,12 +23,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of mark-and-sweep garbage collection at a backup target. It removes deleted backups, and the objects that no remaining backup refers to. {@link TargetLedger} says
- * why it may be paused or killed at any point. Used once, by one thread.
+ * One run of mark-and-sweep garbage collection at a backup target. It removes deleted backups, and
+ * the objects that no remaining backup refers to. {@link TargetLedger} says why it may be paused or
+ * killed at any point. Used once, by one thread.
  */
 public final class GarbageCollection {
 
-  /** The maximum number of live objects that are marked in one pass, which take 32 MiB. A larger repository is swept in parts, by hashes. */
+  /**
+   * The maximum number of live objects that are marked in one pass, which take 32 MiB. A larger
+   * repository is swept in parts, by hashes.
+   */
   public static final int MAX_MARKS = 1 << 22;
 
   /** The maximum number of backups whose trees are walked together, in at most 20 MiB. */

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The set of backup objects that garbage collection has marked as in use, stored as fingerprints of eight bytes. A false positive only keeps some garbage. The set covers a range of the hashes' first bytes, which shrinks when it is full. Used by one thread.
+ * The set of backup objects that garbage collection has marked as in use, stored as fingerprints of
+ * eight bytes. A false positive only keeps some garbage. The set covers a range of the hashes'
+ * first bytes, which shrinks when it is full. Used by one thread.
  */
 final class LiveObjects {
 

@@ -21,7 +21,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A rule of a backup schedule, such as "daily, keep 7". One backup is due in each period, and the first backup of each of the latest periods that have any is kept.
+ * A rule of a backup schedule, such as "daily, keep 7". One backup is due in each period, and the
+ * first backup of each of the latest periods that have any is kept.
  *
  * @param keep how many periods
  * @param start when the periods begin; null in stored rules means midnight UTC

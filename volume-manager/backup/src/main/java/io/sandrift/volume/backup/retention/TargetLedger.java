@@ -16,8 +16,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared state that lets garbage collection run safely beside backups and restores at one target: the running jobs, the deleted backups, and the current generation. Immutable; each change is
- * stored by compare-and-set, and may be applied twice.
+ * The shared state that lets garbage collection run safely beside backups and restores at one
+ * target: the running jobs, the deleted backups, and the current generation. Immutable; each change
+ * is stored by compare-and-set, and may be applied twice.
  *
  * <p>A server may pause for any time before a request to the target, and S3 can't refuse a late
  * request. So safety rests on names, not on locks:

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * An {@link ObjectStore} that keeps objects as files below a directory, such as an NFS mount. The directory must exist.
+ * An {@link ObjectStore} that keeps objects as files below a directory, such as an NFS mount. The
+ * directory must exist.
  */
 final class DirectoryStore implements ObjectStore {
 

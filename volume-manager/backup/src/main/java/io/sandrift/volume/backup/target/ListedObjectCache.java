@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An LRU cache of small objects of a store. An entry stays valid for as long as the store's listings show the ETag or version with which it was read. Without the cache, each hourly backup would read the roots of all kept backups. Safe for all
- * threads.
+ * An LRU cache of small objects of a store. An entry stays valid for as long as the store's
+ * listings show the ETag or version with which it was read. Without the cache, each hourly backup
+ * would read the roots of all kept backups. Safe for all threads.
  */
 public final class ListedObjectCache {
 

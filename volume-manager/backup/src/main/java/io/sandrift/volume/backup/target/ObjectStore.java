@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The storage interface of a backup target: named objects that are written atomically. Names are paths with slashes. Safe for all threads. Methods
- * block, try once, and throw {@link TargetException}.
+ * The storage interface of a backup target: named objects that are written atomically. Names are
+ * paths with slashes. Safe for all threads. Methods block, try once, and throw {@link
+ * TargetException}.
  */
 public interface ObjectStore {
 

@@ -11,7 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An HTTP response of an S3 server. It translates a failure into a transient or permanent {@link TargetException} with advice for the user.
+ * An HTTP response of an S3 server. It translates a failure into a transient or permanent {@link
+ * TargetException} with advice for the user.
  */
 record S3Response(int status, Map<String, List<String>> headers, byte[] content) {
 

@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * An {@link ObjectStore} that keeps objects below a prefix of an S3 bucket. Apart from versions and locks, it uses only what all
- * stores have: signatures of version 4, and GET, HEAD, PUT, DELETE and ListObjectsV2.
+ * An {@link ObjectStore} that keeps objects below a prefix of an S3 bucket. Apart from versions and
+ * locks, it uses only what all stores have: signatures of version 4, and GET, HEAD, PUT, DELETE and
+ * ListObjectsV2.
  */
 final class S3Store implements VersionedStore {
 
@@ -326,7 +327,8 @@ final class S3Store implements VersionedStore {
     try {
       return parse.get();
     } catch (RuntimeException e) {
-      throw TargetException.transientFailure(endpoint + " sent a list that can't be read; is it an S3 server?");
+      throw TargetException.transientFailure(
+          endpoint + " sent a list that can't be read; is it an S3 server?");
     }
   }
 
@@ -389,7 +391,8 @@ final class S3Store implements VersionedStore {
         reason = cause.getMessage();
       }
     }
-    return TargetException.transientFailure(endpoint + transport.route() + " doesn't answer (" + reason + ")");
+    return TargetException.transientFailure(
+        endpoint + transport.route() + " doesn't answer (" + reason + ")");
   }
 
   private S3Response successful(S3Response answer) {

@@ -29,8 +29,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the S3 client library's signed requests through the JDK's HTTP client. The client's own transport can't trust a private
- * authority, follows redirects, and has no time limit for sending.
+ * Sends the S3 client library's signed requests through the JDK's HTTP client. The client's own
+ * transport can't trust a private authority, follows redirects, and has no time limit for sending.
  */
 final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClient {
 
@@ -55,10 +55,14 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
    */
   S3Transport(String authority, Optional<Proxies.Proxy> proxy) {
     HttpClient.Builder builder =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT_TIMEOUT);
     proxy.ifPresent(its -> builder.proxy(ProxySelector.of(its.address())));
     this.http =
-        (authority.isEmpty() ? builder : builder.sslContext(CertificateAuthorities.context(authority)))
+        (authority.isEmpty()
+                ? builder
+                : builder.sslContext(CertificateAuthorities.context(authority)))
             .build();
     this.proxy = proxy;
   }
@@ -94,9 +98,7 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
         .filter(its -> !its.login().isEmpty())
         .ifPresent(its -> request.header("Proxy-Authorization", its.authorization()));
     int most =
-        String.valueOf(url.getQuery()).contains("prefix=")
-            ? MAX_LIST_BYTES
-            : ObjectStore.MAX_BYTES;
+        String.valueOf(url.getQuery()).contains("prefix=") ? MAX_LIST_BYTES : ObjectStore.MAX_BYTES;
     HttpResponse<byte[]> answer = finish(http.sendAsync(request.build(), any -> new Body(most)));
     Map<String, List<String>> received = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     received.putAll(answer.headers().map());

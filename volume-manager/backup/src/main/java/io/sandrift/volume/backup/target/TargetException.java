@@ -1,6 +1,9 @@
 package io.sandrift.volume.backup.target;
 
-/** Signals that a request to a backup target has failed or was refused. The message names the cause, and has no secret. */
+/**
+ * Signals that a request to a backup target has failed or was refused. The message names the cause,
+ * and has no secret.
+ */
 public final class TargetException extends RuntimeException {
 
   /** How the message begins if a target's directory doesn't exist. */

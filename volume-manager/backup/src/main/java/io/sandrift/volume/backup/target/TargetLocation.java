@@ -9,7 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The address of a backup target, an S3 bucket or a directory, from which its {@link ObjectStore} is opened. It holds no secret.
+ * The address of a backup target, an S3 bucket or a directory, from which its {@link ObjectStore}
+ * is opened. It holds no secret.
  *
  * @param url {@code s3://BUCKET/PREFIX} or {@code file:///DIRECTORY}
  * @param endpoint the S3 server's URL; empty for a directory, and for Amazon's S3
@@ -32,8 +33,7 @@ public record TargetLocation(
    */
   public TargetLocation {
     if (url.length() > MAX_URL_CHARACTERS) {
-      throw new IllegalArgumentException(
-          "a URL has at most " + MAX_URL_CHARACTERS + " characters");
+      throw new IllegalArgumentException("a URL has at most " + MAX_URL_CHARACTERS + " characters");
     }
     url = url.replaceFirst("^(file:)?/(?!/)", FILE + "/").replaceFirst("/+$", "");
     endpoint = endpoint.replaceFirst("/+$", "");

@@ -1,9 +1,9 @@
 package io.sandrift.volume.backup.transfer;
 
 import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeCursor;
 import io.sandrift.volume.backup.format.TreeWalk;
 import java.util.Arrays;
@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Restores a backup into a volume, piece by piece, with checkpoints for resuming. It never writes a piece whose hash is wrong. Used once. */
+/**
+ * Restores a backup into a volume, piece by piece, with checkpoints for resuming. It never writes a
+ * piece whose hash is wrong. Used once.
+ */
 public final class Download {
 
   private static final byte[] ZEROS = new byte[Repository.PIECE_BYTES];

@@ -3,7 +3,10 @@ package io.sandrift.volume.backup.transfer;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Reads and writes a volume or a snapshot in pieces of 1 MiB, the unit of a backup. Safe for all threads; methods block. */
+/**
+ * Reads and writes a volume or a snapshot in pieces of 1 MiB, the unit of a backup. Safe for all
+ * threads; methods block.
+ */
 public interface PieceDevice {
 
   /** Reads a piece. Bytes beyond the volume's end are zeros. */

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A short sorted list of ranges of a volume's 1 MiB pieces, such as the damaged parts of a backup. If there are too many ranges, the nearest ones are merged. Immutable.
+ * A short sorted list of ranges of a volume's 1 MiB pieces, such as the damaged parts of a backup.
+ * If there are too many ranges, the nearest ones are merged. Immutable.
  *
  * @param ranges that neither overlap nor touch
  */

@@ -12,9 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * An adaptive window of concurrent requests to a backup target. It runs tasks on other threads, and hands their results to the calling thread in the order of submission. Used by one thread.
+ * An adaptive window of concurrent requests to a backup target. It runs tasks on other threads, and
+ * hands their results to the calling thread in the order of submission. Used by one thread.
  *
- * <p>A distant target needs more concurrency. The window's size is six, plus the number of tasks that have ended within the last four round trips. So it doubles until the link or the processors are busy, and stays small on a slow link, where many concurrent requests would all time out.
+ * <p>A distant target needs more concurrency. The window's size is six, plus the number of tasks
+ * that have ended within the last four round trips. So it doubles until the link or the processors
+ * are busy, and stays small on a slow link, where many concurrent requests would all time out.
  */
 public final class RequestWindow implements ForestWalk.Reads, AutoCloseable {
 

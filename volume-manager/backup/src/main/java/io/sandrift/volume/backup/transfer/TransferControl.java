@@ -1,7 +1,8 @@
 package io.sandrift.volume.backup.transfer;
 
 /**
- * The callbacks by which a job throttles a backup transfer, counts its bytes, and asks for checkpoints. It aborts the transfer by throwing.
+ * The callbacks by which a job throttles a backup transfer, counts its bytes, and asks for
+ * checkpoints. It aborts the transfer by throwing.
  */
 public interface TransferControl {
 

@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads a snapshot's changed pieces to a backup target, and builds the backup's index tree. The tree names only objects of the upload's own
- * generation and of its base, because collection spares exactly those. Used once.
+ * Uploads a snapshot's changed pieces to a backup target, and builds the backup's index tree. The
+ * tree names only objects of the upload's own generation and of its base, because collection spares
+ * exactly those. Used once.
  */
 public final class Upload {
 
@@ -44,7 +45,11 @@ public final class Upload {
   private long next;
 
   public Upload(
-      Repository repository, long generation, Base base, PieceDevice snapshot, TransferControl supervisor) {
+      Repository repository,
+      long generation,
+      Base base,
+      PieceDevice snapshot,
+      TransferControl supervisor) {
     this.repository = repository;
     this.generation = generation;
     this.base = base;
@@ -60,7 +65,10 @@ public final class Upload {
    * @throws BackupDamageException if a page of the first tree is needed, and damaged
    */
   public @Nullable ObjectId run(
-      Position from, PieceDevice.Selection changed, Executor threads, Consumer<Position> checkpoint) {
+      Position from,
+      PieceDevice.Selection changed,
+      Executor threads,
+      Consumer<Position> checkpoint) {
     TreeCursor tree = TreeCursor.editing(repository, from.top(), generation);
     TreeCursor earlier = TreeCursor.ofIntactParts(repository, base.top());
     next = from.next();

@@ -1,10 +1,10 @@
 package io.sandrift.volume.backup.transfer;
 
-import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupDamageException;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.TreeWalk;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies backups by reading all their objects, and finds every backup that shares a damaged one. Used once.
+ * Verifies backups by reading all their objects, and finds every backup that shares a damaged one.
+ * Used once.
  */
 public final class Verification {
 

@@ -41,7 +41,8 @@ class RetentionRuleTest {
         Json.MAPPER.createObjectNode(),
         BackupRoot.Access.CLOSED,
         null,
-        new BackupRoot.Descent(sequence, beforeLoss, Json.MAPPER.valueToTree(rules), null, null, null));
+        new BackupRoot.Descent(
+            sequence, beforeLoss, Json.MAPPER.valueToTree(rules), null, null, null));
   }
 
   private static List<String> kept(

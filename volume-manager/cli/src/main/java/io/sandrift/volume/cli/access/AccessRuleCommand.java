@@ -12,9 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * The commands that add or remove one rule of a volume's access list.
- */
+/** The commands that add or remove one rule of a volume's access list. */
 abstract class AccessRuleCommand implements Runnable {
 
   /** {@code sandrift access allow}. */

@@ -5,7 +5,10 @@ import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.VolumeArgument;
 import picocli.CommandLine.Command;
 
-/** {@code sandrift attachment}: the commands that attach a volume to a host, and detach it with fencing. */
+/**
+ * {@code sandrift attachment}: the commands that attach a volume to a host, and detach it with
+ * fencing.
+ */
 @Command(
     name = "attachment",
     description = {

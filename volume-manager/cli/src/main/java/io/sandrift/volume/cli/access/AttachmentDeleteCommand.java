@@ -34,7 +34,8 @@ final class AttachmentDeleteCommand implements Runnable {
     AdminClient server = shared.connect();
     List<String> hosts =
         server.get(AttachmentCommand.path(volume)).path("attachments").findValuesAsText("host");
-    // The API reports an unknown host as detached. A user who mistypes the name must not believe that the host is fenced.
+    // The API reports an unknown host as detached. A user who mistypes the name must not believe
+    // that the host is fenced.
     if (!hosts.contains(host.toLowerCase(Locale.ROOT))) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,

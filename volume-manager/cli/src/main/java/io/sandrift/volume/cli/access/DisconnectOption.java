@@ -7,7 +7,8 @@ import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Option;
 
 /**
- * The option {@code --disconnect}, which ends the sessions of initiators that a changed access list no longer allows.
+ * The option {@code --disconnect}, which ends the sessions of initiators that a changed access list
+ * no longer allows.
  */
 final class DisconnectOption {
 
@@ -17,7 +18,10 @@ final class DisconnectOption {
           "End the sessions of initiators that are logged in, and that the list keeps out now.")
   private boolean disconnects;
 
-  /** Adds the option to a request's body, but only if it is set, since an older server doesn't know the field. */
+  /**
+   * Adds the option to a request's body, but only if it is set, since an older server doesn't know
+   * the field.
+   */
   ObjectNode in(ObjectNode body) {
     return disconnects ? body.put("disconnect", true) : body;
   }

@@ -168,7 +168,8 @@ final class BackupJobCommands {
                   + ApiPaths.encoded(volume)
                   + "/"
                   + ApiPaths.encoded(backup));
-      shared.printResult(BackupMixin.object().put("deleted", backup), "Backup " + backup + " is deleted.");
+      shared.printResult(
+          BackupMixin.object().put("deleted", backup), "Backup " + backup + " is deleted.");
     }
   }
 

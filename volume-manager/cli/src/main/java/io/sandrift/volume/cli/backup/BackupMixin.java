@@ -21,7 +21,10 @@ final class BackupMixin extends AdminMixin {
   static final String CONFLICT_LINE = "4:it exists already, is in use, or the key is wrong";
   static final String STATUS = "/v1/backups";
 
-  /** The timeout of requests for which the server reads the root of every backup at a target, which may be slow to reach. */
+  /**
+   * The timeout of requests for which the server reads the root of every backup at a target, which
+   * may be slow to reach.
+   */
   static final Duration READ_TIMEOUT = Duration.ofMinutes(15);
 
   static String target(String name) {

@@ -19,7 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Restores all volumes that have a backup but are missing from the cluster, following the restore plan that a server returns. One volume's failure doesn't stop the others, and the jobs continue if the command ends. Used once, by one thread.
+ * Restores all volumes that have a backup but are missing from the cluster, following the restore
+ * plan that a server returns. One volume's failure doesn't stop the others, and the jobs continue
+ * if the command ends. Used once, by one thread.
  */
 final class BulkRestore {
   private final BackupMixin shared;
@@ -35,7 +37,9 @@ final class BulkRestore {
     this.server = shared.connect();
     this.path = path;
     this.plan =
-        server.withTimeout(BackupMixin.READ_TIMEOUT).get(path + "?label=" + ApiPaths.encoded(labels));
+        server
+            .withTimeout(BackupMixin.READ_TIMEOUT)
+            .get(path + "?label=" + ApiPaths.encoded(labels));
     if (plan.path("volumes").isEmpty()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND, "the target has no such backup; 'sandrift backup list' shows all");
@@ -71,7 +75,10 @@ final class BulkRestore {
     }
   }
 
-  /** Waits for the jobs, and reads each one's result as soon as it has ended, since the servers keep only the latest ones. */
+  /**
+   * Waits for the jobs, and reads each one's result as soon as it has ended, since the servers keep
+   * only the latest ones.
+   */
   void await() {
     while (!running.isEmpty()) {
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));

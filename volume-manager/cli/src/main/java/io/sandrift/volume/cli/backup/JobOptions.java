@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options {@code --rate} and {@code --no-wait} of the commands that start a backup, restore or verification job. Also starts the job, and shows its progress.
+ * The options {@code --rate} and {@code --no-wait} of the commands that start a backup, restore or
+ * verification job. Also starts the job, and shows its progress.
  */
 final class JobOptions {
 

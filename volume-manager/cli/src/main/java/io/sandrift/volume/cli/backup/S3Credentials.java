@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An S3 access key. It is looked up as Amazon's tools do: in a given file, in the environment, or in {@code ~/.aws/credentials}.
+ * An S3 access key. It is looked up as Amazon's tools do: in a given file, in the environment, or
+ * in {@code ~/.aws/credentials}.
  *
  * @param source where it was found, for the user
  */

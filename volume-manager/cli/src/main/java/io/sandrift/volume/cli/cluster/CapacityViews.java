@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Formats the parts of {@code sandrift cluster capacity} that show how much hosts can still write, and what the loss of a server, disk or zone would do.
+ * Formats the parts of {@code sandrift cluster capacity} that show how much hosts can still write,
+ * and what the loss of a server, disk or zone would do.
  */
 final class CapacityViews {
 

@@ -41,7 +41,8 @@ final class ClusterCapacityCommand implements Runnable {
       names = "--add",
       paramLabel = "SIZE",
       converter = SizeConverter.class,
-      description = "As if this much more were provisioned: a planned volume's size times its copies.")
+      description =
+          "As if this much more were provisioned: a planned volume's size times its copies.")
   private ByteSize more = new ByteSize(0);
 
   @Option(

@@ -85,7 +85,8 @@ public final class ClusterRecoverCommand implements Runnable {
     }
     shared.note(preview.path("reason").asText() + ".");
     if (preview.has("obstacle")) {
-      throw new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.path("obstacle").asText()));
+      throw new CommandFailure(
+          ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.path("obstacle").asText()));
     }
     if (!consent.isGiven()) {
       shared.note(

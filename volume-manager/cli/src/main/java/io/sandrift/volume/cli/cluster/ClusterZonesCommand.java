@@ -70,7 +70,8 @@ final class ClusterZonesCommand implements Runnable {
       }
       zones
           .path("notes")
-          .forEach(note -> shared.out().println("note: " + ControlCharacters.escapeLine(note.asText())));
+          .forEach(
+              note -> shared.out().println("note: " + ControlCharacters.escapeLine(note.asText())));
       shared.out().flush();
     }
   }

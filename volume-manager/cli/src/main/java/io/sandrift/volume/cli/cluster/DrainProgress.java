@@ -20,7 +20,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The shared options of the commands that drain a server. Also waits until its sessions have moved, and offers to move the data that exist only there. */
+/**
+ * The shared options of the commands that drain a server. Also waits until its sessions have moved,
+ * and offers to move the data that exist only there.
+ */
 final class DrainProgress {
 
   private static final long POLL_MILLIS = 500;

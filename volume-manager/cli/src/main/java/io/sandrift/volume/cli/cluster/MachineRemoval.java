@@ -11,7 +11,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.StreamSupport;
 
 /**
- * The part of {@code sandrift server remove} that takes the machine out of the ZooKeeper ensemble, and waits until it no longer votes.
+ * The part of {@code sandrift server remove} that takes the machine out of the ZooKeeper ensemble,
+ * and waits until it no longer votes.
  */
 final class MachineRemoval {
 

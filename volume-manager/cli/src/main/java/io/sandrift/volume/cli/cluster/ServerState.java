@@ -3,7 +3,8 @@ package io.sandrift.volume.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * Formats a server's health, state or liveness for display. The API's two words for a server that is down, "gone" and "dead", both become "down".
+ * Formats a server's health, state or liveness for display. The API's two words for a server that
+ * is down, "gone" and "dead", both become "down".
  */
 final class ServerState {
   private ServerState() {}

@@ -13,7 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks whether a server can be stopped now without making hosts wait. It uses only API responses that the previous release gives too, since a rolling upgrade runs this check.
+ * Checks whether a server can be stopped now without making hosts wait. It uses only API responses
+ * that the previous release gives too, since a rolling upgrade runs this check.
  *
  * @param obstacles the conditions that must end or be fixed first
  * @param costs what hosts would notice even then

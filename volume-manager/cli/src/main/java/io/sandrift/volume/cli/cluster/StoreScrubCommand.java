@@ -162,7 +162,8 @@ final class StoreScrubCommand implements Runnable {
       }
     }
     if (!reasons.isEmpty()) {
-      throw new CommandFailure(ExitCode.FAILURE, ControlCharacters.escapeLine(String.join("; ", reasons)));
+      throw new CommandFailure(
+          ExitCode.FAILURE, ControlCharacters.escapeLine(String.join("; ", reasons)));
     }
   }
 

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The code that the {@code sandrift disk} commands share: it calls the admin API, waits for a disk to be drained, and prints the table of disks.
+ * The code that the {@code sandrift disk} commands share: it calls the admin API, waits for a disk
+ * to be drained, and prints the table of disks.
  */
 public final class DiskCalls {
   public static final String DISKS = "/v1/disks";

@@ -13,9 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists, adds and drains the disks of one server through the admin API.
- */
+/** Lists, adds and drains the disks of one server through the admin API. */
 public record ServerDisks(AdminClient client, String server) {
   public static final String DATA_DIRECTORY = "data-dir";
 

@@ -6,7 +6,10 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.text.Durations;
 import picocli.CommandLine.Command;
 
-/** {@code sandrift notify}: the commands that manage the notification channels and silences of alerts. */
+/**
+ * {@code sandrift notify}: the commands that manage the notification channels and silences of
+ * alerts.
+ */
 @Command(
     name = "notify",
     description = "Send alerts by mail or webhook, send heartbeats, and silence alerts.",

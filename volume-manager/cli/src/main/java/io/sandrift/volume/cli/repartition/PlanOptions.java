@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options that set the goal of a repartition plan: which servers to add or remove, or what to rebalance.
+ * The options that set the goal of a repartition plan: which servers to add or remove, or what to
+ * rebalance.
  */
 final class PlanOptions {
 

@@ -8,9 +8,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 
-/**
- * Formats repartition plans, their progress and the load of partitions as tables.
- */
+/** Formats repartition plans, their progress and the load of partitions as tables. */
 public final class RepartitionViews {
 
   /** A plan's table has no more rows than this; the whole plan is in its JSON. */
@@ -21,7 +19,10 @@ public final class RepartitionViews {
   static void plan(PrintWriter out, JsonNode plan) {
     JsonNode moves = plan.path("moves");
     if (moves.isEmpty()) {
-      out.println("Nothing has to move (" + ControlCharacters.escapeLine(plan.path("purpose").asText()) + ").");
+      out.println(
+          "Nothing has to move ("
+              + ControlCharacters.escapeLine(plan.path("purpose").asText())
+              + ").");
       out.flush();
       return;
     }

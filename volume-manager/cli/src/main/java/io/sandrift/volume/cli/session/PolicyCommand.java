@@ -2,7 +2,10 @@ package io.sandrift.volume.cli.session;
 
 import picocli.CommandLine.Command;
 
-/** {@code sandrift policy}: the commands that show and set how client sessions are distributed over the servers. */
+/**
+ * {@code sandrift policy}: the commands that show and set how client sessions are distributed over
+ * the servers.
+ */
 @Command(
     name = "policy",
     description = "List, show and set how the clients of each service class are distributed.",

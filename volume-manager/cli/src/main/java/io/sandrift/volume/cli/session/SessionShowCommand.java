@@ -7,7 +7,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift session show}: shows a session, and the decisions that placed it on its server. */
+/**
+ * {@code sandrift session show}: shows a session, and the decisions that placed it on its server.
+ */
 @Command(
     name = "show",
     description = "Show one session: where it is, and every decision that led there.",

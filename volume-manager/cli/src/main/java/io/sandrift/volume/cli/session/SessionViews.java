@@ -9,9 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Formats the admin API's sessions as tables.
- */
+/** Formats the admin API's sessions as tables. */
 final class SessionViews {
 
   private SessionViews() {}

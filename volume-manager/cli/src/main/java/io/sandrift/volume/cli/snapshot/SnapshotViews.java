@@ -12,9 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.StringJoiner;
 
-/**
- * Formats the admin API's snapshots as tables and messages.
- */
+/** Formats the admin API's snapshots as tables and messages. */
 public final class SnapshotViews {
 
   private static final String DAMAGED = "damaged: may have lost data";

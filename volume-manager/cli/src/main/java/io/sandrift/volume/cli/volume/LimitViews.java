@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Formats the IOPS and bandwidth limits of volumes and service classes, and a volume's current I/O, as tables.
+ * Formats the IOPS and bandwidth limits of volumes and service classes, and a volume's current I/O,
+ * as tables.
  */
 final class LimitViews {
 

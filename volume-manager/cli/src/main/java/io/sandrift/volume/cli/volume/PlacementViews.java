@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Adds the rows to a volume's table that show on which servers, disks and disk classes its replicas are.
+ * Adds the rows to a volume's table that show on which servers, disks and disk classes its replicas
+ * are.
  */
 final class PlacementViews {
   private PlacementViews() {}

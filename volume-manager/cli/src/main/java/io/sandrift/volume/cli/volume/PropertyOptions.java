@@ -14,7 +14,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Generates a command-line option for each volume property, for {@code sandrift volume create}, {@code set} and {@code limit}.
+ * Generates a command-line option for each volume property, for {@code sandrift volume create},
+ * {@code set} and {@code limit}.
  */
 final class PropertyOptions {
 
@@ -90,7 +91,10 @@ final class PropertyOptions {
         name.equals("--size") ? OptionSpec.builder("-s", name) : OptionSpec.builder(name);
     option.order(FIRST);
     if (property.isSwitch()) {
-      return option.type(boolean.class).fallbackValue("true").description(property.description() + ".");
+      return option
+          .type(boolean.class)
+          .fallbackValue("true")
+          .description(property.description() + ".");
     }
     String form = property.schema().path("pattern").asText().replaceAll("[$()^]", "");
     if (form.matches("[a-z|-]+")) {

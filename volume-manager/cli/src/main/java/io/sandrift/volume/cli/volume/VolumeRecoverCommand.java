@@ -77,7 +77,8 @@ final class VolumeRecoverCommand implements Runnable {
                 + (off.isEmpty() ? "" : "&isOff=" + ApiPaths.encoded(String.join(",", off))));
     show(preview);
     if (preview.has("obstacle")) {
-      throw new CommandFailure(ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.path("obstacle").asText()));
+      throw new CommandFailure(
+          ExitCode.CONFLICT, ControlCharacters.escapeLine(preview.path("obstacle").asText()));
     }
     confirm();
     ObjectNode request =

@@ -98,7 +98,8 @@ final class VolumeReplicasCommand implements Runnable {
       String line =
           isComplete
               ? "dropping copies of " + Words.counted(surplus, "partition")
-              : ControlCharacters.escapeLine(redundancy.path("summary").asText("it isn't open at this server yet"));
+              : ControlCharacters.escapeLine(
+                  redundancy.path("summary").asText("it isn't open at this server yet"));
       if (!line.equals(last)) {
         shared.note(line);
         last = line;

@@ -112,7 +112,8 @@ final class VolumeViews {
         .filter(property -> volume.has(property.field()) && !property.isLimit())
         .filter(property -> !property.field().equals("replicas"))
         .forEach(
-            property -> table.row(property.title(), property.format(volume.path(property.field()))));
+            property ->
+                table.row(property.title(), property.format(volume.path(property.field()))));
     PlacementViews.addTo(table, volume);
     LimitViews.addTo(table, volume);
     if (!volume.has("redundancy")) {

@@ -1,8 +1,8 @@
 package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.MissingServersWarning;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.cli.Warnings;
