@@ -113,7 +113,7 @@ class ArchitectureTest {
               "io.sandrift.load..",
               "io.sandrift.deploy..");
 
-  /** The floors of the server, as docs/architecture.md draws them. {@code node} may use all. */
+  /** The layers of the server, as docs/architecture.md lists them. {@code node} may use all. */
   @ArchTest
   static final ArchRule serverAreasUseOnlyTheAreasBelowThem =
       layeredArchitecture()

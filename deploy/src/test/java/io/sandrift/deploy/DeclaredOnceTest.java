@@ -24,9 +24,9 @@ class DeclaredOnceTest {
   }
 
   @Test
-  void theArchitecturePageListsExactlyTheTrees() throws IOException {
+  void theLayoutPageListsExactlyTheTrees() throws IOException {
     List<String> listed =
-        Files.readAllLines(PROJECT.resolve("docs/architecture.md")).stream()
+        Files.readAllLines(PROJECT.resolve("docs/contributing/zookeeper-layout.md")).stream()
             .dropWhile(line -> !line.startsWith("| Under `/sandrift`"))
             .takeWhile(line -> line.startsWith("|"))
             .skip(2)

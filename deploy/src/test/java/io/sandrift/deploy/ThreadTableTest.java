@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks the table of threads in docs/architecture.md against the names in the sources. */
+/** Checks the table in docs/contributing/threads.md against the names in the sources. */
 class ThreadTableTest {
 
   /** A call that names a thread. A name that is completed at run time ends with a hyphen. */
@@ -28,12 +28,12 @@ class ThreadTableTest {
     assertThat(namesInTheSources())
         .contains("history", "store-sync")
         .filteredOn(name -> rows.stream().noneMatch(row -> row.matcher(name).matches()))
-        .as("threads without a row in docs/architecture.md")
+        .as("threads without a row in docs/contributing/threads.md")
         .isEmpty();
   }
 
   private static List<Pattern> namesInTheTable() throws IOException {
-    return Files.readAllLines(Path.of("../docs/architecture.md")).stream()
+    return Files.readAllLines(Path.of("../docs/contributing/threads.md")).stream()
         .dropWhile(line -> !line.startsWith("| Threads |"))
         .takeWhile(line -> line.startsWith("|"))
         .flatMap(line -> Pattern.compile("`([^`]+)`").matcher(line.split("\\|", -1)[1]).results())

@@ -3,7 +3,7 @@
  * wrong command lines, and completion.
  *
  * <p>Called by the launcher, on the main thread. Knows commands only by picocli's model of them.
- * Imports volume-manager's {@code cli}.
+ * Imports the module volume-cli, and volume-manager's {@code text}.
  */
 @NullMarked
 package io.sandrift.deploy.help;

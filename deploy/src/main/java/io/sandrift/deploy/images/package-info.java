@@ -3,8 +3,8 @@
  * in ascending order, and a sink consumes them. Disks, image files, pipes and exports can each be a
  * source or a sink.
  *
- * <p>Called by {@code copy.command} and the client commands, on their main thread. Imports the
- * client, and volume-manager's sizes and terminal.
+ * <p>Called by {@code images.command} and the client commands, on their main thread. Imports the
+ * client, volume-manager's sizes, and volume-cli's terminal.
  */
 @NullMarked
 package io.sandrift.deploy.images;

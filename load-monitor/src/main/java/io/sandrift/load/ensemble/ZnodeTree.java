@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 
 /**
  * Lists the trees of znodes beneath {@link Ensemble#ROOT}, and says what happens to each when the
- * catalog is recovered or a volume is deleted. {@code docs/architecture.md} describes their
- * contents.
+ * catalog is recovered or a volume is deleted. {@code docs/contributing/zookeeper-layout.md}
+ * describes their contents.
  */
 public enum ZnodeTree {
   VOLUMES("volumes", Recovery.SAVES),

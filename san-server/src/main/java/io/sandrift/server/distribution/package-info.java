@@ -7,10 +7,10 @@
  *                         │
  *                         ├─▶ SlaveRole ──▶ ServerSelector: the policy of the volume's service
  *                         │       └───────▶ the master's MasterRole ──▶ its ServerSelector
- *                         │                    then the selected server reserves, in Reservations
+ *                         │                    the selected server reserves, in LoginReservations
  *                         └─▶ ClientLinks: serve here, redirect, or relay
  *   target ──began──▶ SessionArrivals: tells the servers that wait for the session
- *   Balancer, Drainer or a user ──▶ SessionMover ──▶ Handover
+ *   SessionBalancer, SessionDrainer or a user ──▶ SessionMover ──▶ SessionHandover
  * </pre>
  *
  * <p>Two roles recur here. The <em>master</em> is the elected server that balances sessions and,

@@ -6,7 +6,7 @@
  * that the layer needn't depend on the ones above it.
  *
  * <p>Called by the commands {@code server} and {@code demo}, on their thread. May import everything
- * in this module; nothing but the commands imports it.
+ * in this module; only the modules deploy and deploy-host-tools import it.
  */
 @NullMarked
 package io.sandrift.server.node;

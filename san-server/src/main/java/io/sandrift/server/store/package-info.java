@@ -22,6 +22,76 @@
  * clears freed slots, one that clears marks, one that scrubs, a few for copies between stores, and
  * a few for I/O that a slow disk would make an event loop wait for. The store knows neither SCSI
  * nor ZooKeeper.
+ *
+ * <p><b>Write paths.</b> {@code WritePath.choose} chooses the path of each write. {@code
+ * DiskReplicaStorage} gives it the facts for a replica, and {@code LineageStore} those for a single
+ * copy. The metric {@code sandrift_disk_writes_total} counts the choices; its label is the path
+ * with its reason, such as {@code synced_large}.
+ *
+ * <ul>
+ *   <li>A write of up to 64 KiB is <em>logged</em> if it is durable or lacks its resync mark. It
+ *       waits for its record in the write log, and is durable when it is acknowledged.
+ *   <li>Any other write that needn't be durable, and an unmap, is <em>cached</em>. It first waits
+ *       for three marks, unless they are already set: that the volume has unflushed writes, that
+ *       the range may need a resync, and that its checksums may be stale. It is durable after a
+ *       flush.
+ *   <li>A large durable write to replicas is <em>synced</em>. It waits for the same marks, and is
+ *       durable once all copies have synced.
+ *   <li>Any other durable write is <em>flushed</em>. It waits for the same marks, and is durable
+ *       after its sender's flush.
+ * </ul>
+ *
+ * <p>A small durable write skips the log if there is none, or if it overwrites data on a disk with
+ * few IOPS. It is then synced, or flushed if other writes are waiting for syncs of that disk.
+ *
+ * <p><b>Crash safety</b> depends on the order of these steps:
+ *
+ * <ul>
+ *   <li>To allocate, the store writes the data into a zeroed slot, and then writes the index entry.
+ *   <li>To flush, it syncs the data, then syncs the index's log, and then records the sync's
+ *       number. If another volume has unsynced data, only the flushed volume's range of the file is
+ *       synced (on ext4 and XFS).
+ *   <li>To free a slot, it durably deletes the entry, punches a hole or writes zeros, and syncs.
+ *       Only then is the slot reused.
+ *   <li>To open, it checks the index and the file lengths against the last sync before it changes
+ *       anything. Damage stops the start.
+ * </ul>
+ *
+ * <p>After a failed sync, every flush fails until a restart, because the kernel forgets what it
+ * couldn't write. So does every read of a span with unsynced changes ({@code UnsyncedSpans}). The
+ * store also checks its invariants as it runs. It logs and refuses an attempt to free a free slot,
+ * and a checkpoint that would retire the record of a write in flight.
+ *
+ * <p><b>Recovery.</b> At a start, {@code RunRecord} says how the last run ended. It also learns of
+ * failed syncs of the replica metadata, and both the store and the metadata follow its answer.
+ * Nothing needs recovery after an orderly stop, and an interrupted recovery begins again. The steps
+ * are:
+ *
+ * <ul>
+ *   <li>The index replays the journal after a kill. After a power cut or a failed sync, it drops
+ *       the new blocks of layers that no sync has covered.
+ *   <li>All checksums are valid after a kill. After a power cut or a failed sync, those of marked
+ *       regions count as unverified.
+ *   <li>{@code LogReplay} repeats the logged writes, and syncs. After a kill, it skips what
+ *       unlogged changes have overwritten. After a power cut or a failed sync it repeats them all,
+ *       block by block if that has failed.
+ *   <li>The replica metadata get the resync marks of the log's records. After a power cut or a
+ *       failed sync, replicas that weren't clean also become unsure, which means that they may have
+ *       lost unflushed writes.
+ *   <li>The replicas compare the marked grains.
+ * </ul>
+ *
+ * <p>A start may find that unsynced writes are lost. {@code IdleSync} protects idle volumes from
+ * that, and {@code CachedWrites} exempts volumes whose write cache is unused. For the others,
+ * {@code WriteLossReporter} tells the hosts (see docs/explanations/failures.md).
+ *
+ * <p><b>Memory and space.</b> A start reads only a summary of the index. Extent maps are loaded on
+ * first use into one {@code StoreCache} for all disks. The cache may evict them at any time, and
+ * scans add nothing to it. Used space is counted by a bit for each written block, in files beside
+ * the extents ({@code WrittenBlocks}). No read or copy relies on these bits. After a crash, {@code
+ * SpaceCounter} adds them up in the background; after a power cut, it first asks the file system
+ * for the holes. The setting {@code store.reserve} keeps space free for the index and the embedded
+ * ZooKeeper.
  */
 @NullMarked
 package io.sandrift.server.store;

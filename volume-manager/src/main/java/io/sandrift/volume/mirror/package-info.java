@@ -4,6 +4,9 @@
  *
  * <p>Called on any thread by code that needs many volumes at once. Reads ZooKeeper on its own
  * thread, {@code catalog}, and never writes.
+ *
+ * <p>A listing costs one {@code QuorumSync}, which is as expensive as a small write to ZooKeeper.
+ * In return, the listing includes every earlier change.
  */
 @NullMarked
 package io.sandrift.volume.mirror;

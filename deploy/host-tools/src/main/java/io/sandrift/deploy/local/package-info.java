@@ -3,7 +3,7 @@
  * server processes.
  *
  * <p>{@code machine} and {@code disks} call it, on the command's thread. Uses the server's {@code
- * node.setup} and {@code node.member}, and nothing else of {@code deploy}.
+ * node.setup} and {@code node.member}, and no other package under {@code io.sandrift.deploy}.
  */
 @NullMarked
 package io.sandrift.deploy.local;

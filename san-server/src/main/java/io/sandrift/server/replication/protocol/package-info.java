@@ -27,6 +27,24 @@
  *       time.
  * </ul>
  *
+ * <p><b>Durable writes.</b> A small durable write needs no flush, because it goes through each
+ * disk's write log ({@code DurableWrite}). The primary's event loop starts the log's disk access
+ * after its current batch, and doesn't wait for it. A large write needs no flush either: the
+ * secondary answers once it has written and again once it has synced, while the primary writes and
+ * syncs. The session's server flushes all replicas instead if a log was bypassed, during a resync,
+ * or if those syncs take over 50 ms.
+ *
+ * <p><b>Resync marks.</b> The mark of an unlogged write is durable before the write. A whole region
+ * of 16 MiB is marked while the disk's {@code ResyncMarkBudget} allows it, or if the region is
+ * empty; otherwise only the grain is marked. The primary begins to write its marks when it sends a
+ * write. While all copies are in sync, the marks are cleared every minute or sooner (see
+ * docs/explanations/failures.md).
+ *
+ * <p><b>Resyncs.</b> A returning replica compares the marked grains (a {@code GrainSet}), and skips
+ * stripe units that neither side has. A resync frees space first. It skips grains whose digests are
+ * equal, so an interrupted resync resumes where it stopped. Without free space it pauses, and
+ * retries every 2 s.
+ *
  * <p>See docs/decisions/0011-replicated-partitions.md.
  */
 @NullMarked

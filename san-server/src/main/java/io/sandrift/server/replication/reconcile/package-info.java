@@ -10,6 +10,11 @@
  *
  * <p>There is no coordinator, and no state except the partition maps. The node wires this package,
  * and {@code repartition} passes in its moves. It runs on its own thread, {@code reconcile}.
+ *
+ * <p>{@code ServerRanking} orders the servers for every new copy, by their gossiped figures. The
+ * chosen server checks its own figures before it admits the copy. {@code ResyncAdmission} holds a
+ * resync back while the data that its volume lacks don't fit. When a write is refused for lack of
+ * space, {@code SpaceRequests} asks the partition's servers to free some.
  */
 @NullMarked
 package io.sandrift.server.replication.reconcile;

@@ -26,17 +26,18 @@ class DiskTest {
   @TempDir Path directory;
 
   @Test
-  void theManualShowsExactlyTheTransitions() throws IOException {
-    List<String> manual = Files.readAllLines(Path.of("../docs/architecture.md"));
+  void thePackageCommentShowsExactlyTheTransitions() throws IOException {
+    Path sources = Path.of("src/main/java/io/sandrift/server/replication/disks");
+    List<String> comment = Files.readAllLines(sources.resolve("package-info.java"));
     for (Disk.State state : Disk.State.values()) {
       String row =
-          manual.stream()
-              .filter(line -> line.startsWith("| `" + state + "` |"))
+          comment.stream()
+              .filter(line -> line.startsWith(" *   " + state + " "))
               .findAny()
               .orElseThrow();
 
       assertThat(
-              Pattern.compile("`(\\w+)`")
+              Pattern.compile("([A-Z_]{4,})")
                   .matcher(row)
                   .results()
                   .skip(1)
