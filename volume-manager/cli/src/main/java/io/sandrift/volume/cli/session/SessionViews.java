@@ -5,7 +5,6 @@ import static io.sandrift.volume.cli.Cells.size;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.TextTable;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
@@ -18,13 +17,7 @@ final class SessionViews {
     TextTable table =
         TextTable.headed("SESSION", "VOLUME", "SERVER", "POLICY", "COMMANDS", "SINCE", "CLIENT")
             .onlyIfWide("POLICY", "SINCE");
-    List<JsonNode> sorted = new ArrayList<>();
-    sessions.forEach(sorted::add);
-    sorted.sort(
-        Comparator.comparing((JsonNode session) -> session.path("server").asText())
-            .thenComparing(session -> session.path("volume").asText())
-            .thenComparing(session -> session.path("id").asText()));
-    for (JsonNode session : sorted) {
+    for (JsonNode session : sessions) {
       table.row(
           session.path("id").asText(),
           session.path("volume").asText(),
