@@ -118,9 +118,7 @@ public final class ReservationRules {
       }
     }
     if (keys.size() > MAX_REGISTRATIONS) {
-      return new Refused(
-          SenseData.of(
-              SenseKey.ILLEGAL_REQUEST, AdditionalSense.INSUFFICIENT_REGISTRATION_RESOURCES));
+      return tooManyRegistrations();
     }
     return accepted(request.persistThroughPowerLoss(), true);
   }
@@ -260,8 +258,17 @@ public final class ReservationRules {
     if (move.unregister()) {
       keys.remove(asker);
     }
+    if (keys.size() > MAX_REGISTRATIONS) {
+      return tooManyRegistrations();
+    }
     reservation = Optional.of(new Reservation(move.destination(), reservation.get().type()));
     return accepted(request.persistThroughPowerLoss(), true);
+  }
+
+  private static ReservationOutcome tooManyRegistrations() {
+    return new Refused(
+        SenseData.of(
+            SenseKey.ILLEGAL_REQUEST, AdditionalSense.INSUFFICIENT_REGISTRATION_RESOURCES));
   }
 
   private long keyOf(Registrant registrant) {

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.Draws;
 import io.sandrift.server.scsi.reservation.ReservationOutcome.Accepted;
 import io.sandrift.server.scsi.reservation.ReservationRequest.ServiceAction;
+import io.sandrift.server.scsi.task.AdditionalSense;
 import io.sandrift.server.scsi.task.NexusId;
+import io.sandrift.server.scsi.task.SenseData;
+import io.sandrift.server.scsi.task.SenseKey;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +96,39 @@ class ReservationRulesTest {
     state = next(state, new Step(new NexusId(port, NexusId.COMMON_TARGET_PORT), register(1, 2)));
 
     assertThat(state.keys().values()).containsExactly(2L, 2L);
+  }
+
+  @Test
+  void aMoveToANewPortIsRefusedAtTheLimitOfRegistrations() {
+    NexusId holder = new NexusId("iqn.holder,i,0x000000000001", 1);
+    Map<Registrant, Long> keys = new LinkedHashMap<>(Map.of(Registrant.of(holder), 1L));
+    while (keys.size() < ReservationRules.MAX_REGISTRATIONS) {
+      keys.put(new Registrant("iqn.host" + keys.size() + ",i,0x000000000001", 1), 2L);
+    }
+    ReservationState full =
+        new ReservationState(
+            0,
+            false,
+            keys,
+            Optional.of(new Reservation(Registrant.of(holder), ReservationType.WRITE_EXCLUSIVE)));
+    ReservationRequest move =
+        new ReservationRequest(
+            ServiceAction.REGISTER_AND_MOVE,
+            Optional.empty(),
+            1,
+            3,
+            false,
+            false,
+            List.of(),
+            Optional.of(
+                new ReservationRequest.Move(new Registrant("iqn.new,i,0x000000000001", 1), false)));
+
+    assertThat(ReservationRules.apply(full, holder, move))
+        .isEqualTo(
+            new ReservationOutcome.Refused(
+                SenseData.of(
+                    SenseKey.ILLEGAL_REQUEST,
+                    AdditionalSense.INSUFFICIENT_REGISTRATION_RESOURCES)));
   }
 
   private static ReservationRequest register(long key, long newKey) {
