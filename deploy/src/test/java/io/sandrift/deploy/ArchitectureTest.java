@@ -198,7 +198,7 @@ class ArchitectureTest {
           .ensureAllClassesAreContainedInArchitectureIgnoring(
               resideOutsideOfPackage("io.sandrift.server.."));
 
-  /** The ground floor of the commands. */
+  /** The lowest layer of the commands. */
   @ArchTest
   static final ArchRule theLinuxToolsKnowNoCommandAndNoCluster =
       noClasses()
@@ -222,9 +222,11 @@ class ArchitectureTest {
                       resideOutsideOfPackages(
                           "io.sandrift.deploy.devices..", "io.sandrift.deploy.linux..")));
 
-  @ArchTest static final ArchRule onlyTheRootCommandUsesTheCsiDriver = topFloor("csi");
-  @ArchTest static final ArchRule onlyTheRootCommandUsesTheHostCommands = topFloor("host");
-  @ArchTest static final ArchRule onlyTheRootCommandUsesImportAndExport = topFloor("copy.command");
+  @ArchTest static final ArchRule onlyTheRootCommandUsesTheCsiDriver = topLayer("csi");
+  @ArchTest static final ArchRule onlyTheRootCommandUsesTheHostCommands = topLayer("host");
+
+  @ArchTest
+  static final ArchRule onlyTheRootCommandUsesImportAndExport = topLayer("images.command");
 
   @ArchTest
   static final ArchRule onlyTheCsiDriverUsesGrpc =
@@ -473,7 +475,7 @@ class ArchitectureTest {
         .count();
   }
 
-  private static ArchRule topFloor(String name) {
+  private static ArchRule topLayer(String name) {
     String floor = "io.sandrift.deploy." + name + "..";
     return noClasses()
         .that()

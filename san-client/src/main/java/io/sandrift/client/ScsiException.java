@@ -2,7 +2,10 @@ package io.sandrift.client;
 
 import java.io.IOException;
 
-/** The device completed a command with a status other than GOOD. */
+/**
+ * Thrown when an iSCSI device has completed a command with a SCSI status other than GOOD. It
+ * carries that status and the sense codes, which give the reason.
+ */
 public final class ScsiException extends IOException {
 
   private static final long serialVersionUID = 1;

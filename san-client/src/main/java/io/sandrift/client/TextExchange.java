@@ -8,7 +8,11 @@ import io.sandrift.iscsi.text.TextPairs;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** A text request and its response, which may span many PDUs (RFC 7143 clause 11.10). */
+/**
+ * Collects the response to an initiator's iSCSI text request, such as a discovery of targets, and
+ * completes a future with its {@code key=value} pairs. The response may span many PDUs (RFC 7143
+ * clause 11.10).
+ */
 final class TextExchange {
 
   private static final TextLimits LIMITS = new TextLimits(16 * 1024 * 1024, 200_000);

@@ -29,7 +29,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift demo}: everything on this machine, with a volume to try. */
+/**
+ * {@code sandrift demo}: starts a trial cluster on this machine, with ZooKeeper and by default
+ * three servers. It creates a volume, prints how to mount it, and can play scripted scenarios.
+ */
 @Command(
     name = "demo",
     description = {

@@ -24,8 +24,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scenario of {@code sandrift demo --slow-disk}. Simulated hosts use a scratch volume, and then
- * one disk is slowed down. It prints the hosts' I/O rate, the planner's decisions, and a summary.
+ * Plays the scenario of {@code sandrift demo --slow-disk}. Simulated hosts use a scratch volume,
+ * and then one disk is slowed down. It prints the hosts' I/O rate, the decisions of the planner
+ * (which moves reads and data off slow disks), and a summary.
  */
 final class SlowDiskScene implements AutoCloseable {
   static final VolumeName VOLUME = new VolumeName("slow-disk-scratch");

@@ -3,7 +3,7 @@ package io.sandrift.deploy.images;
 /**
  * A byte range of a volume.
  *
- * @param isZero whether they are known to be zeros, and needn't be read
+ * @param isZero whether the range is known to hold only zeros, so that it needn't be read
  */
 public record Range(long offset, long length, boolean isZero) {
 

@@ -3,7 +3,9 @@ package io.sandrift.deploy.simulation;
 import java.util.Arrays;
 
 /**
- * The results of simulating one policy.
+ * The results of simulating one distribution policy (the rule that assigns client sessions to
+ * servers): how evenly the load was spread, how many sessions were moved, and how well the clients
+ * were served. A server's pressure is its normalised load, where 0 is idle and 1 is saturated.
  *
  * @param policy its name
  * @param imbalance max / mean of the servers' pressures, each averaged over the last ten seconds,
@@ -11,7 +13,8 @@ import java.util.Arrays;
  * @param mean the mean pressure, likewise
  * @param served how many clients were served, likewise
  * @param movesEach how many sessions were moved in each second
- * @param settled the median imbalance from a minute after the power is back until the groups fail
+ * @param settled the median imbalance from a minute after the power is back until groups of
+ *     servers, such as racks, fail
  * @param settledWorst the largest imbalance in that period
  * @param settledAfterSeconds how long after the power was back the imbalance fell to 1.2 and stayed
  *     there for 10 s; negative if it never did

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Runs the distribution policy in the simulation, to place and move sessions. Either a master
- * decides for all servers, or each server decides by itself for the logins that reach it; in that
- * case no session is moved.
+ * Runs a distribution policy (the rule that assigns client sessions to servers) in the simulation,
+ * to place and move sessions. Either one master makes the decisions for all servers, or each server
+ * decides by itself for the logins that reach it. Without a master, no session is moved.
  */
 final class PolicyRunner {
 

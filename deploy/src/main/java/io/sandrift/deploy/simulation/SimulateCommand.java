@@ -35,8 +35,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift simulate}: compares distribution policies, or the planner's modes, on a simulated
- * cluster.
+ * {@code sandrift simulate}: compares distribution policies, which assign client sessions to
+ * servers, on a simulated cluster. It can instead compare the modes of the planner, which moves
+ * reads and data off slow disks.
  */
 @Command(
     name = "simulate",

@@ -34,9 +34,10 @@ import java.util.stream.Stream;
 
 /**
  * Simulates disks and volumes with two replicas in virtual time, to run the real {@link
- * DataPlanner} on them. Each volume has one host, whose rate is limited by the volume's slowest
- * disk. A replica move takes a third of the time of the disks that it reads and writes. No replica
- * is ever taken out of the in-sync set for being slow, since only one would be left.
+ * DataPlanner}, which moves reads and data off slow, hot and full disks. Each volume has one host,
+ * whose rate is limited by the volume's slowest disk. A replica move takes a third of the time of
+ * the disks that it reads and writes. No replica is ever taken out of the in-sync set for being
+ * slow, since only one would be left.
  */
 final class SimulatedDisks {
 

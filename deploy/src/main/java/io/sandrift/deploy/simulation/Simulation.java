@@ -24,9 +24,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Simulates one scenario under one distribution policy, in virtual time. A second is a window:
- * clients' demands vary, servers measure, gossip, and the policy balances. Logins and moves happen
- * in between.
+ * Simulates one scenario under one distribution policy (the rule that assigns client sessions to
+ * servers), in virtual time. Once in each simulated second, the clients' demands vary, the servers
+ * measure and exchange their load, and the policy rebalances sessions. Logins and session moves
+ * happen between those steps.
  *
  * <p>The same scenario has the same servers, clients and failures under each policy; the effects on
  * a client depend on the policy's decisions.

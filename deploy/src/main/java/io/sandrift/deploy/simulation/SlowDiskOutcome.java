@@ -10,8 +10,9 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * The result of simulating one mode of the planner: how well hosts are served after some disks have
- * slowed to a tenth of their speed.
+ * The result of simulating how well hosts are served after some disks have slowed to a tenth of
+ * their speed. Each result is for one mode of the planner, which moves reads and data off slow
+ * disks as far as its mode allows.
  *
  * @param got the share of their demand that hosts get
  * @param slowest that share for the worst served twentieth, divided by the median

@@ -13,8 +13,9 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * The one way to read ZooKeeper's current state: after a quorum sync, a client's reads and watch
- * events include every change that was committed before the sync was sent. Safe for all threads.
+ * Performs a quorum sync, which is the only way to be sure of reading ZooKeeper's current state.
+ * After a quorum sync, a client's reads and watch events include every change that was committed
+ * before the sync was sent. Safe for all threads.
  *
  * <p>ZooKeeper's own {@code sync} doesn't guarantee that. The leader answers it alone, so a leader
  * that was replaced during a pause answers from its old state. A quorum sync is a transaction

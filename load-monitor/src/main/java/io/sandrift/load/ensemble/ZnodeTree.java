@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Lists the trees of znodes beneath {@link Ensemble#ROOT}, and says what happens to each when the
- * catalog is recovered or a volume is deleted. {@code docs/contributing/zookeeper-layout.md}
- * describes their contents.
+ * Lists the trees of znodes that Sandrift keeps in ZooKeeper beneath {@link Ensemble#ROOT}. It says
+ * what happens to each tree when a volume is deleted, and when the catalog (the cluster's metadata
+ * in ZooKeeper) is recovered from the servers' saved copies. {@code
+ * docs/contributing/zookeeper-layout.md} describes their contents.
  */
 public enum ZnodeTree {
   VOLUMES("volumes", Recovery.SAVES),

@@ -2,7 +2,10 @@ package io.sandrift.load.json;
 
 import java.io.IOException;
 
-/** A stored record is not damaged, but was written by a newer version. It must not be replaced. */
+/**
+ * Thrown when a stored record was written by a newer version of Sandrift, in a format that this
+ * version can't read. The record is not damaged, and must not be replaced.
+ */
 public final class NewerFormatException extends IOException {
 
   NewerFormatException(int format, int newestKnown) {

@@ -14,8 +14,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Member} as the JSON that its znode holds. Fields that a newer version added are ignored,
- * so that a cluster can be upgraded one server at a time.
+ * Encodes and decodes a server's cluster registration ({@link Member}) as the JSON that its znode
+ * holds. Fields that a newer version added are ignored, so that a cluster can be upgraded one
+ * server at a time.
  */
 final class MemberJson {
 

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Waiting alone is no impairment, because a healthy server under too much load makes clients
  * wait too. A server is impaired if its clients wait under a load that a typical server handles
- * well. Disks are left to the planner, which can tell a slow disk from a busy one.
+ * well. Slow disks are left to the planner (the component that rebalances data), which can tell a
+ * slow disk from a busy one.
  *
  * <p>The waiting ends when the clients leave, but its cause doesn't. So the finding stays until the
  * server handles the same load without waits, or until it expires. A finding that recurs is kept

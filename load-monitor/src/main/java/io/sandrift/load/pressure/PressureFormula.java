@@ -10,7 +10,8 @@ import java.util.Map;
 
 /**
  * Computes a server's pressure, its normalised load, from a load sample. The pressure is the
- * largest of these parts.
+ * largest of the parts below. The knee is the number of commands in flight above which the server's
+ * latency climbs, and the unloaded p99 is its 99th percentile latency under light load.
  *
  * <pre>
  * DEPTH    (in flight − held by hosts) / knee
@@ -29,8 +30,8 @@ import java.util.Map;
  * hardware: half of its capacity is 0.5 on a small server and on a large one. The upper parts show
  * how much of a resource is used. But hosts limit their commands in flight, so a slow server has no
  * more of them than a fast one. The lower parts show how long commands wait, have no upper limit,
- * and so tell saturated servers apart. An {@link Impairment} keeps its part up while the server has
- * too few clients to measure it.
+ * and so tell saturated servers apart. An {@link Impairment} (a finding that the server performs
+ * worse than the others) keeps its part high while the server has too few clients to measure it.
  */
 public final class PressureFormula {
 

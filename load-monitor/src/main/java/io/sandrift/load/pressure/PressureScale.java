@@ -3,13 +3,14 @@ package io.sandrift.load.pressure;
 import java.time.Duration;
 
 /**
- * The saturation thresholds of the resources that have no learned limit. docs/contributing/rules.md
- * explains the defaults.
+ * The thresholds at which a server's resources count as saturated when its pressure (its normalised
+ * load) is computed. They cover the resources whose limits are not learned from measurements.
+ * docs/contributing/rules.md explains the defaults.
  *
  * @param latencyRatio the ratio of the 99th percentile to its unloaded value at which latency
  *     counts as saturated; above 1
- * @param depthShare the share of the knee from which latency counts in full; below it, a single
- *     slow command means little; above 0
+ * @param depthShare the share of the knee (the queue depth above which latency climbs) from which
+ *     latency counts in full; below it, a single slow command means little; above 0
  * @param dirtyBytes unflushed bytes that count as saturated; above 0
  * @param flushTime mean time of a flush that counts as saturated; above 0
  * @param cpuGuard the processor utilisation from which processors count at all; 0 to below 1

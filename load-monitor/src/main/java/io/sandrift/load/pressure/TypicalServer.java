@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The median load figures of a group of servers, with which a server compares itself to find out
- * whether it is impaired. All are 0 if the group is empty.
+ * The median load figures of a group of servers. A server compares itself with them to find out
+ * whether it performs worse than the others. All figures are 0 if the group is empty.
  *
- * @param knee of all servers; the other figures are of the servers that serve commands
+ * @param knee the queue depth above which latency climbs, as the median of all servers; the other
+ *     figures cover only the servers that serve commands
  * @param work commands per second, where large commands count as several
  * @param linkBytesPerSecond in the busier direction
- * @param pressures the measured pressure of each bottleneck
+ * @param pressures the measured pressure (normalised load) of each bottleneck
  * @param loopDelayMillis of the servers whose event loops are late
  */
 public record TypicalServer(

@@ -7,7 +7,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * How fit one server instance is to take clients, as rated by the control process of its machine.
+ * A rating of how fit one server instance is to take clients. It is computed by {@code sandrift
+ * monitor}, the process that collects the load of all servers on one machine.
  *
  * @param instance the instance's id
  * @param status its last reported status

@@ -14,9 +14,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rates the server instances on one machine (node) and computes the node's load, from the
- * instances' service messages. It also keeps the node's list of intakes, the servers that take each
- * service's new clients. The caller passes the time with each call. Safe for all threads.
+ * Rates how fit each server instance on one machine (node) is to take clients, and computes the
+ * node's load, from the status messages that the instances send. It also keeps the node's list of
+ * intakes, the servers that take each service's new clients. The caller passes the time with each
+ * call. Safe for all threads.
+ *
+ * <p>In these formulas, pressure is an instance's normalised load, and its knee is its capacity in
+ * commands in flight.
  *
  * <pre>
  *   rating    = max(0, 1 − pressure) × a factor for the status:
@@ -27,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The weights make nodes comparable: an instance with ten times the capacity counts ten times as
  * much. An instance whose messages have stopped is left out, and forgotten.
  *
- * <p>The list has each intake as it was announced to the instances. An instance that hands over
- * within the node, or takes over for it, first has the next intake entered here, and then announces
- * it:
+ * <p>The list has each intake as it was announced to the instances. When an instance hands the
+ * intake role over within the node, or takes it over for the node, it first sends a claim, which
+ * enters the next intake here. Only then does it announce that intake. Each change has the next
+ * epoch number:
  *
  * <pre>
  *   announced n ──claim of n + 1──▶ entered n + 1 ──the instances report it───▶ announced n + 1

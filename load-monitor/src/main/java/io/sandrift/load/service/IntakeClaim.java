@@ -5,8 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server instance's request that its machine's control process record the next intake of a
- * service (the server that takes its new clients), before that intake is announced.
+ * A server's request to record which server will be the next intake of a service (the server that
+ * takes the service's new clients). It is sent to {@code sandrift monitor}, the process that
+ * collects the load of all servers on the machine, before the new intake is announced.
  *
  * @param service the type of service
  * @param epoch the next intake's epoch

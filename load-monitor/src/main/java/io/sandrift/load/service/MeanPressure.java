@@ -1,9 +1,10 @@
 package io.sandrift.load.service;
 
 /**
- * Computes the combined load of several server instances: the mean of their pressures, each
- * weighted with its knee (its capacity in commands in flight). An instance with ten times the
- * capacity counts ten times as much. Used by one thread.
+ * Computes the combined load of several server instances. It is the mean of their pressures
+ * (normalised loads, where 1 is saturated), each weighted with the instance's knee (its capacity in
+ * commands in flight). An instance with ten times the capacity counts ten times as much. Used by
+ * one thread.
  */
 public final class MeanPressure {
 

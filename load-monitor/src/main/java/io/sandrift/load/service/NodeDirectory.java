@@ -13,9 +13,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Caches the reports that the control processes of all machines (nodes) publish in ZooKeeper: which
- * servers share a machine, and how fit each is. An intake uses this list to prefer a successor on
- * its own node. Thread-safe; nothing here waits for ZooKeeper.
+ * Caches the reports that each machine (node) publishes in ZooKeeper through its {@code sandrift
+ * monitor} process. They say which servers share a machine, and how fit each is to take clients. An
+ * intake (the server that currently takes a service's new clients) uses them to prefer a successor
+ * on its own machine. Thread-safe; nothing here waits for ZooKeeper.
  */
 public final class NodeDirectory implements AutoCloseable {
 

@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which server is the intake of a type of service (takes its new clients), according to the
- * list that one machine's control process keeps.
+ * Says which server is the intake of a type of service, that is, takes its new clients. It is an
+ * entry in the list that one machine's load monitor process ({@code sandrift monitor}) keeps.
  *
  * @param service the type of service
  * @param intake the intake, on any node; null while there is none

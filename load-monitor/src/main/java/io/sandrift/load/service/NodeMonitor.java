@@ -7,9 +7,10 @@ import java.time.Clock;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The control process of a machine (node) that runs several server instances. It receives their
- * service messages, rates them, and publishes the node's load and its list of instances in
- * ZooKeeper.
+ * Collects the load of the server instances that run on one machine (node). It receives their
+ * status messages, rates how fit each instance is to take clients, and publishes the machine's load
+ * and its list of instances in ZooKeeper. {@code sandrift monitor} runs it as a separate process,
+ * which is also called the machine's control process.
  */
 public final class NodeMonitor implements AutoCloseable {
 

@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes a machine's {@link NodeReport} as the ephemeral znode {@code /sandrift/nodes/<node>}.
- * It writes when the instances, their status or an intake have changed, when a rating or the load
- * has changed enough, and at each heartbeat.
+ * Publishes a machine's load and its list of server instances ({@link NodeReport}) as the ephemeral
+ * znode {@code /sandrift/nodes/<node>}. It writes when the instances, their status or an intake
+ * (the server that takes a service's new clients) have changed, when a rating or the load has
+ * changed enough, and at each heartbeat.
  *
  * <p>Runs on its own thread, {@code node-publish}.
  */

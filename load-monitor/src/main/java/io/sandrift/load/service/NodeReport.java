@@ -11,15 +11,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load of a machine (node) and the list of its server instances, as its control process
- * publishes them.
+ * The load of a machine (node) and the list of its server instances, as the machine's load monitor
+ * process ({@code sandrift monitor}) publishes them.
  *
  * @param node the machine's name: 1 to 63 lower-case letters, digits, dots and hyphens
  * @param at when the report was made, by the node's clock
  * @param load the node's load: 0 idle, 1 saturated, on any hardware
  * @param instances best rating first
- * @param intakes the intake of each type of service, on any node, by service; empty if the control
- *     process is too old to keep intakes
+ * @param intakes the intake (the server that takes new clients) of each type of service, on any
+ *     node, by service; empty if the monitor process is too old to keep intakes
  */
 public record NodeReport(
     String node,

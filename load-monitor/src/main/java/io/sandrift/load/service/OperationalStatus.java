@@ -1,6 +1,9 @@
 package io.sandrift.load.service;
 
-/** The state that a server instance reports to the control process of its machine. */
+/**
+ * The state of a server instance, such as starting, serving or draining, as it reports it to its
+ * machine's load monitor process ({@code sandrift monitor}).
+ */
 public enum OperationalStatus {
   /** Not ready yet. */
   STARTING,

@@ -15,8 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes {@link ServiceMessage}s and {@link NodeReport}s as JSON, one line each.
- * Fields that a newer version added are ignored.
+ * Encodes and decodes the messages between a server and its machine's load monitor process, as one
+ * line of JSON each: the server's status ({@link ServiceMessage}) and the monitor's report ({@link
+ * NodeReport}). Fields that a newer version added are ignored.
  */
 final class ServiceJson {
 

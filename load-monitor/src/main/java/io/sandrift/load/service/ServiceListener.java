@@ -21,12 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives, in a machine's control process, the status messages of the server instances on that
- * machine. Each message is one JSON line, and is answered with one line, the node's report. Listens
- * on a loopback address only, because the instances are on the same machine.
+ * Receives the status messages of the server instances on one machine, in that machine's load
+ * monitor process ({@code sandrift monitor}). Each message is one line of JSON, and is answered
+ * with one line that reports the machine's load and instances. It listens on a loopback address
+ * only, because the instances are on the same machine.
  *
  * <p>Each connection has its own thread, up to {@link InstanceRatings#MAX_INSTANCES}. A connection
- * is closed after an instance's silence timeout.
+ * is closed when its instance has been silent for {@link InstanceRatings#SILENCE_TIMEOUT}.
  */
 public final class ServiceListener implements AutoCloseable {
 

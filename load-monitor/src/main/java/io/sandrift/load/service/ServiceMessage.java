@@ -7,15 +7,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status and load that a server instance sends periodically to the control process of its
- * machine.
+ * The status and load that a server instance sends periodically to its machine's load monitor
+ * process ({@code sandrift monitor}).
  *
  * @param instance the sender's id
  * @param status the sender's operational status
  * @param services the types of service that it serves; empty means all
  * @param sample its latest sample
- * @param intakes the intake of each type of service, as announced to the instance
- * @param claim the intake that the node is asked to enter, or null
+ * @param intakes the intake (the server that takes new clients) of each type of service, as
+ *     announced to the instance
+ * @param claim the next intake that the monitor is asked to record, or null
  */
 public record ServiceMessage(
     ServerId instance,

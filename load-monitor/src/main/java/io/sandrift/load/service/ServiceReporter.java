@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends this server's status and load once a second to the control process of its machine (node),
- * and keeps the node's report from the reply. If the control process is down, the instance keeps
- * serving, and each message tries to connect again.
+ * Sends this server's status and load once a second to its machine's load monitor process ({@code
+ * sandrift monitor}), and keeps the report about the machine that comes in reply. If that process
+ * is down, the server keeps serving, and tries to connect again for each message.
  *
  * <p>Runs on its own thread, {@code node-report}; any thread may call {@link #report}.
  */

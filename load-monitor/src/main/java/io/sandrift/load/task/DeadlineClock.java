@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The clock for the deadlines of writes. A hypervisor can stop a machine together with all its
- * clocks, so this one also jumps ahead when another server shows that it has fallen behind. Safe
- * for all threads.
+ * The monotonic clock against which the deadlines of writes are checked. A hypervisor can pause a
+ * machine together with all its clocks, so this clock also jumps ahead when another server's clock
+ * shows that it has fallen behind. Safe for all threads.
  */
 public final class DeadlineClock implements LongSupplier {
 

@@ -3,10 +3,11 @@ package io.sandrift.load.task;
 import java.time.Duration;
 
 /**
- * Turns the time that a thread waits for a processor into a factor for timeouts. A thread that
- * waits for 90 % of the time gets a tenth of its work done, so its queue is answered late although
- * nothing has failed. This is Lifeguard's local health multiplier, with the kernel's figures as its
- * evidence. Pure; for one thread.
+ * Computes the factor by which a server lengthens its timeouts, from the time that its threads wait
+ * for a processor. A thread that waits for 90 % of the time gets a tenth of its work done, so its
+ * queue is answered late although nothing has failed. The factor corresponds to the local health
+ * multiplier of Lifeguard, an extension of the SWIM failure detector, but is based on the kernel's
+ * scheduling figures. It does no I/O, and is used by one thread.
  */
 final class StretchRule {
   /** Threads of a server that is merely busy wait less, and its timeouts stay as they are. */

@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * @param session its identity, as in samples
  * @param server where it was sent
- * @param pressure the pressure that it is expected to add there, 0 or more
+ * @param pressure the pressure (normalised load) that it is expected to add there, 0 or more
  * @param expires when it is no longer expected, by this server's clock
  */
 public record ReservedLoad(String session, ServerId server, double pressure, Instant expires) {

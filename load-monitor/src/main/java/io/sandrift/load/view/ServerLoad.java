@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param isDraining whether it takes no new sessions
  * @param services the types of service that it serves; empty means all
  * @param sample the last sample received; null before the first
- * @param pressure the pressure of that sample
+ * @param pressure the pressure (normalised load, where 1 is saturated) of that sample
  * @param reserved the pressure that expected sessions will add: a reservation counts here until a
  *     sample includes the session
  * @param heardAt when the sample arrived, by this server's clock; {@code Instant.EPOCH} before the

@@ -5,9 +5,9 @@ import io.sandrift.load.sample.Sample;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's load at one point of a {@link LoadTrend}.
+ * One server's load at one moment in the recent history of the cluster's load ({@link LoadTrend}).
  *
- * @param pressure the pressure, with its parts
+ * @param pressure the normalised load, with its part for each resource
  * @param operationsPerSecond completed reads and writes
  * @param bytesPerSecond to and from clients
  */

@@ -7,9 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The cluster's load at one point of a {@link LoadTrend}.
+ * The load of the whole cluster at one moment in its recent history ({@link LoadTrend}).
  *
- * @param mean mean pressure of the servers that were alive
+ * @param mean the mean pressure (normalised load, where 1 is saturated) of the servers that were
+ *     alive
  * @param max the largest of those pressures
  * @param imbalance how unevenly the load was spread; 1 is balanced
  * @param sessions the sessions of all servers that were alive

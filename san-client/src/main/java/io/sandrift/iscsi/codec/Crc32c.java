@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The digest that RFC 7143 clause 13.1 calls CRC32C. The JDK's implementation uses the processor's
- * CRC instruction. Each instance is confined to one thread.
+ * Computes the CRC32C checksum that iSCSI uses as the digest of headers and data (RFC 7143 clause
+ * 13.1). The JDK's implementation uses the processor's CRC instruction. Each instance is confined
+ * to one thread.
  */
 final class Crc32c {
 

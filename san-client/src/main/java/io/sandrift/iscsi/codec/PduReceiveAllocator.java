@@ -1,8 +1,9 @@
 package io.sandrift.iscsi.codec;
 
 /**
- * A Netty receive buffer allocator that makes a socket receive into the {@link ReceiveBuffers} of
- * its {@link PduDecoder}. Each connection has its own instance.
+ * The Netty receive buffer allocator of an iSCSI connection. It makes the socket receive directly
+ * into the buffers that the connection's {@link PduDecoder} parses ({@link ReceiveBuffers}), and
+ * chooses the size of new buffers. Each connection has its own instance.
  */
 public final class PduReceiveAllocator extends ReceiveAllocator {
 

@@ -5,8 +5,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /**
- * A Netty receive buffer allocator that makes a socket receive into {@link ReceiveBuffers}. Each
- * connection has its own instance.
+ * The base class of Netty receive buffer allocators that make a socket receive into the buffers
+ * that {@link ReceiveBuffers} manages, so that received data needn't be copied. A subclass chooses
+ * the size of new buffers. Each connection has its own instance.
  */
 public abstract class ReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
 

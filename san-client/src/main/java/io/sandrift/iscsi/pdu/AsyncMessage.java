@@ -3,16 +3,19 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Asynchronous Message (RFC 7143 clause 11.9).
+ * The iSCSI Asynchronous Message PDU, with which a target notifies the initiator of an event, for
+ * example to ask it to log out (RFC 7143 clause 11.9). The header's fields are at these byte
+ * offsets:
  *
  * <pre>
  *  8  LUN    24 StatSN    28 ExpCmdSN    32 MaxCmdSN    36 event    37 vendor code    38 parameters 1, 2, 3
  * </pre>
  *
  * @param event one of the constants
- * @param parameter1 meaning by event; for {@link #LOGOUT_REQUESTED} unused, for drops the
- *     connection's id
- * @param parameter2 for drops Time2Wait, in seconds
+ * @param parameter1 depends on the event: unused for {@link #LOGOUT_REQUESTED}, and the
+ *     connection's id when the target announces a drop
+ * @param parameter2 Time2Wait in seconds, when the target announces that it drops a connection or
+ *     session
  * @param parameter3 for {@link #LOGOUT_REQUESTED} the time to log out in, for drops Time2Retain, in
  *     seconds
  */

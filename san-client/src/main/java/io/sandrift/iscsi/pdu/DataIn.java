@@ -3,7 +3,8 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * SCSI Data-In (RFC 7143 clause 11.7).
+ * The iSCSI Data-In PDU, which carries read data from the target to the initiator (RFC 7143 clause
+ * 11.7). The header's fields are at these byte offsets:
  *
  * <pre>
  *  1  F A 0 0 0 O U S    3 status    8 LUN    16 initiator task tag    20 target transfer tag

@@ -3,7 +3,8 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * SCSI Data-Out (RFC 7143 clause 11.7).
+ * The iSCSI Data-Out PDU, which carries write data from the initiator to the target (RFC 7143
+ * clause 11.7). The header's fields are at these byte offsets:
  *
  * <pre>
  *  1  F    8 LUN    16 initiator task tag    20 target transfer tag    28 ExpStatSN
@@ -11,8 +12,8 @@ import io.netty.buffer.ByteBuf;
  * </pre>
  *
  * @param last the last PDU of its sequence
- * @param targetTransferTag the R2T that it answers, or {@link BasicHeader#RESERVED_TAG} when it is
- *     unsolicited
+ * @param targetTransferTag the Ready To Transfer (R2T) PDU that it answers, or {@link
+ *     BasicHeader#RESERVED_TAG} when it is unsolicited
  * @param bufferOffset where the data lie in the whole transfer, 0 to 4,294,967,295
  */
 public record DataOut(

@@ -3,7 +3,8 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Login Request (RFC 7143 clause 11.12).
+ * The iSCSI Login Request PDU, with which an initiator authenticates and negotiates the parameters
+ * of a new connection (RFC 7143 clause 11.12). The header's fields are at these byte offsets:
  *
  * <pre>
  *  1  T C 0 0 CSG NSG    2 version-max    3 version-min    8 ISID (6)    14 TSIH

@@ -3,7 +3,8 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Login Response (RFC 7143 clause 11.13).
+ * The iSCSI Login Response PDU, with which a target continues, accepts, redirects or refuses a
+ * login (RFC 7143 clause 11.13). The header's fields are at these byte offsets:
  *
  * <pre>
  *  1  T C 0 0 CSG NSG    2 version-max    3 version-active    8 ISID (6)    14 TSIH

@@ -3,8 +3,11 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Logout Request (RFC 7143 clause 11.14): reason at 1, initiator task tag at 16, CID at 20, CmdSN
- * at 24, ExpStatSN at 28.
+ * The iSCSI Logout Request PDU, with which an initiator asks to close a session or a connection
+ * (RFC 7143 clause 11.14).
+ *
+ * <p>The header has the reason at byte 1, the initiator task tag at 16, CID at 20, CmdSN at 24, and
+ * ExpStatSN at 28.
  *
  * @param reason one of the constants
  */

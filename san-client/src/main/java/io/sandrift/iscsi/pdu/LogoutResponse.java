@@ -3,8 +3,11 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Logout Response (RFC 7143 clause 11.15): response at 2, initiator task tag at 16, StatSN,
- * ExpCmdSN and MaxCmdSN from 24, Time2Wait at 40, Time2Retain at 42.
+ * The iSCSI Logout Response PDU, with which a target reports the result of a logout (RFC 7143
+ * clause 11.15).
+ *
+ * <p>The header has the response at byte 2, the initiator task tag at 16, StatSN, ExpCmdSN and
+ * MaxCmdSN from 24, Time2Wait at 40, and Time2Retain at 42.
  *
  * @param response one of the constants
  * @param time2Wait seconds to wait before the initiator logs in again

@@ -3,8 +3,11 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * NOP-In (RFC 7143 clause 11.19): laid out as {@link NopOut}, with StatSN, ExpCmdSN and MaxCmdSN
- * from 24.
+ * The iSCSI NOP-In PDU, with which a target pings the initiator or answers its ping (RFC 7143
+ * clause 11.19).
+ *
+ * <p>The header is laid out like that of {@link NopOut}, with StatSN, ExpCmdSN and MaxCmdSN from
+ * byte 24.
  *
  * @param initiatorTaskTag the NOP-Out that it answers, or {@link BasicHeader#RESERVED_TAG}
  * @param targetTransferTag other than {@link BasicHeader#RESERVED_TAG} asks for a NOP-Out

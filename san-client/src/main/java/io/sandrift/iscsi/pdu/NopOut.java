@@ -3,8 +3,11 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * NOP-Out (RFC 7143 clause 11.18): LUN at 8, initiator task tag at 16, target transfer tag at 20,
- * CmdSN at 24, ExpStatSN at 28.
+ * The iSCSI NOP-Out PDU, with which an initiator pings the target or answers its ping (RFC 7143
+ * clause 11.18).
+ *
+ * <p>The header has the LUN at byte 8, the initiator task tag at 16, the target transfer tag at 20,
+ * CmdSN at 24, and ExpStatSN at 28.
  *
  * @param initiatorTaskTag other than {@link BasicHeader#RESERVED_TAG} asks for a NOP-In with the
  *     same data

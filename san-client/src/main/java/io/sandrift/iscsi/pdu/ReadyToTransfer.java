@@ -3,7 +3,8 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Ready To Transfer, R2T (RFC 7143 clause 11.8).
+ * The iSCSI Ready To Transfer (R2T) PDU, with which a target asks the initiator to send a range of
+ * a write's data (RFC 7143 clause 11.8). The header's fields are at these byte offsets:
  *
  * <pre>
  *  8  LUN    16 initiator task tag    20 target transfer tag    24 StatSN (the next one, not consumed)

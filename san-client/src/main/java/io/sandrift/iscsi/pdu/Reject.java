@@ -3,8 +3,11 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Reject (RFC 7143 clause 11.17): reason at 2, StatSN, ExpCmdSN and MaxCmdSN from 24, DataSN at 36;
- * the data segment is the header of the PDU that was refused.
+ * The iSCSI Reject PDU, with which a target refuses a PDU, for example because it is invalid or has
+ * a wrong checksum (RFC 7143 clause 11.17).
+ *
+ * <p>The header has the reason at byte 2, StatSN, ExpCmdSN and MaxCmdSN from 24, and DataSN at 36.
+ * The data segment is the header of the PDU that was refused.
  *
  * @param reason one of the constants
  */

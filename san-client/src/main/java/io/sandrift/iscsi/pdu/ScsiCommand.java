@@ -3,7 +3,8 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * SCSI Command (RFC 7143 clause 11.3).
+ * The iSCSI PDU with which an initiator sends a SCSI command, such as a read or a write, to the
+ * target (RFC 7143 clause 11.3). The header's fields are at these byte offsets:
  *
  * <pre>
  *  1  F R W 0 0 ATTR     8 LUN    16 initiator task tag    20 expected data transfer length
@@ -14,7 +15,8 @@ import io.netty.buffer.ByteBuf;
  * @param expectedDataTransferLength bytes that the initiator sends (write) or takes (read), 0 to
  *     4,294,967,295
  * @param bidirectionalReadLength bytes to be taken when both directions are set, else 0
- * @param cdb 16 bytes, or more when an extended-CDB AHS came along
+ * @param cdb the command descriptor block: 16 bytes, or more if it continues in an additional
+ *     header segment (AHS)
  */
 public record ScsiCommand(
     boolean immediate,

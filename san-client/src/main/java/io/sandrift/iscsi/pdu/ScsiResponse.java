@@ -3,7 +3,8 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * SCSI Response (RFC 7143 clause 11.4).
+ * The iSCSI PDU with which a target completes a SCSI command and reports its status (RFC 7143
+ * clause 11.4). The header's fields are at these byte offsets:
  *
  * <pre>
  *  1  1 0 0 o u O U 0    2 response    3 status    16 initiator task tag    20 SNACK tag

@@ -3,7 +3,9 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Task Management Function Request (RFC 7143 clause 11.5).
+ * The iSCSI Task Management Function Request PDU, with which an initiator asks, for example, to
+ * abort commands or to reset a logical unit (RFC 7143 clause 11.5). The header's fields are at
+ * these byte offsets:
  *
  * <pre>
  *  1  1 FUNCTION    8 LUN    16 initiator task tag    20 referenced task tag

@@ -3,8 +3,11 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Task Management Function Response (RFC 7143 clause 11.6): response at 2, initiator task tag at
- * 16, then StatSN, ExpCmdSN, MaxCmdSN.
+ * The iSCSI Task Management Function Response PDU, with which a target reports the result of a
+ * request such as an abort or a reset (RFC 7143 clause 11.6).
+ *
+ * <p>The header has the response at byte 2 and the initiator task tag at 16, followed by StatSN,
+ * ExpCmdSN and MaxCmdSN.
  *
  * @param response one of the constants
  */

@@ -3,9 +3,11 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Text Request (RFC 7143 clause 11.10): flags F and C at 1, LUN at 8, initiator task tag at 16,
- * target transfer tag at 20, CmdSN at 24, ExpStatSN at 28; the data segment is {@code key=value}
- * pairs.
+ * The iSCSI Text Request PDU, with which an initiator sends {@code key=value} pairs after the
+ * login, for example to discover targets (RFC 7143 clause 11.10).
+ *
+ * <p>The header has the flags F and C at byte 1, the LUN at 8, the initiator task tag at 16, the
+ * target transfer tag at 20, CmdSN at 24, and ExpStatSN at 28. The data segment holds the pairs.
  *
  * @param last the initiator has no more to say (the F bit)
  * @param more the text continues in the next request (the C bit)

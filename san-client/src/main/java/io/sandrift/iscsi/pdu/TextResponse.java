@@ -3,8 +3,11 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Text Response (RFC 7143 clause 11.11): laid out as {@link TextRequest}, with StatSN, ExpCmdSN and
- * MaxCmdSN from 24.
+ * The iSCSI Text Response PDU, with which a target answers a text request with {@code key=value}
+ * pairs, such as its list of targets (RFC 7143 clause 11.11).
+ *
+ * <p>The header is laid out like that of {@link TextRequest}, with StatSN, ExpCmdSN and MaxCmdSN
+ * from byte 24.
  *
  * @param targetTransferTag other than {@link BasicHeader#RESERVED_TAG} when the exchange continues
  */

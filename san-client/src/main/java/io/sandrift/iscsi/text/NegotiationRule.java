@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The rules of RFC 7143 clause 6.2, as functions of one side's offer and the other side's
- * preference.
+ * Computes the agreed value of an iSCSI session parameter from one side's offer and the other
+ * side's preference, by the negotiation rules of RFC 7143 clause 6.2.
  */
 final class NegotiationRule {
 

@@ -1,6 +1,9 @@
 package io.sandrift.iscsi.text;
 
-/** What a session is for (RFC 7143 clause 13.21). */
+/**
+ * The type of an iSCSI session: a normal session accesses a target's disks, and a discovery session
+ * only lists targets (RFC 7143 clause 13.21).
+ */
 public enum SessionType {
   NORMAL("Normal"),
   DISCOVERY("Discovery");

@@ -1,8 +1,9 @@
 package io.sandrift.iscsi.text;
 
 /**
- * A portal as SendTargets and redirections name it: {@code host[:port][,portal-group-tag]} (RFC
- * 7143 clause 13.8). An IPv6 address stands in brackets on the wire and without them here.
+ * The network address of an iSCSI portal, in the form that discovery responses (SendTargets) and
+ * login redirections use: {@code host[:port][,portal-group-tag]} (RFC 7143 clause 13.8). An IPv6
+ * address is in brackets on the wire, and has none here.
  *
  * @param host a domain name, an IPv4 address or an IPv6 address
  * @param port 1 to 65535

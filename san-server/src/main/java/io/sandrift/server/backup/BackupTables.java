@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The ZooKeeper tables of the backup service: targets, schedules, statuses, standby volumes, jobs
- * and ledgers. Safe for all threads; changes block.
+ * Gives access to the ZooKeeper tables of the backup service: targets, schedules, statuses, standby
+ * volumes, jobs and ledgers. A ledger lists the running jobs and the deleted backups of one target,
+ * so that garbage collection can run safely beside those jobs. Safe for all threads; changes block.
  */
 record BackupTables(
     CuratorFramework zookeeper,

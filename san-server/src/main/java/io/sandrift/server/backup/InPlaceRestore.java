@@ -17,15 +17,19 @@ import java.util.stream.IntStream;
 /**
  * Prepares an existing volume to be overwritten by a backup: closes it to hosts, takes a snapshot
  * for undoing the restore, and fences its sessions. An ordinary restore job, which a server of any
- * version can run, then writes the data. Used once; blocks. The volume's import mark records the
- * progress, so a crash at any step leaves the volume closed, and its data recoverable:
+ * version can run, then writes the data. An instance is used once, and blocks.
+ *
+ * <p>The progress is recorded in the volume's import mark, the ZooKeeper record that keeps hosts
+ * away from an incomplete volume. So a crash at any step leaves the volume closed, and its data
+ * recoverable. The mark's id changes as follows:
  *
  * <pre>
  *   none ─▶ closing-JOB ─ snapshot, fence ─▶ restore-JOB ─ job ─▶ none
  *                                                └─▶ restore-undone ─ rollback ─▶ none
  * </pre>
  *
- * <p>The {@code lineageNumber} of a restore's mark is that of the snapshot; 0 for a new volume.
+ * <p>The {@code lineageNumber} in a restore's mark is the number of the snapshot that undoes the
+ * restore, or 0 for a new volume.
  */
 public final class InPlaceRestore {
   /** The prefix of the mark of a restore that has written nothing yet. */

@@ -10,9 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Protects the snapshots that backups, restores and standby volumes still need from deletion, by
- * reporting holds on them, and deletes them afterwards. Each snapshot is named after its job, so
- * the job's record names it before it exists. Safe for all threads; blocks.
+ * Manages the snapshots that backups, restores and standby volumes use. While a snapshot is still
+ * needed, this class reports a hold on it (a reason to keep it), which prevents its deletion.
+ * Afterwards it deletes the snapshot. Each snapshot is named after its job, so the job's record
+ * names it before it exists. Safe for all threads; blocks.
  */
 final class JobSnapshots implements Holds.Holders {
 

@@ -6,10 +6,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Guards requests to a directory target against an unmounted share, by checking that the repository
- * is present before and after each request. While a share is unmounted, its mount point takes
- * writes and lists nothing: a backup would lack pieces, and a collection would find every piece
- * unused. Safe for all threads.
+ * Detects that the network share which holds a backup directory is not mounted, by checking before
+ * and after each request that the backup repository is present. The bare mount point of an
+ * unmounted share accepts writes and lists nothing. Without this check, a backup would lack some of
+ * its data, and garbage collection would conclude that all stored data are unused. Safe for all
+ * threads.
  *
  * @param isPresent asks the directory, once
  */

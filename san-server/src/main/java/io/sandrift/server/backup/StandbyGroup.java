@@ -7,9 +7,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Chooses a common point in time for standby volumes whose sources were backed up together. Each
- * standby applies its backups at its own pace, and keeps a snapshot of the group's last common
- * backup, to which a promotion rolls back. Does no I/O.
+ * Chooses a common point in time for a group of standby volumes (disaster recovery copies that are
+ * updated from backups) whose source volumes were backed up together. Each standby applies its
+ * backups at its own pace, and keeps a snapshot of the last backup that the group has in common.
+ * When a standby is promoted to an ordinary volume, it is rolled back to that snapshot, so that the
+ * group's volumes are consistent with each other. Does no I/O.
  *
  * @param own the standby from whose point of view the choice is made
  * @param partners the other standbys of its group

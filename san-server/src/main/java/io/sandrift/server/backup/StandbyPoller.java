@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the targets of standby volumes for new backups, and queues the jobs that apply them. Each
- * target is polled on its own thread. Safe for all threads.
+ * Keeps standby volumes (disaster recovery copies of other volumes) up to date: it polls their
+ * backup targets for new backups, and queues the jobs that apply them. Each target is polled on its
+ * own thread. Safe for all threads.
  */
 final class StandbyPoller implements AutoCloseable {
 

@@ -50,9 +50,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data planner's agent on each server. It carries out the orders of the planner's master, such
- * as replica moves, speed probes and IOPS limits, and answers with a report on this server's disks,
- * links and volumes.
+ * The part of the data planner, which balances replicas across disks and servers, that runs on
+ * every server. It carries out the orders of the planner's master (the one server that does the
+ * planning), such as replica moves, speed probes and IOPS limits. It answers with a report on this
+ * server's disks, links and volumes.
  *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */

@@ -8,8 +8,9 @@ import java.time.Duration;
 
 /**
  * Tells when a latency or speed measurement is unreliable, because it would reflect a lack of
- * processor time or a long process pause instead of a disk or a link. Short stalls don't count: no
- * other rule deals with them, so the planner must avoid such a server. Thread-safe.
+ * processor time or a long process pause instead of a disk or a link. Short stalls don't make a
+ * measurement unreliable. No other rule deals with a server that has them, so the data planner,
+ * which places replicas, must see that server as slow and avoid it. Thread-safe.
  */
 public interface MeasurementInterference {
   /** The other servers' mean delays need about this long to forget a pause. */

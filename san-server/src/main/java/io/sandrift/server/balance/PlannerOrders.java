@@ -12,13 +12,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The orders that the data planner's master sends to one server in each run. The answer is the
- * server's report. Orders expire unless they are repeated, so a master that dies leaves nothing
- * behind.
+ * The message that tells one server which replica moves, speed probes and IOPS limits to carry out.
+ * The master of the data planner, the server that balances replicas across the cluster, sends it in
+ * each run. The answer is the server's report. Orders expire unless they are repeated, so a master
+ * that dies leaves nothing behind.
  *
  * @param shifts the replica moves in progress that concern this server
  * @param evensSpace whether the planner moves data off filling disks; only servers of 0.3.0 read it
- * @param wantedLineage of which the report is to list all copies
+ * @param wantedLineage a lineage (a volume with its snapshots and clones) of which the report is to
+ *     list all replicas
  * @param followingLineages further such lineages; null from release 0.5
  */
 record PlannerOrders(

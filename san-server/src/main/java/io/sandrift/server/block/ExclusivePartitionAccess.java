@@ -1,8 +1,9 @@
 package io.sandrift.server.block;
 
 /**
- * A handle for exclusive access to a partition's extents, usually held by the partition's replica.
- * The partition's gate stays shut until the handle is released. Thread-safe.
+ * A handle that gives its holder, usually the replication code, exclusive access to one partition's
+ * stored data on this server. Until the handle is released, the partition's {@link PartitionGate}
+ * lets no request through to the store directly. Thread-safe.
  */
 public final class ExclusivePartitionAccess {
   private final PartitionGate gate;

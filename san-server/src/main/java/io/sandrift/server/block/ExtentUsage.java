@@ -5,7 +5,8 @@ import java.util.stream.LongStream;
 
 /**
  * Reports and frees the space that a store has allocated for a lineage (a volume with its snapshots
- * and clones), over all layers. Thread-safe.
+ * and clones), stripe unit by stripe unit. It covers all copy-on-write layers, and so includes the
+ * data of snapshots. Thread-safe.
  */
 public interface ExtentUsage {
 

@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * and clones). Every request, from a local session or from another server, comes in through a
  * {@link NexusGate}. Thread-safe.
  *
- * <p>A request passes two gates. The nexus gate is shut once the nexus logs in again at any server,
- * so a delayed write of an earlier login can't overwrite data of the later one. The partition gate
- * is open only while this server is the primary. For an unreplicated partition it always knows
- * that, since the primary changes only by a move in which it takes part. So a server that has lost
- * ZooKeeper continues to serve those partitions.
+ * <p>A request passes two admission checks, called gates. The nexus gate is shut once the nexus (an
+ * iSCSI session's identity) logs in again at any server, so a delayed write of an earlier login
+ * can't overwrite data of the later one. The partition gate is open only while this server is the
+ * primary. For an unreplicated partition it always knows that, since the primary changes only by a
+ * move in which it takes part. So a server that has lost ZooKeeper continues to serve those
+ * partitions.
  *
  * <p>A replica gets {@linkplain #acquireForReplica exclusive access} to its partition, and takes
  * that partition's requests {@linkplain #interpose between the two gates}.

@@ -3,8 +3,9 @@ package io.sandrift.server.block;
 import io.sandrift.volume.partition.PartitionState;
 
 /**
- * Retries a write that found no space while a {@link SpaceReclaimer} is freeing some, until the
- * route's timeout. Each nexus has one, before its route.
+ * A step of the I/O pipeline that retries a write which failed for lack of disk space, as long as a
+ * {@link SpaceReclaimer} is freeing some. It stops retrying at the timeout of the {@link Route}.
+ * Each nexus (an iSCSI session's identity) has one instance, placed before its route.
  */
 public final class NoSpaceRetry implements Stage, EndListener {
   private static final long PAUSE_MILLIS = 100;

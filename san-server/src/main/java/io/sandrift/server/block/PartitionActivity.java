@@ -1,7 +1,8 @@
 package io.sandrift.server.block;
 
 /**
- * The activity of one partition at its primary so far.
+ * The I/O counters of one partition at its primary: the operations and bytes so far, and the
+ * requests now in flight.
  *
  * @param partition its number in the volume
  * @param operations completed reads and changes

@@ -8,8 +8,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts how many of the reads of a lineage that began on this server were answered locally, and
- * how many by other servers. Thread-safe.
+ * Counts how many reads a local replica answered, and how many were forwarded to other servers. It
+ * covers the reads that began on this server, for one lineage (a volume with its snapshots and
+ * clones). Thread-safe.
  */
 public final class ReadCounts {
 

@@ -11,13 +11,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that pauses writes while a snapshot is taken, and that gives each request its {@link
- * View} of the lineage's layers. Thread-safe.
+ * A step of the I/O pipeline that pauses writes while a snapshot is taken. It also gives each
+ * request its {@link View}, which says which copy-on-write layers the request reads and writes.
+ * There is one for each open lineage (a volume with its snapshots and clones). Thread-safe.
  *
- * <p>A pending snapshot point affects writes here from {@link #hold} on, not from when this server
- * learns of it; otherwise each server would take the snapshot at a different moment. A server that
- * takes over partitions can't know whether the previous primary held writes, so it treats all
- * points as taken. If that makes a snapshot inconsistent, the snapshot is refused and retried.
+ * <p>A snapshot that is being taken affects writes here from the call of {@link #hold} on, not from
+ * when this server learns of it; otherwise each server would take the snapshot at a different
+ * moment. A server that takes over partitions can't know whether the previous primary paused
+ * writes, so it treats all pending snapshots as taken. If that makes a snapshot inconsistent, the
+ * snapshot is refused and retried.
  *
  * <p>See docs/decisions/0012-snapshots.md.
  */

@@ -7,8 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the writes in flight that a {@link SnapshotGate} has admitted since its views last
- * changed, so that a snapshot can wait for them to end. Thread-safe.
+ * Counts writes in flight, so that a snapshot can wait for the writes that began before it to end.
+ * An instance covers the writes that a {@link SnapshotGate} admitted during one period, in which
+ * its views (the copy-on-write layers that each volume reads and writes) didn't change.
+ * Thread-safe.
  */
 final class WritePeriod implements EndListener {
 

@@ -37,9 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a backup of the server's copy of the catalog on each added disk, in case all system disks
- * are lost together with ZooKeeper. Such a spare may lag by seconds, so it counts as a restored
- * backup. It omits the cluster's secret, since disks leave the machine. Safe for all threads.
+ * Saves a backup of the catalog (the cluster's metadata, of which this server has a copy in its
+ * data directory) on each data disk that was added to the server. This is for the case that all
+ * system disks are lost together with ZooKeeper. Such a backup, called a spare, may be seconds out
+ * of date, so it is treated like any restored backup when it is used. It omits the cluster's
+ * secret, since disks leave the machine. Safe for all threads.
  */
 public final class DiskCatalogBackups implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCatalogBackups.class);

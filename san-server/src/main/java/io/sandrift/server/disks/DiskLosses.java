@@ -12,8 +12,10 @@ import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Records in the partition maps what a disk has lost, before that disk is used. It blocks, and may
- * be interrupted at any point: the next opening then finds the same loss.
+ * Records a disk's loss of data in the partition maps, before that disk is used. It removes the
+ * replicas on a restored or damaged disk from their in-sync sets, and counts lost unflushed writes
+ * so that hosts are told of them. It blocks, and may be interrupted at any point: the next opening
+ * then finds the same loss.
  *
  * @param refreshMaps makes the open volumes read their partition maps again
  */

@@ -48,9 +48,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves replicas between the disks of this server, to drain a disk, to relieve a full one, or to
- * follow the planner. It also releases the replicas of a dead disk, so that they are rebuilt. It
- * visits the disks in rotation, and does what {@link MovePolicy} chooses for each. One move at a
- * time, on one thread.
+ * carry out the orders of the cluster's data planner. It also releases the replicas of a dead disk,
+ * so that they are rebuilt. It visits the disks in rotation, and does what {@link MovePolicy}
+ * chooses for each. One move at a time, on one thread.
  */
 final class DiskMover {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMover.class);

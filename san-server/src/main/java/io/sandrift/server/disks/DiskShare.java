@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of a lineage that are stored on one disk, and the space that they take.
+ * The part of a lineage (a volume with its snapshots and clones) that is stored on one disk: which
+ * partitions, and how much space they take.
  *
  * @param diskClass null if it isn't known
  * @param partitions those whose copy at this server is on the disk

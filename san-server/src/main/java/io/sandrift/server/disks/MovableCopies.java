@@ -24,8 +24,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Lists the replicas that are stored on each disk of this server, and opens their lineages for a
- * move. Safe for all threads.
+ * Tells the code that moves replicas between this server's disks which replicas each disk holds,
+ * and how large they are. For a move, it also opens the replicas' lineage (a volume with its
+ * snapshots and clones). Safe for all threads.
  */
 record MovableCopies(
     ServerId self,

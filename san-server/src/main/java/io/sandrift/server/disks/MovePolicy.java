@@ -5,8 +5,10 @@ import io.sandrift.volume.balance.BalanceMode;
 import io.sandrift.volume.partition.PartitionState;
 
 /**
- * Decides what {@link DiskMover} does next for a disk, and for each copy on it. {@code DiskBalance}
- * chooses where copies go, and {@code LocationChoice} what may be erased. Pure.
+ * Decides whether the replicas on a disk stay, move to other disks, or are released, for example to
+ * be rebuilt. The decision depends on the disk's health and on whether it is being drained, and
+ * {@link DiskMover} carries it out. {@code DiskBalance} chooses where replicas go, and {@code
+ * LocationChoice} what may be erased. It has no state and does no I/O.
  */
 public final class MovePolicy {
   /** What a disk's copies are to do. It follows from the disk's use and health alone. */

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases the orphaned copies that moves have left on a disk, once {@code LocationChoice} finds that
- * this is safe. Used by the mover's thread; blocks.
+ * Erases the old copy of a partition that stays on a disk after the partition has moved to another
+ * disk. It erases such an orphaned copy only once {@code LocationChoice} finds that this is safe.
+ * Used by the disk mover's thread; blocks.
  */
 record OrphanedCopySweeper(
     MovableCopies copies,

@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies some partitions of a lineage, with their snapshots, from one disk of this server to
- * others. It tracks the grains that hosts write meanwhile, so that they can be copied again. Used
- * by one thread; blocks.
+ * Copies some partitions of a lineage (a volume with its snapshots and clones), including the
+ * snapshots' data, from one disk of this server to others. It tracks the grains (64 KiB regions)
+ * that hosts write meanwhile, so that they can be copied again. Used by one thread; blocks.
  */
 final class PartitionCopier implements AutoCloseable {
   private static final int GRAIN_BYTES = PartitionMetadata.GRAIN_BYTES;

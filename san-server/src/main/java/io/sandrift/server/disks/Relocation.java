@@ -38,18 +38,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves some partitions of one open lineage to other disks of the same server, while hosts keep
- * using them. Used by one thread; blocks.
+ * Moves some partitions of one open lineage (a volume with its snapshots and clones) to other disks
+ * of the same server, while hosts keep using them. Used by one thread; blocks.
  *
  * <pre>
  * copy all ─▶ compare ─▶ copy what was written ─▶ suspend ─▶ copy the rest ─▶ flush ─▶ ledgers ─▶ record ─▶ resume
  * </pre>
  *
- * <p>To a replica, the suspension looks like a restart of its server: it returns with the same
- * data, resync marks and replica record, and catches up. Requests for a partition with a single
- * copy wait. Until the new locations are recorded, the targets hold only orphaned data, so an
- * interrupted move starts over. After that, the targets get their move numbers, and only then
- * requests.
+ * <p>The step "ledgers" copies the replicas' metadata: their records, and their resync marks, which
+ * say what must be resynchronized. To a replica, the suspension looks like a restart of its server:
+ * it returns with the same data and metadata, and catches up. Requests for a partition with a
+ * single copy wait.
+ *
+ * <p>Until the new locations are recorded, the target disks hold only orphaned data, so an
+ * interrupted move starts over. After that, each target gets a move number, a counter that shows
+ * which disk has the partition's newest data. Only then does it get requests.
  */
 final class Relocation {
   private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);

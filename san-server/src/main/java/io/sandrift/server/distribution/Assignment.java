@@ -6,8 +6,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry in the log of distribution decisions: which server was chosen for a session, or as
- * intake or master, and why.
+ * An entry in the log of load balancing decisions, which says which server was chosen, and why. A
+ * server is chosen to serve an iSCSI session, to be the intake (the server that takes a service's
+ * new clients), or to be the master (the server that balances sessions).
  *
  * @param atMillis the time, in milliseconds since 1970, by the clock of {@code by}
  * @param kind the kind of decision

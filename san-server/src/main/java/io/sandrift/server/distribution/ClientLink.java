@@ -2,7 +2,10 @@ package io.sandrift.server.distribution;
 
 import java.util.Locale;
 
-/** How a client is connected to the server that was selected for it. */
+/**
+ * The way in which a client gets to the server that was selected for it: by an iSCSI redirect, or
+ * by a relay through the server that it contacted.
+ */
 public enum ClientLink {
   /** The client is told where to log in. */
   REDIRECT,

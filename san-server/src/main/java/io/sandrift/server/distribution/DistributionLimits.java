@@ -3,7 +3,8 @@ package io.sandrift.server.distribution;
 import java.time.Duration;
 
 /**
- * Timeouts and size limits of client distribution.
+ * The timeouts and size limits that apply when iSCSI sessions are assigned to servers and moved
+ * between them.
  *
  * @param masterAnswer how long a login waits for the master before this server decides
  * @param reservation how long a login waits for the selected server to reserve a place

@@ -3,8 +3,9 @@ package io.sandrift.server.distribution;
 import java.util.Optional;
 
 /**
- * Tells which server is the elected master of client distribution, and whether a master's decision
- * is still valid. Thread-safe.
+ * Tells which server is the elected master, the server that balances iSCSI sessions across the
+ * cluster. It also tells whether a master's decision is still valid, which it isn't once a newer
+ * master is known. Thread-safe.
  */
 interface KnownMaster {
 

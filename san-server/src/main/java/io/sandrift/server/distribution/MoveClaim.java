@@ -13,10 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Matches a login with an unknown ISID to the moving session that it continues, because some
- * initiators choose a new ISID at each login. It asks the source server of each candidate whether
- * the session has left. It then claims those that have, one at a time, until a destination agrees.
- * Confined to the {@code distribution} thread.
+ * Works out whether a new login continues a session that is being moved between servers. This is
+ * needed because some initiators choose a new ISID (the initiator's part of the session identifier)
+ * at each login, so the login can't be recognised by it.
+ *
+ * <p>For each move that might match, it asks the source server whether the session has left. It
+ * then asks the destinations of the sessions that have left, one at a time, until one agrees to
+ * give the session's id to this login. Confined to the {@code distribution} thread.
  */
 final class MoveClaim {
 

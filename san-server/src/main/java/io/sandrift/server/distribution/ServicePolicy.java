@@ -3,7 +3,8 @@ package io.sandrift.server.distribution;
 import io.sandrift.server.distribution.policy.PolicySpec;
 
 /**
- * How the clients of one type of service are distributed.
+ * The load balancing configuration of one type of service (a class of volumes): the policy that
+ * selects a server for each client, and whether the client is redirected or relayed there.
  *
  * @param spec the policy and its values
  * @param link how clients get to the selected server

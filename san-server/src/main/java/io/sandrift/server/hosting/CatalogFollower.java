@@ -32,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the volume catalog and the lineages in ZooKeeper, and applies each change at this server:
- * it presents new volumes to hosts, updates changed ones, and removes deleted ones. Changes are
- * applied one at a time on the thread {@code volumes}.
+ * Watches the volume catalog and the lineages (the volumes' trees of snapshots and clones) in
+ * ZooKeeper, and applies each change at this server: it presents new volumes to hosts, updates
+ * changed ones, and removes deleted ones. Changes are applied one at a time on the thread {@code
+ * volumes}.
  *
  * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or
  * notification: {@link #reconcile} periodically compares this server with the catalog, and applies

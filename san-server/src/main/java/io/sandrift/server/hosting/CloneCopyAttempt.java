@@ -34,10 +34,10 @@ import java.util.function.UnaryOperator;
  * how far it got. Used once; blocks.
  *
  * <p>A server that hangs and then resumes must never write into a clone that another server has
- * completed. So an attempt first saves its number in the clone's record, then logs in under the
- * nexus name that all attempts share, and writes only if the record still has its number. The
- * attempt that completes the clone therefore has the newest login among the writers, and has fenced
- * the others.
+ * completed. So an attempt first saves its number in the clone's record, then logs in to the clone
+ * under a nexus name (a session identity) that all attempts share, and writes only if the record
+ * still has its number. The attempt that completes the clone therefore has the newest login among
+ * the writers, and has fenced the others.
  */
 final class CloneCopyAttempt {
   private static final String NEXUS = "independent-clone";

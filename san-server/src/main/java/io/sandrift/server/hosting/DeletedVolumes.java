@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees this server's stored data of a lineage once all of the lineage's volumes are deleted. It
- * requires the catalog's explicit deletion mark, since a catalog that merely lacks a volume may be
- * the wrong catalog. Runs on {@link CatalogFollower}'s thread.
+ * Frees the disk space of deleted volumes on this server. The data of a lineage (a volume with its
+ * snapshots and clones) are freed once all of its volumes are deleted, and only if the catalog has
+ * an explicit tombstone for it. A catalog that merely lacks a volume may be the wrong catalog. Runs
+ * on {@link CatalogFollower}'s thread.
  */
 final class DeletedVolumes {
 

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Looks up lineages, open or closed, in this server's cached copy of the catalog and in its stores.
- * It has no state of its own.
+ * Looks up what this server knows about a lineage (a volume with its snapshots and clones) without
+ * opening it. It answers from this server's cached copy of the catalog and from its stores, and has
+ * no state of its own.
  */
 record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLineages {
 

@@ -33,8 +33,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's registry of its open lineages, and of all volumes and snapshots that initiators can
- * log in to, open or not. Changed by {@link CatalogFollower}, and queried on any thread.
+ * This server's registry of its open lineages (a lineage is a volume with its snapshots and
+ * clones), and of all volumes and snapshots that initiators can log in to, open or not. Changed by
+ * {@link CatalogFollower}, and queried on any thread.
  */
 public final class OnlineVolumes implements HostedLineages {
 

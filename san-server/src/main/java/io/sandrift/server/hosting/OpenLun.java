@@ -22,8 +22,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A volume or a published snapshot that is open for I/O at this server, together with its logins.
- * Each login keeps the view (branch or snapshot) that it began with, so a rollback ends the login.
- * Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any thread.
+ * Each login stays bound to the version of the data (a snapshot, or the volume's writable branch of
+ * the snapshot tree) that it began with, so a rollback ends the login. Opened, changed and closed
+ * on {@link CatalogFollower}'s thread; queried on any thread.
  */
 final class OpenLun implements AutoCloseable {
 

@@ -4,8 +4,9 @@ import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.iscsi.session.HostLease;
 
 /**
- * Adapts an iSCSI session's {@link HostLease} to the {@link WriteLease} that the data path uses for
- * write deadlines.
+ * Tells the data path until when an iSCSI session's host is known not to have timed out its writes,
+ * which becomes the deadline of those writes. It is an adapter from the session's {@link HostLease}
+ * to the data path's {@link WriteLease}.
  */
 record SessionLease(HostLease lease) implements WriteLease {
 

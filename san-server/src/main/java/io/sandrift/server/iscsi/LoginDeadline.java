@@ -11,9 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * On an overloaded server, stops waiting for a login's volume shortly before the login would time
- * out. The initiator can then be redirected to the same portal, which makes it retry at once,
- * whereas some initiators never retry after a timeout.
+ * Keeps logins from timing out on an overloaded server. If a login is still waiting for its volume
+ * to be opened shortly before its timeout, this class ends the wait, so that the initiator can be
+ * redirected to the same portal. A redirect makes an initiator retry at once, whereas some
+ * initiators never retry after a timeout.
  */
 final class LoginDeadline {
 

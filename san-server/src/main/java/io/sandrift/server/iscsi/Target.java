@@ -4,13 +4,14 @@ import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 
 /**
- * An iSCSI target.
+ * Describes one iSCSI target that this server presents to initiators: its name, the authentication
+ * that it requires, and how a login is connected to its volume.
  *
  * @param name its iSCSI name, in lower case, such as {@code iqn.2026-11.io.sandrift:demo}
  * @param alias a name for people
  * @param service the volume's service class, which selects the policy for distributing clients
  * @param authentication the authentication required of initiators
- * @param opening opens a nexus
+ * @param opening connects a new login (an I_T nexus) to the volume
  * @param multipath whether hosts connect to several servers at once, and choose among these paths
  *     themselves
  */

@@ -1,8 +1,8 @@
 package io.sandrift.server.net;
 
 /**
- * One connection's share of the {@linkplain DataInFlight data in flight}. Confined to the
- * connection's event loop.
+ * Tracks how much one connection holds of the server's memory budget for {@linkplain DataInFlight
+ * data in flight}, and decides whether it may take more. Confined to the connection's event loop.
  *
  * <p>A connection over its share waits. A connection with nothing in flight always gets a minimum,
  * so that every command can finish.

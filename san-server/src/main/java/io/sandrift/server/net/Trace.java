@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Identifies one operation across servers, for their logs. The id is drawn where the operation
+ * Identifies one operation across servers, for their logs. The id is generated where the operation
  * begins, travels with each of its calls between servers, and is the key {@code trace} of each log
- * line about it. iSCSI itself can't carry the id, so a redirected client's destination finds it in
- * the reservation that was made there.
+ * line about it. iSCSI itself can't carry the id, so the server to which a client is redirected
+ * finds it in the reservation that was made there for the client's login.
  *
  * @param number 0 for no trace; otherwise random, and practically unique
  */

@@ -40,9 +40,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A storage server's periodic maintenance of the ZooKeeper ensemble that Sandrift manages, on the
  * thread {@code machine}. It moves the server's session back to the local ZooKeeper member after an
- * outage, takes the machines of removed servers out of the roster, and reports problems for alerts.
- * With any other ZooKeeper, it checks only the server's certificates and whether a restart is
- * needed.
+ * outage, takes the machines of removed servers out of the roster (the list of the cluster's
+ * machines), and reports problems for alerts. With any other ZooKeeper, it checks only the server's
+ * certificates and whether a restart is needed.
  */
 final class EnsembleMaintenance implements AutoCloseable {
 

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts old partition maps in the background, by running the {@link MapMigration}. Only the
- * cluster's first server ({@link Membership#isFirst}) does so, on the thread {@code maps}.
+ * Runs the {@link MapMigration} in the background, which moves partition maps from their old place
+ * in ZooKeeper to znodes of their own. Only the server whose id sorts first ({@link
+ * Membership#isFirst}) does so, on the thread {@code maps}.
  */
 final class MapUpgrade implements AutoCloseable {
 

@@ -19,7 +19,8 @@ import java.time.Clock;
 
 /**
  * Creates and holds the components that balance data across servers: this server's measuring agent,
- * and the balancer, which acts only while this server is the master.
+ * and the balancer, which acts only while this server is the master (the one server that plans for
+ * the whole cluster).
  *
  * <p>See docs/decisions/0018-one-planner-for-data.md.
  */

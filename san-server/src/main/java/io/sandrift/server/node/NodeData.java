@@ -19,10 +19,11 @@ import io.sandrift.volume.partition.PartitionStateWriter;
 import java.time.Clock;
 
 /**
- * Creates and holds a server's data path: its disks, the replicas on them, and the guard that
- * checks both against the catalog.
+ * Creates and holds a server's data path: its disks, the replicas on them, and the {@link
+ * CatalogGuard}, which keeps them from being used with a ZooKeeper that may have been restored from
+ * a backup.
  *
- * @param load created at this stage, because it must count the volumes' I/O from the start
+ * @param load created this early in startup, because it must count the volumes' I/O from the start
  */
 record NodeData(
     CatalogGuard guard,

@@ -10,8 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lists each server's current roles for the cluster overview: master, intake of a service class,
- * holder of a group portal, or draining.
+ * Lists each server's current roles for the cluster overview. A server may be the master of client
+ * distribution, the intake of a service class (the server that takes new clients of that class of
+ * volumes), the holder of a group portal (a floating login address), or draining (moving its
+ * sessions away).
  */
 final class NodeRoles implements ClusterRoles {
 

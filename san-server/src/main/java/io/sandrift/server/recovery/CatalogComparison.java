@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The result of comparing a server's saved catalog and counter with ZooKeeper's: which of the two
- * is outdated, if either is. Pure.
+ * The result of checking whether a server's disk or ZooKeeper is outdated, for example because it
+ * was restored from a backup. The check compares the two copies of the catalog (the record of
+ * volumes and where their data are), and of a counter that the server increments in both places.
+ * Pure.
  *
  * @param reason in words, unless the verdict is {@code CURRENT}
  */

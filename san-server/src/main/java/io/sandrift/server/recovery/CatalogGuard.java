@@ -32,9 +32,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a running server from opening, changing or freeing a lineage on the basis of a catalog that
- * may have been restored from a backup. It allows that only once enough servers have compared
- * ZooKeeper with their disks. Safe for all threads.
+ * Protects a running server's data from a ZooKeeper that may have been restored from a backup, and
+ * whose catalog (the record of volumes and where their data are) would then be outdated. It lets
+ * the server open, change or free a lineage (a volume with its snapshots and clones) only once
+ * enough servers have compared ZooKeeper with their disks. Safe for all threads.
  */
 public final class CatalogGuard implements RestoreChecks, AutoCloseable {
   /** After a cold start, the other servers get this long before their absence raises an alert. */

@@ -4,7 +4,10 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.catalog.DeletionMarks;
 import java.util.List;
 
-/** The ZooKeeper paths that make up the catalog, and those that restore detection uses. */
+/**
+ * Names the ZooKeeper paths that make up the catalog (the record of volumes and where their data
+ * are), and those that servers use to detect that ZooKeeper was restored from a backup.
+ */
 public final class CatalogPaths {
 
   /** The trees that servers save, and that a recovery puts back. */

@@ -12,10 +12,13 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a witness confirm that ZooKeeper wasn't restored from a backup, as a server does that has
- * kept running. It remembers the {@link CheckedServers}, and puts them back when a rebooted server
- * resets the list. It runs in the process of a ZooKeeper member. A restored leader can still
- * replace that member's data, which it detects from the servers' counters.
+ * Lets a witness (a machine that runs a ZooKeeper member but no storage server) confirm that
+ * ZooKeeper wasn't restored from a backup, just as a storage server that has kept running can. It
+ * remembers the {@link CheckedServers}, the list of servers that have compared their disks with
+ * ZooKeeper, and puts them back when a rebooted server resets the list. It runs in the process of a
+ * ZooKeeper member. A restored ZooKeeper leader can still replace that member's data. This class
+ * detects that from the counters that the servers increment in ZooKeeper, which are then lower than
+ * before.
  *
  * <p>Blocks on ZooKeeper. For one thread.
  */

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The file {@code counter.v1}: the cluster's identity and this server's counter. It has two slots,
- * which are overwritten in place, so a crash spoils one at most and a full disk doesn't matter.
- * Written by one thread at a time.
+ * Reads and writes the file {@code counter.v1}, which holds the cluster's identity and this
+ * server's counter. The server increments the counter both here and in ZooKeeper, so a lower value
+ * shows which of the two was restored from a backup. The file has two slots, which are overwritten
+ * in place, so a crash spoils one at most and a full disk doesn't matter. Written by one thread at
+ * a time.
  */
 final class CounterFile {
   private static final int SLOT_BYTES = 4096;

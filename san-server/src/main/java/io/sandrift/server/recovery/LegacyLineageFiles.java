@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the files in which version 0.2.0 saved the catalog's state of each lineage.
- * There is one for each lineage, {@code <id>.v1}, which is replaced as a whole. Its lines are the
- * CRC-32C of the rest, a {@link State}, the znode's version, a fingerprint, and a {@link
- * LineageCopy}.
+ * Reads and writes the files in which version 0.2.0 saved the catalog's state of each lineage (a
+ * volume with its snapshots and clones). There is one for each lineage, {@code <id>.v1}, which is
+ * replaced as a whole. Its lines are the CRC-32C of the rest, a {@link State}, the znode's version,
+ * a fingerprint, and a {@link LineageCopy}.
  */
 final class LegacyLineageFiles {
   private static final Logger log = LoggerFactory.getLogger(LegacyLineageFiles.class);

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * Migrates the files in {@code store/lineages}, where version 0.2.0 saved snapshots, clones and
  * rollbacks. They matter if ZooKeeper is restored before a server has saved the whole catalog. The
  * first start writes back what ZooKeeper lacks, and deletes the files. A file that conflicts with
- * ZooKeeper stays, and its lineage is neither opened nor garbage-collected on this server. Safe for
- * all threads.
+ * ZooKeeper stays, and its lineage (a volume with its snapshots and clones) is neither opened nor
+ * garbage-collected on this server. Safe for all threads.
  */
 public final class LegacyLineageMigration {
   private static final Logger LOG = LoggerFactory.getLogger(LegacyLineageMigration.class);

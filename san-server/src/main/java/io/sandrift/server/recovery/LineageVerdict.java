@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The result of comparing ZooKeeper's state of a lineage with the state that version 0.2.0 saved on
- * a server's disk. Pure.
+ * The result of comparing ZooKeeper's state of a lineage (a volume with its snapshots and clones)
+ * with the state that version 0.2.0 saved on a server's disk. Pure.
  */
 enum LineageVerdict {
   /** ZooKeeper has the same or a later one. */

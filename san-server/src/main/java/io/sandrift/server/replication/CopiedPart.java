@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One chunk of the data that a resync copies for a range, snapshots included.
  *
- * @param history borrowed like the bytes of a {@link Payload}; one grain without bytes if the whole
- *     stripe unit is to be erased
+ * @param history the data with their snapshot layers, in buffers that are borrowed like the bytes
+ *     of a {@link Payload}; a single grain (64 KiB range) without bytes if the whole stripe unit is
+ *     to be erased
  * @param next where the following part begins; only the sender knows this and {@code bytesSoFar}
  * @param bytesSoFar the size of this part and those before it
  */

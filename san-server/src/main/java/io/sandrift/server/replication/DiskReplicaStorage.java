@@ -39,10 +39,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The production {@link ReplicaStorage}: keeps a partition's data in the store, and its resync
- * marks and record in the disk's replica metadata. Offsets count within the partition, as if its
- * stripe units were contiguous. A range lies within one stripe unit. Use it on the {@link
- * ReplicaLoop}.
+ * Stores one replica of a partition on a real disk; it is the production {@link ReplicaStorage}.
+ * The data go to the disk's store. The resync marks (which ranges have changed) and the replica's
+ * record (how recent its data are) go to the disk's replica metadata. Offsets count within the
+ * partition, as if its stripe units were contiguous. A range lies within one stripe unit. Use it on
+ * the {@link ReplicaLoop}.
  */
 final class DiskReplicaStorage implements ReplicaStorage {
   /** The delay before a retry when the store's queue is full, which doesn't count as a failure. */

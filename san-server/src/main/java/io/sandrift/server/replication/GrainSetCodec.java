@@ -16,8 +16,8 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Encodes and decodes a {@link GrainSet} as a deflated list of runs, which must be a message's last
- * field. Invalid input throws as in {@link WireFields}.
+ * Encodes and decodes a {@link GrainSet} (a set of 64 KiB ranges of a partition) as a deflated list
+ * of runs, which must be a message's last field. Invalid input throws as in {@link WireFields}.
  */
 final class GrainSetCodec {
   /** The grains of a 64 TiB partition, which is the largest. */

@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Fetches a lineage's partition map from ZooKeeper, or from other servers while this server cannot
- * reach ZooKeeper. The other servers keep changing the in-sync sets, so this server couldn't keep
- * serving with an old map. Thread-safe.
+ * Fetches the partition map of a lineage (a volume with its snapshots and clones) from ZooKeeper,
+ * or from other servers while this server cannot reach ZooKeeper. The other servers keep changing
+ * the in-sync sets, so this server couldn't keep serving with an old map. Thread-safe.
  */
 final class LineageMaps implements MapSource {
   /** Asks a peer for its cached map. */

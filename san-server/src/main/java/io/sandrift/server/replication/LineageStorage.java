@@ -14,7 +14,8 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.function.Consumer;
 
 /**
- * One lineage's data and replica metadata on one disk, shared by all its replicas on that disk.
+ * Gives access to the data and the replica metadata of one lineage (a volume with its snapshots and
+ * clones) on one disk, and syncs them. All of the lineage's replicas on that disk share it.
  *
  * @param syncs one flush of the lineage serves all its partitions
  */

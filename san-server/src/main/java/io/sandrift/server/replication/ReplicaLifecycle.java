@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts and stops this server's {@link Replica} of one partition, as the partition map and the
- * state of its disk change. An unreplicated partition has no {@code Replica}, and its gate passes
- * requests straight to the store. This class hands the partition's extents from one to the other.
- * It runs on the {@link ReplicaLoop}.
+ * state of its disk change. An unreplicated partition has no {@code Replica}, and its gate (which
+ * admits the partition's requests) passes requests straight to the store. This class hands
+ * exclusive access to the partition's stored data (its extents) from the gate to the replica, and
+ * back. The diagram shows who owns them. It runs on the {@link ReplicaLoop}.
  *
  * <pre>
  *  the gate's ──one of several replicas, gate quiet──▶ a replica's

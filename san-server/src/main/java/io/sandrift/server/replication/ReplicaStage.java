@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The stage of the request path that passes requests for replicated partitions to their replicas,
- * and all others to the next stage. Thread-safe.
+ * A step in the pipeline of a volume's block requests. It passes requests for replicated partitions
+ * to their local replicas, and all others to the next step, which leads to the store. Thread-safe.
  */
 final class ReplicaStage implements Stage {
   private final LineageReplicas volume;

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * fewest in-sync replicas goes first, then the oldest resync. It runs on the {@link ReplicaLoop};
  * any thread may read its statistics.
  *
- * <p>Each source disk has its own window of grains in flight. Their sum is limited too, because
- * lease renewals and hosts' writes share the network link. That limit grows while the receivers
- * answer promptly.
+ * <p>Each source disk has its own window of grains (64 KiB ranges) in flight. Their sum is limited
+ * too, because lease renewals and hosts' writes share the network link. That limit grows while the
+ * receivers answer promptly.
  */
 final class ResyncScheduler {
   /** This many grains (1 MiB) may always be in flight, and the limit grows by as many at a time. */

@@ -10,9 +10,11 @@ import java.util.BitSet;
 import java.util.function.IntFunction;
 
 /**
- * The sectors of a range that a store can still read in one view, as they are sent for a repair.
- * The encoding is the view's number, then the bytes, the lost sectors and the unverified sectors,
- * each preceded by its length. Only an answer has the unverified sectors.
+ * The sectors of a damaged range that one replica can still read in one view (a volume, snapshot or
+ * clone), in the form in which they are sent between servers for a repair. The encoding is the
+ * view's number, then the bytes, the lost sectors and the unverified sectors (whose checksums a
+ * power cut may have outdated), each preceded by its length. Only an answer has the unverified
+ * sectors.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
 

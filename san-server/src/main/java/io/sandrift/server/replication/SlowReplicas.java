@@ -4,8 +4,9 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.PartitionId;
 
 /**
- * Tells replication which replicas the planner considers slow, and reports the other servers'
- * response times to the planner. It is called on the {@link ReplicaLoop}, and must not block.
+ * Tells replication which replicas the planner (which moves load off slow, hot and full disks)
+ * considers slow, and reports the other servers' response times to the planner. It is called on the
+ * {@link ReplicaLoop}, and must not block.
  */
 public interface SlowReplicas {
 

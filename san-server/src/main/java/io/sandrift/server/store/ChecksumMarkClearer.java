@@ -18,10 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background thread that limits how much a power cut leaves unverified. It clears the {@link
- * StaleChecksumMap} marks of regions that weren't written for a minute, and makes the records of
- * damaged blocks durable. It also flushes snapshot layers that have pending blocks, for hosts that
- * never flush. It sleeps when there is no such work.
+ * The background thread that limits how much data a power cut leaves unverified, that is, with
+ * checksums that may be outdated. A region of a file is marked as at risk before it is written.
+ * This thread clears the {@link StaleChecksumMap} marks of regions that weren't written for a
+ * minute, and makes the records of damaged blocks durable. It also flushes snapshot layers that
+ * have pending blocks (new blocks that no flush has synced yet), for hosts that never flush. It
+ * sleeps when there is no such work.
  */
 final class ChecksumMarkClearer implements AutoCloseable {
 

@@ -12,10 +12,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All snapshot layers of one 64 KiB grain, in the format in which they are copied from one store to
- * another. A long history is split into parts, each for a range of layer keys. It refers to no slot
- * and to no other grain. Blocks of zeros are sent only as bits of a mask, and in layer (0, 0) not
- * at all.
+ * The data of one grain (a 64 KiB range of a volume) with all its snapshot layers, in the format in
+ * which they are copied from one disk's store to another. A layer holds the blocks that a volume or
+ * clone (a branch) changed between two snapshots. A long history is split into parts, each for a
+ * range of layer keys. It refers to no position in a store's files and to no other grain. Blocks of
+ * zeros are sent only as bits of a mask, and in layer (0, 0) not at all.
  *
  * <pre>
  *   first branch (8) number (8)    next branch (8) number (8), both 0 in the last part

@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of one step of a copy between stores: a {@link GrainHistory} for each of some adjacent
- * grains of a stripe unit. Only the first may continue an earlier part, and only the last may be
- * incomplete.
+ * One chunk of the data that are copied from one disk's store to another, snapshots included. It
+ * has a {@link GrainHistory} for each of some adjacent grains (64 KiB ranges) of a stripe unit.
+ * Only the first may continue an earlier part, and only the last may be incomplete.
  *
  * @param firstGrain its number within the stripe unit
  * @param doubts the blocks that a power cut has left unverified; they are never sent to another

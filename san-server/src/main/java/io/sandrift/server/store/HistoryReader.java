@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads the data and snapshot layers of some grains into a {@link HistoryPart}, for a copy to
- * another store. Used once, by one thread, which waits for the disk.
+ * Reads the data and snapshot layers of some grains (64 KiB ranges) into a {@link HistoryPart}, for
+ * a copy to another store. Used once, by one thread, which waits for the disk.
  */
 final class HistoryReader {
   /** A part of this length takes no further grain. */

@@ -21,15 +21,15 @@ import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * Applies a {@link HistoryPart} from another store, so that the grains get the same data and
- * snapshot layers here. Used once, by one thread, which waits for the disk. Nobody writes the
- * grains meanwhile.
+ * Writes a chunk of data that was copied from another store (a {@link HistoryPart}) into this
+ * store, so that its grains (64 KiB ranges) get the same data and snapshot layers here. Used once,
+ * by one thread, which waits for the disk. Nobody writes the grains meanwhile.
  *
  * <p>Blocks that are already equal aren't touched. Two stores may also hold the same bytes in
  * different layers, since each merges layers at its own pace. So blocks are first added, then
- * rewritten, then dropped, with a flush wherever a step relies on the earlier ones. A view that
- * read the same data in both stores then still does so after a power cut at any moment. Most copies
- * need no flush.
+ * rewritten, then dropped, with a flush wherever a step relies on the earlier ones. A view (a
+ * volume, clone or snapshot) that read the same data in both stores then still does so after a
+ * power cut at any moment. Most copies need no flush.
  */
 final class HistoryRestorer {
 

@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
  * Runs a store's I/O on the calling thread, which saves the hand-off to a thread pool. Safe for all
  * threads.
  *
- * <p>An isolated store does that only through {@link LoopDiskCalls}, so that a hung disk stops no
- * event loop. While a loop has abandoned a hung call of this store, all of the store's I/O goes to
- * the store's own threads.
+ * <p>An isolated store (one whose hung disk must not stop any event loop) does that only through
+ * {@link LoopDiskCalls}, which a loop can abandon. While a loop has abandoned a hung call of this
+ * store, all of the store's I/O goes to the store's own threads.
  *
  * <p>See docs/decisions/0002-io-on-the-event-loop.md.
  */

@@ -18,8 +18,9 @@ import org.rocksdb.RocksDBException;
 
 /**
  * The garbage collector for deleted snapshots and clones: it frees the blocks that no remaining
- * view reads, and merges layers, as {@link MergePlanner} plans it. It handles stripe units in
- * batches, and holds none of their locks across a flush:
+ * view (volume, clone or snapshot) reads, and merges their copy-on-write layers, as {@link
+ * MergePlanner} plans it. It handles stripe units in batches, and holds none of their locks across
+ * a flush:
  *
  * <pre>
  *   trim ─▶ flush ─▶ copy ─▶ flush ─▶ merge

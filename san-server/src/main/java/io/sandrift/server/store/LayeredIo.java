@@ -11,8 +11,9 @@ import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads and writes a stripe unit that has snapshot layers, using the view's {@link ResolvedUnit} to
- * locate each block. Callers hold the stripe unit's lock.
+ * Reads and writes a stripe unit that has copy-on-write layers because of snapshots. It locates
+ * each block with the {@link ResolvedUnit}, the block map of the volume or snapshot that the
+ * request addresses. Callers hold the stripe unit's lock.
  */
 final class LayeredIo {
 

@@ -8,8 +8,8 @@ import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.log.WriteLog;
 
 /**
- * A write that goes to the disk's write log before it goes to its slot. The caller commits it, and
- * then either applies or abandons it. Safe for all threads.
+ * A write that goes to the disk's write log before it goes to its final place in a data file (its
+ * slot). The caller commits it, and then either applies or abandons it. Safe for all threads.
  *
  * <pre>
  *   appended ─commit─▶ written ─apply─▶ applied ─checkpoint─▶ retired

@@ -3,8 +3,9 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.BlockRequest;
 
 /**
- * Counts the disk accesses of each partition of a lineage on one disk, to show which partitions are
- * hot. Any thread counts without a lock; a lost count costs only a little accuracy.
+ * Counts the disk accesses of each partition of a lineage (a volume with its snapshots and clones)
+ * on one disk, to show which partitions are hot. Any thread counts without a lock; a lost count
+ * costs only a little accuracy.
  */
 public final class PartitionHeat {
 

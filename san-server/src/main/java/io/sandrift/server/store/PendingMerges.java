@@ -15,10 +15,11 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks a volume's layer merges that are waiting for a sync, and the stripe units that are pinned
- * against merging. Requests continue meanwhile: a write in place is repeated in the merge's target,
- * and any other change of a grain cancels its merge. Safe for all threads. Callers hold the stripe
- * unit's lock, exclusively except for pins.
+ * Tracks the merges of a volume's snapshot layers that garbage collection has begun and that are
+ * waiting for a sync. It also tracks the stripe units that are pinned against merging while they
+ * are copied between stores. Requests continue meanwhile: a write in place is repeated in the
+ * merge's target, and any other change of a grain (64 KiB range) cancels its merge. Safe for all
+ * threads. Callers hold the stripe unit's lock, exclusively except for pins.
  */
 final class PendingMerges {
 

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads and writes stripe units that have no snapshot layers, in place in their main extents.
- * Callers hold the stripe unit's lock.
+ * Reads and writes stripe units that have no snapshot layers, in place in their main extents (the
+ * area of a data file that is allocated to each). Callers hold the stripe unit's lock.
  */
 final class PlainIo {
 

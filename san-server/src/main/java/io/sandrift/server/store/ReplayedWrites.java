@@ -8,9 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the logged writes of one lineage that a replay would repeat after a crash of the process.
- * An unlogged change that overlaps one of them needs an overwrite notice in the log before it is
- * acknowledged. Guarded by the {@link LineageLog}.
+ * Tracks the writes to one lineage (a volume with its snapshots and clones) that are in the write
+ * log, and that a replay of the log would repeat after a crash of the process. The replay would
+ * undo a later change that bypasses the log and overlaps one of them. So before such a change is
+ * acknowledged, the log needs an overwrite notice, a record that makes the replay skip that range.
+ * Guarded by the {@link LineageLog}.
  */
 final class ReplayedWrites {
 

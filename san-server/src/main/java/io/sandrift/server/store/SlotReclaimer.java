@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that prepares freed slots for reuse by another volume. It first makes the deletion of
- * the old map entry durable, then clears the slot, then makes that durable. In any other order, a
- * power cut could expose one volume's bytes in another.
+ * The thread that prepares freed slots (fixed-size areas of the store's data files) for reuse by
+ * another volume. It first makes the deletion of the old map entry durable, then clears the slot,
+ * then makes that durable. In any other order, a power cut could expose one volume's bytes in
+ * another.
  *
  * <p>Clearing punches a hole, which returns the space to the file system. Without hole support, it
  * overwrites nonzero data with zeros. The backlog is one bit for each slot in its {@link SlotPool},

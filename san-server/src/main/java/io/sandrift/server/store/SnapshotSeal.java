@@ -6,10 +6,10 @@ import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * Records which snapshots of a lineage have durable checksums, so that their checksums stay valid
- * after a power cut. Hosts can't write a snapshot's blocks. So once those blocks and their
- * checksums are durable, a mismatch is damage, even if nearby blocks were being written. Safe for
- * all threads.
+ * Records which snapshots of a lineage (a volume with its snapshots and clones) have durable
+ * checksums, so that their checksums stay valid after a power cut. Hosts can't write a snapshot's
+ * blocks. So once those blocks and their checksums are durable, a mismatch is damage, even if
+ * nearby blocks were being written. Safe for all threads.
  *
  * <p>The seal is a number in the index, and covers all snapshots up to that number. Merges and
  * resyncs do write the blocks of snapshots, so they remove ("break") the seal first.

@@ -23,11 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves each volume's {@link VolumeSpace}, and restores or recounts it at the next start. After a
- * clean shutdown, the saved totals are exact. After a crash of the process, a thread adds up the
- * written-block bits of each volume's slots. After a power cut, or a run of another version, it
- * first asks the file system for the holes. It reads no data, and the store serves requests
- * meanwhile, with the saved totals as estimates.
+ * Saves how much disk space each volume uses in a store (its {@link VolumeSpace}), and restores or
+ * recounts that at the next start.
+ *
+ * <p>After a clean shutdown, the saved totals are exact. After a crash of the process, a thread
+ * recounts them from the bitmap of written blocks of each volume's slots (its allocations in the
+ * store's data files). After a power cut, or a run of another version, that bitmap may be wrong, so
+ * the thread first asks the file system where the files have holes. It reads no data, and the store
+ * serves requests meanwhile, with the saved totals as estimates.
  *
  * <pre>
  *   used   format (4), state (4), volumes (4); for each: id (16), slot bytes (8), written bytes (8);

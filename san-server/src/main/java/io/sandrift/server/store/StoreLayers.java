@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The resources for snapshot layers that all volumes of a store share: the journal of layer
- * records, the format version that announces it, and the threads that copy grains between stores.
- * Safe for all threads.
+ * Owns what all volumes of a store share for their snapshot layers (the copy-on-write changes
+ * between snapshots): the journal of the layers' index records, and the threads that copy layer
+ * data between stores. While the journal exists, this class raises the store's format version, so
+ * that releases that don't know the journal refuse the store. Safe for all threads.
  */
 final class StoreLayers implements AutoCloseable {
 

@@ -25,8 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the life cycle of a store's {@link WriteLog}: opens it at the first small write, runs its
- * checkpoints, and closes it with the store. Safe for all threads.
+ * Manages the life cycle of a store's write-ahead log, the {@link WriteLog}: opens it at the first
+ * small write, runs its checkpoints, and closes it with the store. Safe for all threads.
+ *
+ * <p>The log makes small writes durable quickly. Until a checkpoint, a write's record also stands
+ * in for its resync marks, which note the ranges that a resync of the replicas must compare.
  *
  * <p>A checkpoint syncs the data, checksums, index entries and resync marks of the applied records,
  * and then retires the records. While the log may have records, the store's format version keeps

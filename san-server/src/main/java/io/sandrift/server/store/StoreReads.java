@@ -11,8 +11,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the thread for each read of a lineage: the caller's for cached data, else one of the
- * store's. While the cache is cold, most short ones are {@link DirectReads}. Safe for all threads.
+ * Dispatches the reads of one lineage (a volume with its snapshots and clones) in a store. Data in
+ * the page cache are read on the caller's thread, and other data on one of the store's threads.
+ * While the cache is cold, most short reads instead bypass it with asynchronous direct I/O; see
+ * {@link DirectReads}. Safe for all threads.
  */
 final class StoreReads {
 

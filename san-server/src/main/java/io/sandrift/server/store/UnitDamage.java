@@ -22,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Finds and repairs the damaged and the unverified blocks of one stripe unit. It addresses blocks
- * by view, not by layer: each store merges layers at its own pace, but a view reads the same in all
- * stores. Used by one thread, which holds the stripe unit's lock.
+ * Finds and repairs the blocks of one stripe unit that are damaged, or unverified (not yet
+ * confirmed against their checksums after a power cut).
+ *
+ * <p>It addresses a block by view (the volume or snapshot that reads it), and not by the
+ * copy-on-write layer that holds it. Each store merges layers at its own pace, but a view reads the
+ * same data in all stores. Used by one thread, which holds the stripe unit's lock.
  */
 final class UnitDamage {
 

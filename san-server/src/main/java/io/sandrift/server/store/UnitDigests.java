@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Computes hashes of one stripe unit's grains, to compare them with the replica in another store.
- * Used by one thread, which holds the stripe unit's lock.
+ * Computes a hash for each grain (64 KiB range) of one stripe unit, so that the stripe unit can be
+ * compared with its replica in another store. Used by one thread, which holds the stripe unit's
+ * lock.
  */
 final class UnitDigests {
   private static final int BLOCKS_PER_GRAIN = BlockMasks.GRAIN_BYTES / BlockMasks.BYTES;

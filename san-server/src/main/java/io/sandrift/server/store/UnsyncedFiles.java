@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Tracks a volume's changes that are not durable yet: the files written, and whether its extent map
- * changed. Safe for all threads.
+ * Tracks a volume's changes that are not durable yet, so that a flush knows what to sync. It marks
+ * each file that was written as dirty, and also the volume's extent map if that has changed. Safe
+ * for all threads.
  *
  * <p>A writer sets a mark after writing; the syncer takes the marks and then syncs. So the sync
  * covers the writes of every mark taken, and a later write sets a new mark.

@@ -1,7 +1,8 @@
 package io.sandrift.server.store;
 
 /**
- * The space of a volume or a snapshot.
+ * The disk space of one view, that is, of a volume or a snapshot: how much data it has, and how
+ * much of that it shares with no other view.
  *
  * @param readBytes the space that it would take alone: the written blocks that it reads
  * @param ownBytes the space that deleting it would free: those that no other view reads

@@ -21,9 +21,10 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocates, frees, reads and writes the slots of one volume. All of the volume's I/O on extent
- * files passes through here, and each write is recorded for the next flush. Safe for all threads;
- * callers hold the stripe unit's lock.
+ * Allocates, frees, reads and writes the slots of one volume. A slot is a fixed-size range of one
+ * of the store's extent files (data files), and holds either a whole stripe unit or 64 KiB of a
+ * snapshot layer. All of the volume's I/O on extent files passes through here, and each write is
+ * recorded for the next flush. Safe for all threads; callers hold the stripe unit's lock.
  *
  * <p>A location is given by the stripe unit's {@code mainExtent}, the {@code slot} of a {@link
  * Patch}, and an {@code offset} from the stripe unit's start.

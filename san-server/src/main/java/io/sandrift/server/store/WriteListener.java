@@ -1,7 +1,8 @@
 package io.sandrift.server.store;
 
 /**
- * Is notified of the ranges of a lineage that may have changed. Called on any thread; must not
+ * A callback that is told which byte ranges of a lineage (a volume with its snapshots and clones)
+ * may have changed, after the change and before it is acknowledged. Called on any thread; must not
  * block.
  */
 @FunctionalInterface

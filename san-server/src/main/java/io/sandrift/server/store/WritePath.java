@@ -3,8 +3,10 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.BlockRequest;
 
 /**
- * The path that a write takes to one disk, with the reason for it. Only {@link #choose} makes that
- * decision.
+ * The ways in which a write can be carried out on one disk: through the page cache, through the
+ * write-ahead log, or with a sync. Each constant names a path and the reason for choosing it, and
+ * only {@link #choose} makes that decision. One input is whether the write's resync marks, which
+ * note the ranges that a resync of the replicas must compare, are durable yet.
  *
  * <ul>
  *   <li>A <em>cached</em> write goes to the page cache, once its resync marks are durable.

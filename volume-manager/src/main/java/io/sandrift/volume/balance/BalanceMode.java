@@ -4,7 +4,11 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** How much the data planner may do by itself. Each mode includes those before it. */
+/**
+ * How much automatic rebalancing the data planner may do: nothing, only give advice, change which
+ * replicas are primary and serve reads, or also move data and throttle volumes. Each mode includes
+ * those before it.
+ */
 public enum BalanceMode {
   OFF,
   /** Reports slow disks and servers, and says what it would do. */

@@ -18,9 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Plans one batch of moves that gather a lineage's primaries on one server, its home server, or
- * that stripe them over several servers again. The layout must list all the lineage's replicas.
- * Used by one thread.
+ * Plans one batch of replica moves for a lineage (a volume with its snapshots and clones). The
+ * moves either gather the primaries of its partitions on one server, called its home server, or
+ * spread them over several servers again. The {@link PlannedLayout} that it works on must list all
+ * of the lineage's replicas. Used by one thread.
  *
  * <p>See docs/decisions/0019-home-servers.md.
  */

@@ -5,7 +5,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The inputs of one run of the data planner, and the decisions that are collected during it. */
+/**
+ * The context of one run of the data planner, which rebalances replicas automatically. It holds the
+ * planner's mode, the state of the cluster and the time, tells which kinds of action the mode
+ * allows, and collects the decisions that are made during the run.
+ */
 final class PlannerRun {
 
   /**

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Remembers the planner's recent replica moves, so that no goal undoes what another has done. Only
- * a disk that is slow or full may give replicas away regardless. Times are in seconds. Used by one
- * thread.
+ * Remembers the data planner's recent replica moves, so that a move for one goal, such as spreading
+ * load, doesn't undo a move for another, such as evening out space. Only a disk that is slow or
+ * full may give replicas away regardless. Times are in seconds. Used by one thread.
  */
 final class RecentReplicaMoves {
 

@@ -14,9 +14,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks on which server each volume's sessions stay, and decides when its primaries are to be
- * gathered on that server, or striped again. Sessions move within seconds, and data at most once a
- * day, so neither chases the other. Times are in seconds. Used by one thread.
+ * Decides when the primaries of a volume's partitions should be gathered on the server that has its
+ * iSCSI session, and when they should be spread over several servers again. For this it tracks how
+ * long each volume's sessions stay on one server. Sessions move within seconds, and data at most
+ * once a day, so neither chases the other. Times are in seconds. Used by one thread.
  *
  * <p>See docs/decisions/0019-home-servers.md.
  */

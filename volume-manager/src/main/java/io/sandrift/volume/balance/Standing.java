@@ -4,8 +4,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /**
- * How the replicas on a disk or server are used, depending on whether the planner has found it
- * slow.
+ * How the replicas on a disk or server are used, depending on whether the data planner has found it
+ * slow: normally, avoided for reads and as primaries, or also taken out of the in-sync set while
+ * replacements are built.
  */
 public enum Standing {
   NORMAL,

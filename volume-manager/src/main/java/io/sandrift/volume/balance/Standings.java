@@ -5,8 +5,9 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.util.Set;
 
 /**
- * Tells whether a replica is used normally, avoided or set aside, because its disk or server is
- * slow. Answers from memory. Thread-safe.
+ * Looks up whether a replica is used normally, or is restricted because its disk or server is slow.
+ * A restricted replica is either avoided for reads and as a primary, or also set aside (taken out
+ * of the in-sync set). Answers from memory. Thread-safe.
  */
 public interface Standings {
 

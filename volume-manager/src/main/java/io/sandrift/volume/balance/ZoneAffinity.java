@@ -19,9 +19,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Moves a lineage's primary roles to its replicas in the zone where all its sessions are, so that
- * reads stay within that zone. That copies no data, so it needn't wait for moves or repairs. Times
- * are in seconds. Used by one thread.
+ * Keeps reads within one zone (failure domain): when all sessions of a lineage (a volume with its
+ * snapshots and clones) are in one zone, it moves the primary roles to the replicas in that zone.
+ * That copies no data, so it needn't wait for moves or repairs. Times are in seconds. Used by one
+ * thread.
  */
 final class ZoneAffinity {
 

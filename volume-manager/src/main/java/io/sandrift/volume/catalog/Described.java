@@ -5,7 +5,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Describes a volume property for users and programs; see {@link VolumeProperties}. */
+/**
+ * An annotation that declares a volume property's title, help text, default and allowed values.
+ * {@link VolumeProperties} explains how the command-line options and the API documentation are
+ * derived from it.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 @interface Described {

@@ -3,7 +3,10 @@ package io.sandrift.volume.catalog;
 import java.util.List;
 import java.util.Locale;
 
-/** Whether a volume's primaries are kept at one server, its <i>home server</i>. */
+/**
+ * Whether the primaries of a volume's partitions are all kept on one server, called its <i>home
+ * server</i>, or are spread over several servers.
+ */
 public enum Locality {
   /** Striped at first, and local once a single session has used the volume for a long time. */
   AUTO,

@@ -6,7 +6,11 @@ import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 
-/** Encodes the records of a lineage's volumes for storage outside ZooKeeper, and restores them. */
+/**
+ * Encodes and decodes the catalog records of the volumes in a lineage (a volume with its snapshots
+ * and clones), so that they can be saved outside ZooKeeper. It also builds the ZooKeeper operations
+ * that restore such records.
+ */
 public final class MemberRecords {
   private MemberRecords() {}
 

@@ -5,9 +5,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a volume's record that is not a requested property: its key, target, origin,
- * protection, and the state of a deletion or copy. A volume that was never renamed or deleted, and
- * whose name was free, has its name as its key and as its target.
+ * The part of a volume's catalog record that is not a requested property: its key (the name of its
+ * znode), its iSCSI target name, what it was cloned from, whether it is protected, and the state of
+ * a deletion or of a background copy. A volume that was never renamed or deleted, and whose name
+ * was free, has its name as its key and as its target.
  *
  * @param key names its znode, for as long as it exists
  * @param target the last part of its target's iSCSI name; a rename doesn't change it

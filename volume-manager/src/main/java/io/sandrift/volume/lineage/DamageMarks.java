@@ -13,10 +13,11 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Stores which volumes and snapshots may have lost data: each lineage's {@link LineageDamage}, in
- * {@code /sandrift/damage/<lineage id>}. This is a separate znode, because older servers drop
- * unknown fields when they rewrite a lineage's znode. Safe for all threads; all but {@link #cached}
- * block on ZooKeeper, and throw {@link CatalogException}.
+ * Stores in ZooKeeper which volumes and snapshots may have lost data. Each lineage (a volume with
+ * its snapshots and clones) has its {@link LineageDamage} in {@code /sandrift/damage/<lineage id>}.
+ * This is a separate znode, because older servers drop unknown fields when they rewrite a lineage's
+ * znode. Safe for all threads; all methods but {@link #cached} block on ZooKeeper, and throw {@link
+ * CatalogException}.
  */
 public final class DamageMarks implements AutoCloseable {
   private static final int FORMAT = 1;

@@ -12,8 +12,10 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides which obsolete branches of a lineage's snapshot tree can be merged (<em>folded</em>) into
- * their parents, and computes the resulting lineage. No I/O.
+ * Decides which obsolete branches of a volume's snapshot tree can be merged (<em>folded</em>) into
+ * their parents, and computes the resulting tree, the {@link Lineage}. A branch is a volume's
+ * linear history since it was created, cloned or rolled back. A point is a snapshot on a branch,
+ * and a layer holds the blocks that changed between two points. No I/O.
  *
  * <p>Each rollback and each clone adds a branch, which stays after its volume and its snapshots are
  * gone, because later branches read through it. Such a branch can be folded into its parent if

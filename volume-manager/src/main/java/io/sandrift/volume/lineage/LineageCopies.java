@@ -22,9 +22,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 
 /**
- * Exports a lineage's metadata from ZooKeeper, and restores it when ZooKeeper's version is older
- * than a saved copy. Safe for all threads; blocks, and throws {@code CatalogException} when
- * ZooKeeper doesn't answer or refuses.
+ * Exports the metadata of a lineage (a volume with its snapshots and clones) from ZooKeeper, and
+ * restores it when ZooKeeper's version is older than a saved copy. Safe for all threads; blocks,
+ * and throws {@code CatalogException} when ZooKeeper doesn't answer or refuses.
  */
 public final class LineageCopies {
   /** How much of a name that is already taken is kept; the remaining length is for a suffix. */

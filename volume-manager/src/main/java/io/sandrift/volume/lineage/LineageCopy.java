@@ -17,8 +17,9 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A saved copy of a lineage's metadata and its volumes' records, with everything that is needed to
- * restore them in ZooKeeper. Immutable.
+ * A saved copy of the metadata of a lineage (a volume with its snapshots and clones): its snapshot
+ * tree and its volumes' records, with everything that is needed to restore them in ZooKeeper. It
+ * can be compared with another copy, to find out whether it lacks changes. Immutable.
  */
 public final class LineageCopy {
   private final StoredLineage stored;

@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Records which volumes and snapshots of a lineage may have lost data. Immutable; no I/O.
+ * Records which volumes and snapshots of a lineage (a volume with its snapshots and clones) are
+ * marked as damaged, because they may have lost data. Immutable; no I/O.
  *
  * <p>Each volume or snapshot inherits the state of what it was made from, unless a {@link Change}
  * lies between them. So snapshots, clones and rollbacks inherit the damage mark, even if an older

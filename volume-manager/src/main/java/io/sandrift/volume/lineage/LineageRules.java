@@ -24,8 +24,12 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The state transitions of a lineage: taking, deleting and publishing snapshots, cloning, and
- * rolling back. Each method returns the changed lineage, or throws {@link LineageException}. A
+ * The state transitions of a lineage (a volume with its snapshots and clones): taking, deleting and
+ * publishing snapshots, cloning, and rolling back. Each method returns the changed lineage, or
+ * throws {@link LineageException}.
+ *
+ * <p>A lineage is a tree of numbered branches (linear histories of a volume) and points
+ * (snapshots). A deleted snapshot stays as a nameless point while a branch begins from it. A
  * snapshot passes through these states:
  *
  * <pre>

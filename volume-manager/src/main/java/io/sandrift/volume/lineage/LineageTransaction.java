@@ -18,8 +18,9 @@ import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * One attempt to change several lineages atomically in ZooKeeper, by compare-and-set. For one
- * thread; blocks on ZooKeeper.
+ * One attempt to change the snapshot trees of several lineages (each a volume with its snapshots
+ * and clones) atomically in ZooKeeper. It collects the changes, and commits them by
+ * compare-and-set. Used by one thread; blocks on ZooKeeper.
  */
 final class LineageTransaction {
 

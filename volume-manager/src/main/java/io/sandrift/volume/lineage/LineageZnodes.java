@@ -22,7 +22,11 @@ import org.apache.zookeeper.ZooKeeper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads, watches and changes the lineages' znodes for {@link Lineages}. Safe for all threads. */
+/**
+ * Reads, watches and changes the znodes that hold the snapshot tree of each lineage (a volume with
+ * its snapshots and clones). It does the ZooKeeper access for {@link Lineages}, and retries a
+ * change that conflicts with a concurrent one. Safe for all threads.
+ */
 final class LineageZnodes {
 
   private static final String ACTION = "reach the list of snapshots";

@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * The JSON encoding of a lineage in its znode. Volumes are listed once, as {@link LineageMembers}
- * describes, and branches and points refer to them by their index in that list:
+ * A lineage (a volume with its snapshots and clones) as it is stored in its znode, with its JSON
+ * encoding. Volumes are listed once, as {@link LineageMembers} describes. Branches (linear
+ * histories of a volume) and points (snapshots) refer to the volumes by their index in that list:
  *
  * <pre>
  *   a branch  [number, origin, volume or -1]

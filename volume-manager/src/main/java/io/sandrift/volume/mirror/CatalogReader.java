@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads changed volumes, partition maps and lineages from ZooKeeper into the {@link CatalogMirror}.
- * A volume's map and lineage are read after its record, so they are never older than the record.
+ * Reads changed volume records, partition maps and lineages (snapshot trees) from ZooKeeper into
+ * the {@link CatalogMirror}, a server's in-memory cache of them. A volume's map and lineage are
+ * read after its record, so they are never older than the record.
  */
 final class CatalogReader implements ZnodeWatch.Reader {
   static final List<String> ROOTS = List.of(VOLUMES, MAPS, LINEAGES);

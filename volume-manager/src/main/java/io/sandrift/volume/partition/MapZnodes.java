@@ -24,8 +24,9 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes one volume's partition map in ZooKeeper, in either of its two locations (see the
- * package's documentation). Safe for all threads; never blocks.
+ * Reads and writes one volume's partition map in ZooKeeper asynchronously. The map is either in its
+ * old location beneath the volume's znode, or in a znode of its own that is named by id; see the
+ * package's documentation. Safe for all threads; never blocks.
  *
  * <p>Each request is sent once, by ZooKeeper's own client, and ends with the connection at the
  * latest. Curator would keep a request for minutes, and send it when it is no longer wanted.

@@ -33,9 +33,10 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Reads, creates and replaces the volumes' partition maps in ZooKeeper, in either of their two
- * locations (see the package's documentation). Maps change only by compare-and-set. Safe to call
- * from any thread; blocks on ZooKeeper.
+ * Reads, creates and replaces the volumes' partition maps in ZooKeeper, which say which servers
+ * hold each partition. A map is either in its old location beneath the volume's znode, or in a
+ * znode of its own that is named by id; see the package's documentation. Maps change only by
+ * compare-and-set. Safe to call from any thread; blocks on ZooKeeper.
  */
 public final class PartitionMaps {
 

@@ -13,8 +13,9 @@ import java.util.Set;
 
 /**
  * Ranks the servers that could take one more replica of a volume, so that each gets close to its
- * fair share of the volume. A {@linkplain InitialPlacement narrow} volume stays narrow: it is
- * shared among six servers, and the others rank last.
+ * fair share of the volume. A {@linkplain InitialPlacement narrow} volume, one that is deliberately
+ * kept on few servers of a large cluster, stays narrow: it is shared among six servers, and the
+ * others rank last.
  */
 public final class ReplicaShares {
 

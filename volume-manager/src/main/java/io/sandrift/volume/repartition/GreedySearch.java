@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The greedy algorithm behind all data balancing: the worst holder gives away the replica whose
- * move gains most, until no holder can gain. A holder is a disk, or a server in a plan that an
- * administrator asks for.
+ * The greedy algorithm behind all data balancing. It repeatedly takes the holder of replicas that
+ * is worst by the caller's measure, such as the fullest, and moves away the replica whose move
+ * gains most, until no move gains anything. A holder is a disk, or a server in a repartition plan
+ * that an administrator asks for.
  */
 public final class GreedySearch {
 

@@ -3,7 +3,10 @@ package io.sandrift.deploy.csi;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code sandrift csi}: the driver for Kubernetes. */
+/**
+ * {@code sandrift csi}: the parent of the commands that run and check the Container Storage
+ * Interface (CSI) driver, through which Kubernetes uses Sandrift volumes.
+ */
 @Command(
     name = "csi",
     description = {

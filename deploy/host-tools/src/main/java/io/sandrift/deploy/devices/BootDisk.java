@@ -5,9 +5,10 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * A disk that Sandrift has formatted, and that the system mounts at each boot.
+ * A data disk that Sandrift has formatted, and that the system mounts at each boot. It is not the
+ * disk that the system boots from.
  *
- * @param uuid of its LUKS header, or else of its file system
+ * @param uuid the UUID of its LUKS header, or of its file system if it isn't encrypted
  */
 public record BootDisk(Path mount, String uuid, boolean isEncrypted) {
   /** Begins a device's label, before the disk's number, and the name of its unlocked device. */

@@ -29,8 +29,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The option {@code --disks} of {@code cluster init} and {@code cluster join}, with its related
- * options. Also implements the disk steps of those commands.
+ * Defines the option {@code --disks} of {@code cluster init} and {@code cluster join}, and its
+ * related options. It also carries out the disk steps of those commands: it mounts the existing
+ * disks of a reinstalled machine, formats the chosen devices, and adds them to the server.
  */
 public final class DiskOptions {
   @Option(

@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * its login details and its mount point.
  *
  * @param host the name that the cluster knows this host by
- * @param machine tells the machine that was attached from its clones
- * @param secret for CHAP
+ * @param machine identifies the machine that was attached, to distinguish it from clones of that
+ *     machine
+ * @param secret the CHAP secret
  * @param login null until the cluster has answered
  * @param mountPoint empty for a raw disk
  * @param cluster the cluster whose admin API accepts the secret as this host's credential; null if
  *     an admin's token has attached it
- * @param hasPublished whether attaching a snapshot has published it
+ * @param hasPublished whether this is a snapshot that was published (made available as an iSCSI
+ *     target) in order to attach it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record Attachment(

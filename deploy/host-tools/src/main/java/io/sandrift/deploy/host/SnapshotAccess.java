@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Publishes a snapshot so that this host can attach it, and unpublishes it afterwards. A published
- * snapshot admits the hosts of its volume, so the host logs in with that volume's attachment.
+ * Publishes a snapshot (makes it available as a read-only iSCSI target) so that this host can
+ * attach it, and unpublishes it afterwards. A published snapshot admits the same hosts as its
+ * volume, so the host logs in with the credentials of that volume's attachment.
  */
 final class SnapshotAccess {
 

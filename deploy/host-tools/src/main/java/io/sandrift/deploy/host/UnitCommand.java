@@ -13,7 +13,11 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift host unit}: what a volume's systemd unit runs. It needs no token. */
+/**
+ * {@code sandrift host unit}: logs in to an attached volume, and retries until the cluster answers.
+ * Its options log out instead, add missing paths, or update an earlier version's setup. The
+ * volume's systemd unit runs this hidden command, which needs no admin API token.
+ */
 @Command(
     name = "unit",
     hidden = true,

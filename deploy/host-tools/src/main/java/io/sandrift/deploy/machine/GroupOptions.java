@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The command-line options for the cluster's floating IP addresses: the group portal and the shared
- * admin address.
+ * The command-line options for the cluster's floating IP addresses: the group portal (the iSCSI
+ * address at which hosts always find a server) and the shared address of the dashboard and the
+ * admin API.
  */
 final class GroupOptions {
   private static final String NONE = "none";

@@ -23,8 +23,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift cluster recover}: recovers the catalog. This class adds {@code --new-ensemble},
- * which must run on a machine of the cluster.
+ * {@code sandrift cluster recover}: rebuilds the catalog (the records of the volumes and of where
+ * their data are) in ZooKeeper from the copies that the servers have saved. This class adds the
+ * option {@code --new-ensemble}, which first starts an empty ZooKeeper ensemble when most voters
+ * are permanently lost. That option must be run on a machine of the cluster.
  */
 @Command(name = "recover")
 final class RecoverCommand implements Runnable {

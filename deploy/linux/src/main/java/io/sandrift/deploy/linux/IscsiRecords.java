@@ -16,9 +16,11 @@ import java.util.regex.Pattern;
  * Reads and edits the files of open-iscsi's database directly, where iscsiadm can't do what is
  * needed.
  *
- * <p>A discovery binds all that it finds to every iface of the transport tcp, instead of the
- * default one. So our ifaces name no transport: a discovery skips them, and their node records get
- * tcp all the same. iscsiadm can't create such an iface in one step.
+ * <p>An iface is an open-iscsi record that holds, among other things, an initiator name. An iSCSI
+ * discovery binds every target that it finds to every iface whose transport is tcp, instead of to
+ * the default iface. Sandrift's ifaces therefore name no transport. A discovery then skips them,
+ * and their node records still get the transport tcp. iscsiadm can't create such an iface in one
+ * step.
  */
 final class IscsiRecords {
 

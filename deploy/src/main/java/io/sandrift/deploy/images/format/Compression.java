@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The kinds of compressed files. Each is unpacked by its own program, which knows all variants of
- * its format.
+ * The compression formats that a volume import can detect and decompress, such as gzip and zstd.
+ * Each is decompressed by its own external program, because that program knows all variants of its
+ * format.
  */
 public enum Compression {
   GZIP("gzip", first -> first.hasHex(0, "1f8b08"), "gzip", "-dc"),

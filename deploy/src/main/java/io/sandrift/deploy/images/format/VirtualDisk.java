@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The disk formats of virtual machines that qemu-img converts for an import.
+ * The virtual machine disk formats, such as qcow2 and VMDK, that qemu-img converts for a volume
+ * import. It detects a file's format, and refuses images that depend on other files.
  *
  * <p>An image can name other files: a parent, extents, or a data file. qemu-img opens some of these
- * even to describe the image, and would copy any local file into the volume. So headers are judged
- * here, before qemu-img sees the file.
+ * even to describe the image, and would copy any local file into the volume. So this class checks
+ * the headers, before qemu-img sees the file.
  */
 public enum VirtualDisk {
   QCOW2("qcow2", "qcow2"),

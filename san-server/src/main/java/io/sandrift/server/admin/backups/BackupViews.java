@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Builds the admin API's JSON for backup targets, schedules, backups and standby volumes. The JSON
- * never contains a secret.
+ * Builds the admin API's JSON for backup targets, schedules, backups and standby volumes (disaster
+ * recovery copies that apply each new backup of another volume). The JSON never contains a secret.
  */
 final class BackupViews {
 

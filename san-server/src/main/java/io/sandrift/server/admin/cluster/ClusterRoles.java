@@ -4,8 +4,9 @@ import io.sandrift.load.membership.ServerId;
 import java.util.List;
 
 /**
- * Looks up the special roles that a server currently holds in the cluster, such as master. Safe for
- * all threads.
+ * Looks up the special roles that a server currently holds in the cluster, such as master (it makes
+ * decisions for the whole cluster) or intake (it takes a service class's new clients). Safe for all
+ * threads.
  */
 @FunctionalInterface
 public interface ClusterRoles {

@@ -11,7 +11,8 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import java.time.Instant;
 
 /**
- * Replaces the normal admin API while a server waits for the recovery of an outdated catalog.
+ * Replaces the normal admin API while a server waits for the catalog (the cluster's metadata in
+ * ZooKeeper) to be recovered because it is outdated.
  *
  * <p>Status, alerts and metrics report the problem. Every other request gets 503, and never 404: a
  * program must not conclude that its volume is gone. This must be the last resource registered with

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Presents running and finished repartition plans as entries of {@code /v1/operations}. Every
- * server reads the plans from ZooKeeper.
+ * Presents running and finished repartition plans, which move partitions of volumes between
+ * servers, as entries of {@code /v1/operations}. Every server reads the plans from ZooKeeper.
  */
 final class PlanOperations implements OperationSource {
 

@@ -18,9 +18,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request body that holds a repartition plan and a few other fields. It is the only body that may
- * be large, so it is parsed as a stream. Neither its bytes nor a JSON tree are ever wholly in
- * memory, since a tree takes dozens of times the size of its text.
+ * A request body that holds a repartition plan (a list of partition moves between servers) and a
+ * few other fields. It is the only body that may be large, so it is parsed as a stream. Neither its
+ * bytes nor a JSON tree are ever wholly in memory, since a tree takes dozens of times the size of
+ * its text.
  *
  * @param plan null if there is none
  * @param rest the other fields

@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /**
  * A lineage (a volume with its snapshots and clones) together with the catalog records of its
- * volumes, so that its branches and snapshots can be shown by name.
+ * volumes. The admin API uses it to show the lineage's snapshots and clones by the names of their
+ * volumes.
  *
  * @param volumes at least one, by name
  */

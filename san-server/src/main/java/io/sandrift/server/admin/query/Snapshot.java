@@ -5,7 +5,8 @@ import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
 
 /**
- * A snapshot as looked up in the catalog: its point in time, together with its volume and lineage.
+ * A snapshot as the admin API has looked it up: its point in time, together with its volume and
+ * that volume's lineage (the volume with all its snapshots and clones).
  */
 public record Snapshot(NamedLineage family, Volume volume, SnapshotPoint point) {
 

@@ -30,8 +30,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Serves {@code /v1/policies}: shows and sets the policy that distributes each service class's
- * clients among the servers.
+ * Serves {@code /v1/policies}: shows and sets the policy that distributes clients among the
+ * servers, for each service class (a group of volumes that share a policy and rate limits).
  */
 public final class PoliciesResource implements AdminResource {
 

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Computes snapshot sizes within a time limit, since all primaries must scan their indexes, and one
- * may be unreachable. Safe for all threads that may wait.
+ * Computes how much space snapshots take, for the admin API. It applies a timeout, because the
+ * primary server of each of the volume's partitions must scan its index, and one of them may be
+ * unreachable. Safe for all threads that may wait.
  */
 public final class SnapshotSizes implements AutoCloseable {
 

@@ -6,7 +6,8 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 
 /**
- * Chooses the cache mode of a new volume when the request doesn't specify one.
+ * Chooses the cache mode of a new volume, such as write-through or write-back, when the request
+ * doesn't specify one. This includes clones and volumes that are restored from a backup.
  *
  * @param setting the value of {@code volume.cache-mode}
  */

@@ -8,7 +8,11 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 
-/** Refuses to delete a volume if that would destroy or disturb more than the caller has allowed. */
+/**
+ * Refuses to delete a volume while hosts are logged in to it or to its snapshots, or while it has
+ * snapshots that would be lost. The caller can override each check by allowing the hosts to be
+ * disconnected, or the snapshots to be deleted.
+ */
 public final class DeletionGuard {
 
   private static final String DISCONNECT =

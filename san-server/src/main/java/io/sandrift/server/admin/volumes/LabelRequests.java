@@ -7,7 +7,10 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Labels;
 
-/** Reads the labels and selectors of requests about volumes and snapshots. */
+/**
+ * Parses the labels of volumes and snapshots in admin API requests: the labels to set or change,
+ * and the label selectors that filter a list.
+ */
 public final class LabelRequests {
   private LabelRequests() {}
 

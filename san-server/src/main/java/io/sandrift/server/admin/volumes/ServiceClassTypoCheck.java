@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Warns when a volume names an unknown service class. Any name creates a new class, so a typo would
- * otherwise go unnoticed.
+ * Warns when a volume names an unknown service class (a group of volumes that share a policy and
+ * rate limits). Any name creates a new class, so a typo would otherwise go unnoticed.
  */
 public final class ServiceClassTypoCheck {
 

@@ -28,18 +28,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default distribution policy: sends new clients to servers that have low pressure and hold the
- * clients' blocks. It also moves established sessions to such servers, away from servers whose
- * pressure stays above the others'.
+ * The default distribution policy: sends new clients to servers that hold the clients' blocks and
+ * have low pressure (normalised load: 0 is idle, and 1 is saturated). It also moves established
+ * sessions to such servers, away from servers whose pressure stays above the others'.
  *
  * <p>A host is preferably served on its own machine, or else in its zone, within the limits that
  * {@link SessionAffinity} sets.
  *
- * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row,
- * by more than the noise of its samples. A moved session stays for a while. The cluster has a
- * budget of moves, and each move must gain more than it costs. A server from which moves didn't
- * help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but
- * not yet measured count as done, so that stale samples don't cause a second move.
+ * <p>The policy prefers to do nothing. A server must be hot or cold (well above or below the mean
+ * pressure) for several sampling windows in a row, by more than the noise of its samples. A moved
+ * session stays for a while. The cluster has a budget of moves, and each move must gain more than
+ * it costs. A server from which moves didn't help is left alone, and a move that hurt its session
+ * isn't repeated. Moves that are decided but not yet measured count as done, so that stale samples
+ * don't cause a second move.
  */
 final class AdaptivePolicy implements BalancingPolicy {
 

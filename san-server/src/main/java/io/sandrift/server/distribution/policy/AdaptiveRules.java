@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The configurable parameters of {@link AdaptivePolicy}. Thresholds are relative to the mean
- * pressure of the service's servers.
+ * The configurable parameters of {@link AdaptivePolicy}, the default policy for balancing sessions
+ * across servers. A server's pressure is its normalised load: 0 is idle, and 1 is saturated. The
+ * thresholds for a hot (overloaded) or cold (underloaded) server are relative to the mean pressure
+ * of the service's servers.
  *
  * @param choices how many servers are drawn at random and compared, for a new client and for a move
  * @param enter a server is hot above this many times the mean

@@ -4,7 +4,8 @@ import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
 
 /**
- * An estimate of the pressure that a moved session will add at its destination.
+ * An estimate of how much load a session will add to the server that it is moved to. It is
+ * expressed as pressure, a normalised load for which 0 is idle and 1 is saturated.
  *
  * @param expected the best estimate
  * @param atMost with a safety margin; a move must be worthwhile even then

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A distribution policy that picks a few servers at random, usually two, and selects the one with
- * the lowest predicted pressure.
+ * A distribution policy that picks a few servers at random, usually two, and sends a new client to
+ * the one with the lowest predicted pressure. That is the server's normalised load, including the
+ * clients that were sent to it too recently to show in its measurements.
  *
  * <p>Two are enough to keep the fullest server within a few sessions of the mean (the power of two
  * choices). Each deciding server picks different candidates, so stale samples don't send a herd of

@@ -16,9 +16,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The adaptive policy's estimate of one server's load: its smoothed pressure, how much its samples
- * vary, whether it is hot or cold, how much each session contributes, and whether the last moves
- * from it helped.
+ * The adaptive policy's estimate of one server's load: its smoothed pressure (normalised load), how
+ * much its samples vary, whether it is hot or cold (well above or below the mean), how much each
+ * session contributes, and whether the last session moves away from it helped. The thresholds in
+ * the diagram are those of {@link AdaptiveRules}.
  *
  * <pre>
  *            above enter, N windows in a row               below leave

@@ -4,8 +4,9 @@ import io.sandrift.load.membership.ServerId;
 import java.util.Set;
 
 /**
- * Tells the distribution policies which machine (node) each server runs on, and how that machine's
- * control process rates the server.
+ * Tells the policies that distribute clients which machine (node) each server runs on, and how fit
+ * each server is to take clients. That rating comes from the machine's control process ({@code
+ * sandrift monitor}), an optional process that combines the load of the servers on one machine.
  */
 public interface NodeTopology {
 

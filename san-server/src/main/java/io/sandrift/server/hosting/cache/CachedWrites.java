@@ -15,15 +15,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a lineage may have acknowledged writes that aren't durable, and thus whether a
- * power cut counts as a loss of data. Safe for all threads; nothing here blocks.
+ * Decides whether a lineage (a volume with its snapshots and clones) may have acknowledged writes
+ * that aren't durable, and thus whether a power cut counts as a loss of data. Safe for all threads;
+ * nothing here blocks.
  *
- * <p>A server's {@link CacheMarker} marks a volume before a write is acknowledged from the cache,
- * and removes the mark after a flush. No flush succeeds before a loss has been recorded.
+ * <p>A server's {@link CacheMarker} sets a mark (a dirty flag in ZooKeeper) on a volume before a
+ * write is acknowledged from the cache, and removes the mark after a flush. No flush succeeds
+ * before a loss has been recorded.
  *
  * <p>Earlier releases cache writes without a mark. So if a volume's mode allows caching, the
  * absence of marks counts only if the lineage was flushed in the current {@linkplain
- * CacheMarks#generation generation}.
+ * CacheMarks#generation generation}, a period in which all servers have set marks.
  */
 public final class CachedWrites {
 

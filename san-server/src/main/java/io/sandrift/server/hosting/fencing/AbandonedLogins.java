@@ -30,7 +30,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fences the sessions that a host may have abandoned, before it logs in under a new nexus name.
+ * Fences the sessions that a host may have abandoned, so that their delayed writes can't overwrite
+ * newer data. This happens before the host logs in under a new nexus name (an iSCSI session's
+ * identity, which includes the ISID that the initiator chooses).
  *
  * <p>QEMU picks a new ISID at each login, so its login doesn't fence its previous session.
  * Deadlines stop that session's writes within seconds, but QEMU reconnects at once after a reset.

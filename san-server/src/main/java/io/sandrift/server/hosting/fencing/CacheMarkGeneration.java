@@ -19,9 +19,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Computes the cache mark generation: the id of a period in which all servers have set cache marks
- * for their cached writes. The id changes permanently whenever a server starts with an older
- * release that sets none.
+ * Computes the id of the current period in which cache marks can be trusted, called their
+ * generation. A cache mark is a dirty flag in ZooKeeper, which a server sets before it acknowledges
+ * a volume's writes from its cache. Older releases set no marks, so the id changes permanently
+ * whenever a server starts with such a release.
  */
 final class CacheMarkGeneration {
 

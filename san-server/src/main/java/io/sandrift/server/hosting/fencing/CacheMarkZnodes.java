@@ -21,9 +21,12 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * Stores {@link CacheMarks}, the dirty flags of volumes with cached writes, in ZooKeeper. A
- * lineage's znode holds the generation of its last flush. Below it, each volume has a znode whose
- * children are its marks, named {@code SERVER@ID}.
+ * Stores {@link CacheMarks}, the dirty flags of volumes with cached writes, in ZooKeeper.
+ *
+ * <p>Each lineage (a volume with its snapshots and clones) has a znode that holds the generation in
+ * which it was last flushed. A generation is a period in which all servers set such flags; see
+ * {@link CacheMarkGeneration}. Below that znode, each volume has a znode whose children are its
+ * marks, named {@code SERVER@ID}.
  */
 public final class CacheMarkZnodes implements CacheMarks {
 

@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * The record of a nexus's latest login, as stored in the nexus's znode.
+ * The ZooKeeper record of the latest login of a nexus (an iSCSI session's identity). It says which
+ * server served the login, and whether the login was declared lost.
  *
  * @param server where the nexus logged in last
  * @param isLost whether the login was revoked by a process other than the one that served it

@@ -27,8 +27,9 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
 /**
- * The valid login epochs of a volume's nexuses, as read from ZooKeeper at one time. The static
- * methods read, revoke and delete the znodes of logins.
+ * The logins to a volume that were valid at one moment, as read from ZooKeeper. For each nexus (an
+ * iSCSI session's identity) it holds the current epoch, the fencing token by which writes of older
+ * logins are rejected. The static methods read, revoke and delete the znodes of logins.
  *
  * @param epochs the epochs by znode name
  * @param lastListChange the transaction that last created or deleted such a znode. A login that

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Issues and stores login epochs, the fencing tokens by which primaries reject the writes of older
- * logins. Each nexus of a lineage has a znode, which every login writes. The epoch is that write's
- * ZooKeeper transaction id (the znode's mzxid), so it increases even if the znode was deleted in
- * between.
+ * logins. Each nexus (an iSCSI session's identity) of a lineage (a volume with its snapshots and
+ * clones) has a znode, which every login writes. The epoch is that write's ZooKeeper transaction id
+ * (the znode's mzxid), so it increases even if the znode was deleted in between.
  *
  * <p>The znode is deleted when the session ends cleanly, some time after its login was lost, or
  * with its volume.

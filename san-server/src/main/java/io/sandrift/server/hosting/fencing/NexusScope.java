@@ -6,8 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The namespace of one target's nexuses within a lineage. An initiator port may be logged in to a
- * volume, its clone and its snapshot at once, and none of these logins may fence another.
+ * A namespace that keeps the logins to one iSCSI target apart from those to related targets.
+ * Nexuses (iSCSI session identities) are recorded together for a whole lineage, which is a volume
+ * with its snapshots and clones. An initiator port may be logged in to a volume, its clone and its
+ * snapshot at once, and none of these logins may fence another.
  *
  * @param suffix is appended to the names of the nexuses and of their znodes
  */

@@ -20,10 +20,13 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Stores in ZooKeeper which nexuses must still be told that unflushed writes were lost; see {@link
- * PendingLossNotices}. The list is the data of the parent of a lineage's nexus znodes, with one
- * name on each line. Earlier versions leave those data empty, and don't read them. {@link
- * WritingHosts} covers the hosts that this list misses.
+ * Stores in ZooKeeper which nexuses (iSCSI session identities) must still be told that unflushed
+ * writes were lost; see {@link PendingLossNotices}. {@link WritingHosts} covers the hosts that this
+ * list misses.
+ *
+ * <p>There is one list for each lineage (a volume with its snapshots and clones), with one name on
+ * each line. It is stored as the data of the parent of the lineage's nexus znodes. Earlier versions
+ * leave those data empty, and don't read them.
  */
 public final class PendingLossNoticesZnode implements PendingLossNotices {
 

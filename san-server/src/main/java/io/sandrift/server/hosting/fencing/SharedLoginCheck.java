@@ -4,8 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Lets concurrent logins to one target share one check for abandoned logins. Each gets the result
- * of a check that began after it asked, and only one check runs at a time. Safe for all threads.
+ * Coalesces the checks that concurrent logins to one iSCSI target need, so that they share one run.
+ * The check, in {@link AbandonedLogins}, fences the sessions that hosts may have abandoned. Each
+ * login gets the result of a check that began after it asked, and only one check runs at a time.
+ * Safe for all threads.
  */
 final class SharedLoginCheck {
 

@@ -22,10 +22,10 @@ import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * Records in ZooKeeper which hosts have written to each volume of a lineage, and how many losses of
- * unflushed writes each host has been told of. Hosts are identified by their initiator names, so
- * this also covers one that changes its ISID, or had no session during a loss. A volume's znode
- * keeps only its newest hosts.
+ * Records in ZooKeeper which hosts have written to each volume of a lineage (a volume with its
+ * snapshots and clones), and how many losses of unflushed writes each host has been told of. Hosts
+ * are identified by their initiator names, so this also covers one that changes its ISID, or had no
+ * session during a loss. A volume's znode keeps only its newest hosts.
  *
  * <p>Safe for all threads; nothing here blocks. Changes that arrive while a batch is being written
  * share the next batch.

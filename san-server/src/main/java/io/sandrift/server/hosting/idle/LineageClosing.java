@@ -21,16 +21,19 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The protocol that closes an idle volume at all servers that hold its replicas together. A
- * secondary that closed alone would be removed from its in-sync sets.
+ * Closes an idle lineage (a volume with its snapshots and clones) at the same time on all servers
+ * that hold its replicas. They must act together, because a secondary that closed alone would be
+ * removed from its in-sync sets.
  *
  * <pre>
  * ASK ──all ready──▶ PAUSE ──all ready──▶ CLOSE
  *  └─marks─▶ CLEAR     └─in use again─▶ RESUME
  * </pre>
  *
- * <p>If the protocol is interrupted, paused primaries resume after 1.5 s, and their replication
- * links reopen the volume at the other servers. Runs on the thread of its RPC handler.
+ * <p>If a replica still has resync marks (records of regions that may differ between replicas), the
+ * attempt only clears them, and closes nothing. If the protocol is interrupted, paused primaries
+ * resume after 1.5 s, and their replication links reopen the volume at the other servers. Runs on
+ * the thread of its RPC handler.
  */
 final class LineageClosing {
 

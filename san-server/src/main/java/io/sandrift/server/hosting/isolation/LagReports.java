@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Encodes and decodes the overload and pause status that servers exchange in pings and ping
- * replies. The second byte of such a message has the sender's {@link TimeoutStretch}, and the third
- * says whether the sender keeps pausing; see {@link PauseRule}. Safe for all threads.
+ * replies. The second byte of such a message has the factor by which timeouts should be extended
+ * because the sender is short of processor time (its {@link TimeoutStretch}). The third says
+ * whether the sender's process keeps pausing; see {@link PauseRule}. Safe for all threads.
  */
 final class LagReports {
   /** The first byte is left to the caller. */

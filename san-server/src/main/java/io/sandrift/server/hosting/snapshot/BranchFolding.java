@@ -17,9 +17,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Makes every server merge the data of obsolete branches, which rollbacks and deleted clones leave
- * behind, so that the branches can be removed from their lineage. This is called folding; {@link
- * FoldRules} chooses the branches. Blocks; throws {@link RetryableSnapshotException}.
+ * Makes every server merge the data of obsolete branches of a volume's snapshot tree (its lineage),
+ * so that those branches can be removed from the tree. A branch is a writable line of history,
+ * whose data are stored in copy-on-write layers. Rollbacks and deleted clones leave obsolete
+ * branches behind. This is called folding; {@link FoldRules} chooses the branches. Blocks; throws
+ * {@link RetryableSnapshotException}.
  *
  * <p>Once a branch has left its lineage, its layers are freed. A store that hadn't merged those
  * layers yet would lose data, so every server is asked, including those without a partition, which

@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the background merging (folding) of obsolete branches, and retries it with exponential
- * backoff. It handles the lineages whose first partition has its primary at this server. One run is
- * active at a time.
+ * Schedules the background merging (folding) of the obsolete branches that rollbacks and deleted
+ * clones leave in a volume's snapshot tree, and retries it with exponential backoff. To divide the
+ * work among the servers, it handles only the trees (lineages) whose first partition has its
+ * primary at this server. One run is active at a time.
  */
 final class FoldScheduler {
 

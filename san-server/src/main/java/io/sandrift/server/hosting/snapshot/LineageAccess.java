@@ -7,8 +7,9 @@ import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The operations on this server's open lineages that taking a snapshot needs: holding writes,
- * reading the current partition map, and flushing. Safe for all threads.
+ * The operations that the code for taking snapshots needs on a lineage (a volume with its snapshots
+ * and clones) that is open on this server: pausing writes, reading the current partition map, and
+ * flushing. Safe for all threads.
  */
 interface LineageAccess {
 

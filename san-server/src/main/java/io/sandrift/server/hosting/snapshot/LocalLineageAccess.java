@@ -13,8 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Gives the snapshot code access to this server's lineages: their write gates, partition maps,
- * stores and flushes.
+ * Gives the code for taking snapshots access to this server's lineages (a lineage is a volume with
+ * its snapshots and clones). For each lineage it supplies the gate that pauses writes, the
+ * partition map, the stored data, and a way to flush.
  */
 public record LocalLineageAccess(
     HostedLineages volumes, Disks disks, Function<VolumeId, CompletableFuture<IoStatus>> flushes)

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes the records of unfinished snapshots whose coordinating server has died or abandoned them,
- * since each would block further snapshots of its lineage. One run is active at a time.
+ * since each would block further snapshots of its lineage (a volume with its snapshots and clones).
+ * One run is active at a time.
  */
 final class OrphanedSnapshots {
 

@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The primaries of a lineage's partitions in one version of its partition map. Comparing with a
- * later map shows whether a primary has changed or may have lost writes. Immutable.
+ * Records which server is the primary of each partition of a volume, in one version of the
+ * partition map. Snapshot operations compare it with a later map, which shows whether a primary has
+ * changed or may have lost writes. Immutable.
  */
 record Primaries(PartitionMap map) {
 

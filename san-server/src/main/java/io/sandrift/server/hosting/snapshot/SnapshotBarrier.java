@@ -20,9 +20,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One attempt to take a crash-consistent snapshot of some lineages, by briefly holding writes at
- * all their primaries at the same instant. That instant is called the cut. The methods block, and
- * throw {@link RetryableSnapshotException} if the attempt fails.
+ * One attempt to take a crash-consistent snapshot in one or more lineages (a lineage is a volume
+ * with its snapshots and clones), by briefly holding back writes at all their primaries at the same
+ * instant. That instant is called the cut. The methods block, and throw {@link
+ * RetryableSnapshotException} if the attempt fails.
  *
  * <pre>
  *   LEARN     each primary reads the new snapshot points from ZooKeeper

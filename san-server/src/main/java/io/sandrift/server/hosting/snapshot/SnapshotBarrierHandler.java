@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * The primary's side of taking a snapshot: on the coordinator's requests, it loads the changed
- * lineage, holds new writes, and releases them. See {@link SnapshotBarrier} for the protocol. Never
- * blocks.
+ * Carries out a primary's part of taking a snapshot. On the requests of the coordinating server, it
+ * loads the volume's changed snapshot tree (its lineage) from ZooKeeper, holds back new writes, and
+ * releases them. See {@link SnapshotBarrier} for the protocol. Never blocks.
  */
 final class SnapshotBarrierHandler {
 

@@ -5,8 +5,8 @@ import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
 
 /**
- * Decides when a lineage is due for garbage collection, which frees the data that no volume or
- * snapshot reads. Does no I/O; times are in nanoseconds.
+ * Decides when a lineage (a volume with its snapshots and clones) is due for garbage collection,
+ * which frees the data that no volume or snapshot reads. Does no I/O; times are in nanoseconds.
  */
 final class SnapshotGcTimes {
 

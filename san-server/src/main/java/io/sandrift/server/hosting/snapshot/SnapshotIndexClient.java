@@ -15,7 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries all primaries of a lineage for snapshots' changed ranges or space usage, and merges their
+ * Finds out which byte ranges have changed between snapshots, or how much space snapshots use. It
+ * asks all primaries of the lineage (a volume with its snapshots and clones), and merges their
  * answers. Each primary answers through its {@link SnapshotIndexQueries}. Blocks; throws {@link
  * RetryableSnapshotException}.
  */

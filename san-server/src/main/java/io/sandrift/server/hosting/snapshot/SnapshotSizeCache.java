@@ -11,9 +11,10 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Computes the space usage of snapshots, and shares or caches the result, since that scans a
- * lineage's whole index. Concurrent identical requests share one scan. A slow scan outlasts its
- * callers' timeout, so its result is kept for their next request. Safe for all threads.
+ * Computes the space usage of snapshots, and shares or caches the result. The computation is
+ * expensive, because it scans the store's whole index for a volume with its snapshots and clones.
+ * Concurrent identical requests share one scan. A slow scan outlasts its callers' timeout, so its
+ * result is kept for their next request. Safe for all threads.
  */
 final class SnapshotSizeCache {
 

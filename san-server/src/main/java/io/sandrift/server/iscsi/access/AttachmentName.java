@@ -6,9 +6,10 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The initiator names of attachments: {@code iqn.2026-11.io.sandrift:attachment.ID.MODE.HOST}. The
- * id is random, so no name is used twice. The mode is {@code rw} or {@code ro}. All methods also
- * take the name of a nexus, which begins with its initiator's.
+ * Creates and parses the iSCSI initiator names of attachments (grants that let one host use one
+ * volume). Their form is {@code iqn.2026-11.io.sandrift:attachment.ID.MODE.HOST}. The id is random,
+ * so no name is used twice. The mode is {@code rw} or {@code ro}. All methods also take the name of
+ * a nexus (an iSCSI session's identity), which begins with its initiator's name.
  */
 public final class AttachmentName {
 

@@ -6,7 +6,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The attachments of one volume, and the rules for changing them. Immutable.
+ * The list of one volume's attachments (grants that each let one host use the volume). It enforces
+ * the rules for changing the list, for example that an exclusive attachment excludes all other
+ * hosts. Immutable.
  *
  * @param all oldest first; one for each host
  */

@@ -18,12 +18,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text exchanges of one connection's full feature phase, on the target's side: SendTargets, and
- * what little may still be declared (RFC 7143 clauses 11.10 and 11.11, appendix C).
+ * Answers the iSCSI text requests that one connection sends after its login, in the full feature
+ * phase. These are SendTargets discovery, and the few parameters that an initiator may still
+ * declare (RFC 7143 clauses 11.10 and 11.11, appendix C).
  *
- * <p>One exchange is open at a time, as the standard has it; a request without a target transfer
- * tag begins a new one and drops what was left of the last. Owned by the connection's event loop.
- * Holds at most one text of the given limits and the answer to it, which is as long as the list of
+ * <p>The standard allows one open exchange at a time; a request without a target transfer tag
+ * begins a new one and drops what was left of the last. Owned by the connection's event loop. Holds
+ * at most one text of the given limits and the answer to it, which is as long as the list of
  * targets.
  */
 public final class TextPhase {

@@ -1,11 +1,12 @@
 package io.sandrift.server.iscsi.qos;
 
 /**
- * A token bucket that serves in order. Tokens are seconds of the volume's limit. Pure; not
- * thread-safe.
+ * A token bucket that throttles a volume's commands to a QoS limit, in the order of their arrival.
+ * One token stands for the I/O that the limit allows in one second. Does no I/O; not thread-safe.
  *
- * <p>A command may start once all before it are paid for, so the first after a pause never waits.
- * Its place in line is a count of tokens, not a time, and so stays right when the rate changes.
+ * <p>A command may start once the bucket has supplied the tokens for all commands before it, so the
+ * first command after a pause never waits. A command's position in the queue is a count of tokens,
+ * not a time, and so stays correct when the rate changes.
  */
 final class TokenBucket {
 

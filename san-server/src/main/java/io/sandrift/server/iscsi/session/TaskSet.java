@@ -10,10 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session's tasks and which of them may run (SAM-5 clause 8): an ORDERED task waits for all
- * before it, all after an ORDERED one wait for it, a HEAD OF QUEUE task waits for nobody. There is
- * one task set per nexus, as the control mode page says (TST 001b). Confined to the session's event
- * loop.
+ * Holds a session's unfinished SCSI commands (tasks), and decides which of them may run (SAM-5
+ * clause 8). An ORDERED task waits for all earlier tasks, and later tasks wait for it. A HEAD OF
+ * QUEUE task never waits. There is one task set for each I_T nexus (session), as the control mode
+ * page says (TST 001b). Confined to the session's event loop.
  */
 final class TaskSet {
 

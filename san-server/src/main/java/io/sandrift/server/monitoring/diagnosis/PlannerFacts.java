@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the data planner knows that may explain a slow volume: slow disks or links, and a temporary
- * IOPS limit.
+ * The input that the diagnosis of a slow volume takes from the data planner, which balances
+ * replicas across disks and servers. It consists of the disks and links that the planner has found
+ * slow, and any temporary IOPS limit that it has put on the volume.
  *
  * @param slow the slow disks and links of the servers that have the volume's copies
  * @param limit the temporary limit that the planner has put on the volume, if any

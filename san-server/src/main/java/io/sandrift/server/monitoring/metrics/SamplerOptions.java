@@ -1,8 +1,9 @@
 package io.sandrift.server.monitoring.metrics;
 
 /**
- * The administrator's overrides for values that {@link ServerSampler} otherwise determines at run
- * time.
+ * The administrator's settings for the baselines against which a server's load is measured: the
+ * queue depth at which it saturates, its unloaded latency, and its network speed. {@link
+ * ServerSampler} determines those that aren't set at run time.
  *
  * @param knee commands in flight from which latency climbs; 0: learned
  * @param unloadedP99Micros 99th percentile under light load; 0: learned

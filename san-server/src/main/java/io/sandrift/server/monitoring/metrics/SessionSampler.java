@@ -13,7 +13,11 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the sessions' counters into smoothed rates. Confined to {@code load-monitor}. */
+/**
+ * Computes the load of each iSCSI session on this server, by turning its cumulative I/O counters
+ * into smoothed rates at the end of each sampling window. Confined to the {@code load-monitor}
+ * thread.
+ */
 final class SessionSampler {
 
   /** A sample lists only the heaviest sessions. */

@@ -7,13 +7,13 @@ import java.util.Set;
  * One server's report on the health of its network paths, which it shares through ZooKeeper.
  * Addresses are as {@link java.net.InetAddress#getHostAddress} writes them.
  *
- * @param hosts a few of its hosts, for all servers to ping
+ * @param hosts a few of its hosts (iSCSI clients), for all servers to ping
  * @param reached the hosts and portals to which its paths are healthy, also for pings with a new
  *     id, each with the size of the large pings that it answers, or 0
  * @param missed the hosts and portals to which its paths are faulty, although another server's are
  *     healthy
  * @param peers its faulty paths to other servers, by their ids
- * @param isAside whether it has stepped aside, so that other servers do its work
+ * @param isAside whether it has stepped aside, that is, handed its work to the other servers
  */
 record PathReport(
     Set<String> hosts,

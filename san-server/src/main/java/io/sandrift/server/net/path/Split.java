@@ -4,9 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import java.util.Set;
 
 /**
- * A network split, as the status reports it.
+ * Describes a network split (running servers that cannot reach each other) for the cluster's
+ * status.
  *
- * @param words which side keeps serving, and what to do
+ * @param words a text that says which side keeps serving, and what to do
  * @param ends the servers at either end of the links that are down
  */
 public record Split(String words, Set<ServerId> ends) {}

@@ -6,13 +6,14 @@ import io.sandrift.server.block.IoStatus;
 import java.util.List;
 
 /**
- * Answers an OPEN, an IO, a PING, a CLOCK, or a CALL that was carried out.
+ * The response frame of the protocol between servers. It carries the result of an OPEN, an IO, a
+ * PING, a CLOCK, or a CALL that was carried out.
  *
  * <pre>
  *   1  status      8  handle      32  detail
  * </pre>
  *
- * @param handle of the nexus that was opened; else 0
+ * @param handle the handle of the nexus (host session) that was opened; else 0
  * @param detail where a COMPARE AND WRITE found other bytes; {@link #DURABLE} for a WRITE that
  *     needs no flush; else 0
  * @param data the bytes read, or the call's answer; the receiver releases them

@@ -7,8 +7,10 @@ import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.IoStatus;
 
 /**
- * Asks for a reading of the peer's {@link DeadlineClock}, and tells what that clock must show by
- * now. The answer's data are the clock's id and its reading, 8 bytes each. Since version 3.
+ * The frame with which a server asks for a reading of a peer's {@link DeadlineClock}, the clock for
+ * the deadlines of writes. It also says what that clock must show by now, so that a clock that has
+ * fallen behind catches up. The answer's data are the clock's id and its reading, 8 bytes each.
+ * Since version 3.
  *
  * <pre>
  *   16  id of the clock      24  time that has passed

@@ -3,7 +3,8 @@ package io.sandrift.server.net.peer;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Closes a nexus that an {@link OpenFrame} has opened. It gets no answer.
+ * The frame that tells another server to close a nexus (a host session whose requests are forwarded
+ * to it), which an {@link OpenFrame} has opened. It gets no answer.
  *
  * <pre>
  *   8  handle

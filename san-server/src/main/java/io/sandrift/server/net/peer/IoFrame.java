@@ -10,14 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block request; see {@link BlockRequest} for its fields.
+ * The frame that forwards one block request, such as a read or a write, to another server. See
+ * {@link BlockRequest} for its fields.
  *
  * <pre>
  *    1  operation      8  handle      16  epoch, 8 bytes      24  unit, 8 bytes
  *   32  offset        36  length      12  deadline
  * </pre>
  *
- * @param handle of the open nexus that asks
+ * @param handle the handle of the open nexus (host session) that sends the request
  * @param deadline by the receiver's clock, see {@link PeerClock}; since version 3
  * @param data the bytes to write or compare; the receiver releases them
  */

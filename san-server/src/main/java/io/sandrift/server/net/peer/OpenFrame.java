@@ -8,14 +8,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
- * Opens a nexus; answered with a handle. Its data are the lineage's id and the nexus's name.
+ * The frame that opens a nexus (a host session) at another server, so that the session's block
+ * requests can be forwarded there. The answer carries a handle for those requests. The frame's data
+ * are the id of the lineage (a volume with its snapshots and clones) and the nexus's name.
  *
  * <pre>
  *    8  view number, high 4 bytes      16  epoch, 8 bytes      24  trace, 8 bytes
  *   32  view number, low 4 bytes       36  opening
  * </pre>
  *
- * Version 1 has zeros for the view number, which stand for a volume's first branch.
+ * <p>Version 1 has zeros for the view number, which stand for a volume's first branch.
  *
  * @param opening how often this login has opened its nexus there before
  */

@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If requests are unanswered and the peer is silent for a while, it is pinged, and then the
  * connection is closed: all requests in flight end with CUT_OFF. So a request in a stopped peer's
- * socket can never be followed by a later one of the same nexus over this connection. Over another
- * connection the nexus must be opened again, which waits for the requests of this one to end.
+ * socket can never be followed by a later one of the same nexus (host session) over this
+ * connection. Over another connection the nexus must be opened again, which waits for the requests
+ * of this one to end.
  *
  * <p>See docs/decisions/0009-tcp-between-servers.md.
  */

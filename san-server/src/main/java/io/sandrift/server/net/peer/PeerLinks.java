@@ -31,9 +31,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's connections to other servers: one for each event loop, lane and peer. A connection
- * is opened on demand, and reopened after a pause if it was lost. Safe for all threads; a
- * connection that is returned for an event loop is used only on that event loop.
+ * The pool of this server's outgoing connections to other servers. It has one connection for each
+ * event loop, peer and lane (a kind of traffic with its own event loop). A connection is opened on
+ * demand, and reopened after a pause if it was lost. Safe for all threads; a connection that is
+ * returned for an event loop is used only on that event loop.
  */
 public final class PeerLinks implements AutoCloseable {
 

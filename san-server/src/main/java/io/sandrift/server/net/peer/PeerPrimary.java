@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one nexus's requests to a volume's partitions at another server. Confined to the nexus's
- * event loop.
+ * Forwards the block requests of one nexus (a host session) to another server, which is the primary
+ * of some of the volume's partitions. Confined to the nexus's event loop.
  *
  * <p>The nexus is opened at the peer before the first request over a connection. Unless this is the
- * login itself, the nexus's epoch is looked up first, and only after the connection is established.
- * The reason is that a restarted peer has forgotten which logins it had fenced, and this server may
- * have missed a newer login during a pause.
+ * login itself, the nexus's epoch (the number of its newest login) is looked up first, and only
+ * after the connection is established. The reason is that a restarted peer has forgotten which
+ * logins it had fenced, and this server may have missed a newer login during a pause.
  */
 public final class PeerPrimary implements RemotePrimary {
 

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Counts the bytes on this server's existing connections to other servers, from its creation until
- * it is closed. So the data path pays for the counting only during a test. Thread-safe.
+ * it is closed. It exists only while the speed of the link between servers is measured, so the data
+ * path doesn't pay for the counting at other times. Thread-safe.
  */
 @ChannelHandler.Sharable
 public final class PeerTraffic extends ChannelDuplexHandler implements AutoCloseable {

@@ -3,7 +3,10 @@ package io.sandrift.server.net.peer;
 import io.netty.buffer.ByteBufUtil;
 import io.sandrift.server.block.IoStatus;
 
-/** A call in flight. */
+/**
+ * A remote procedure call that was sent to another server and awaits its answer. It passes the
+ * answer or the failure to a listener.
+ */
 record PendingCall(Listener listener) implements PendingRequest {
 
   /** Receives the call's result. */

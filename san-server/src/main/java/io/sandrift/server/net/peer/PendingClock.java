@@ -2,7 +2,10 @@ package io.sandrift.server.net.peer;
 
 import io.netty.buffer.ByteBuf;
 
-/** A {@link ClockFrame} that waits for its answer. */
+/**
+ * A request for a reading of another server's clock ({@link ClockFrame}) that awaits its answer. It
+ * passes the reading to the connection's {@link PeerClock}.
+ */
 record PendingClock(PeerClock clock, long askedNanos) implements PendingRequest {
 
   @Override

@@ -7,7 +7,10 @@ import io.sandrift.server.block.IoStatus;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/** A block request in flight. */
+/**
+ * A block request that was forwarded to another server and awaits its answer. It completes the
+ * request with that answer, or with CUT_OFF if the connection is lost.
+ */
 record PendingIo(BlockRequest request) implements PendingRequest {
 
   @Override

@@ -2,7 +2,10 @@ package io.sandrift.server.net.peer;
 
 import io.sandrift.server.block.IoStatus;
 
-/** A request in flight that opens a nexus. */
+/**
+ * A request to open a nexus (a host session) at another server, which awaits its answer. It passes
+ * the status and the nexus's handle to a listener.
+ */
 record PendingOpen(Listener listener) implements PendingRequest {
 
   /** Receives the result of the opening. */

@@ -6,7 +6,8 @@ import io.netty.buffer.Unpooled;
 import java.util.HexFormat;
 
 /**
- * The connecting side's answer to WELCOME; its data are the bytes of the proof.
+ * The third frame of the handshake between two servers, with which the connecting side answers
+ * WELCOME and authenticates itself. Its data are the bytes of the proof.
  *
  * @param proof proves that the sender knows the cluster's secret; in hexadecimal
  */

@@ -2,7 +2,10 @@ package io.sandrift.server.net.peer;
 
 import io.netty.buffer.ByteBuf;
 
-/** Both sides are authenticated, and requests may follow. */
+/**
+ * The last frame of the handshake between two servers. With it, the accepting side says that both
+ * sides are authenticated, and that requests may follow.
+ */
 record ReadyFrame() implements PeerFrame {
 
   static ReadyFrame read(ByteBuf header, int at, ByteBuf data) {

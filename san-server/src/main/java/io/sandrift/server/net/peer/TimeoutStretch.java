@@ -12,10 +12,11 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The factor for the timeouts that blame another server. An answer is late if either end is short
- * of processor time, so each server reports its own {@link ProcessorLag} in its pings, and the
- * larger factor counts. A longer timeout only delays a failover, and so is always safe. Safe for
- * all threads.
+ * Computes the factor by which timeouts for another server's answers are lengthened, so that a
+ * server that is only short of processor time isn't treated as failed. An answer is late if either
+ * end is short of processor time, so each server reports its own {@link ProcessorLag} in its pings,
+ * and the larger factor counts. A longer timeout only delays a failover, and so is always safe.
+ * Safe for all threads.
  */
 public final class TimeoutStretch {
   /** A report expires after this time, multiplied by its own factor. */

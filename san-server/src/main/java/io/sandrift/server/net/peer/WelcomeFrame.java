@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * The accepting side's answer to HELLO.
+ * The second frame of the handshake between two servers, with which the accepting side answers
+ * HELLO, chooses the protocol version and authenticates itself.
  *
  * @param version the connection's protocol version: the highest that both sides speak
  * @param nonce in hexadecimal, like the proof

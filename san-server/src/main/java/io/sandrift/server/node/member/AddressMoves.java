@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 
 /**
  * A change of machines' IP addresses, as a map from old address to new, which can be applied to the
- * ZooKeeper configuration and the roster.
+ * ZooKeeper configuration and the roster (the list of the cluster's machines).
  *
- * <p>Members keep their numbers, votes and data, so two quorums can't form, however many machines
- * know of the change. Pending changes are kept in a file until the roster has them. Applying them
- * is idempotent.
+ * <p>ZooKeeper members keep their numbers, votes and data, so two quorums can't form, however many
+ * machines know of the change. Pending changes are kept in a file until the roster has them.
+ * Applying them is idempotent.
  */
 public record AddressMoves(Map<String, String> addresses) {
   private static final int FORMAT = 1;

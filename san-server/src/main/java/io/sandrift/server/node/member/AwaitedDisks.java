@@ -13,10 +13,12 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption keys and data ids with which a reinstalled machine unlocks and recognises its old
- * disks, before it knows which server it was.
+ * The information that a reinstalled machine needs to unlock and recognise its old disks, before it
+ * knows which server it was. It consists of the cluster's disk encryption keys, and the ids of the
+ * data directories to which the disks may belong.
  *
- * @param dataIds those of the servers whose machines are down; null while the catalog is lost
+ * @param dataIds the data directory ids of the servers whose machines are down; null while the
+ *     catalog is lost
  */
 public record AwaitedDisks(List<String> keys, @Nullable Set<String> dataIds) {
   /** Blocks. */

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles a new machine's request to join the cluster: validates its token and its data, adds it to
- * the roster, and returns the cluster's keys. Safe for all threads; blocks on ZooKeeper.
+ * the roster (the list of the cluster's machines), and returns the cluster's keys. Safe for all
+ * threads; blocks on ZooKeeper.
  */
 final class JoinRequestHandler {
 

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The maintenance that a ZooKeeper member's process runs every second. It announces that the member
  * is alive, saves the member list, synchronises the machine's files and keys, and applies a key
- * rotation. On the leader, it also reconfigures the ensemble to match the roster, and notifies
- * disconnected members. Confined to one thread.
+ * rotation. On the leader, it also reconfigures the ensemble to match the roster (the list of the
+ * cluster's machines), and notifies disconnected members. Confined to one thread.
  */
 final class MemberMaintenance {
 

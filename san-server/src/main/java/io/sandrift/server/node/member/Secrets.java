@@ -4,7 +4,7 @@ import io.sandrift.volume.text.Hashes;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** Random secrets and their hashes, in hexadecimal. */
+/** Generates random secrets and computes SHA-256 hashes, both as hexadecimal text. */
 public final class Secrets {
 
   private static final SecureRandom RANDOM = new SecureRandom();

@@ -39,8 +39,9 @@ import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * An editable copy of the catalog in memory, from which a recovery assembles the new catalog
- * lineage by lineage. For one thread; no I/O.
+ * An editable in-memory copy of the catalog (the record of volumes and where their data are). A
+ * recovery of ZooKeeper's contents assembles the new catalog in it, one lineage (a volume with its
+ * snapshots and clones) at a time. For one thread; no I/O.
  */
 final class CatalogDraft {
 

@@ -15,9 +15,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Implements {@code sandrift cluster recover} on a running server. ZooKeeper needs no rebuild then.
- * The command only ends the wait for absent servers that haven't compared ZooKeeper with their
- * disks.
+ * Lets an administrator waive the check, by servers that are switched off, that ZooKeeper wasn't
+ * restored from a backup. This is what {@code sandrift cluster recover} does on a running server.
+ * ZooKeeper needs no rebuild then. The command only ends the wait for absent servers that haven't
+ * compared ZooKeeper with their disks.
  */
 public final class CheckWaiver implements CatalogRecovery {
   private final CatalogGuard guard;

@@ -4,7 +4,9 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.SavedCatalog;
 
 /**
- * The saved catalog and the counter that a waiting server submits for a recovery of the catalog.
+ * What a server submits for a recovery while ZooKeeper is empty or outdated: its saved copy of the
+ * catalog (the record of volumes and where their data are), and its counter for detecting a
+ * restored backup.
  *
  * @param isAhead whether it contradicts the ZooKeeper that is there now
  */

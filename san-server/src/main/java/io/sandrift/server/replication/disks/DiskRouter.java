@@ -33,8 +33,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the requests for one lineage to the local disk that holds each partition, and adds up the
- * lineage's space over all those disks. Thread-safe.
+ * Routes the requests for one lineage (a volume with its snapshots and clones) to the local disk
+ * that holds each partition, and adds up the lineage's space over all those disks. Thread-safe.
  */
 public final class DiskRouter implements Stage, ExtentUsage {
   /**

@@ -48,7 +48,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The registry of this server's open disks. It assigns each local partition to a disk (its
- * location), opens lineages on those disks, and erases orphaned data. Thread-safe.
+ * location), opens lineages (volumes with their snapshots and clones) on those disks, and erases
+ * orphaned data. Thread-safe.
  *
  * <p>Methods that open lineages or change locations block, and exclude each other. The others take
  * no lock.

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The number of the disk that holds each partition of one lineage at this server. Immutable. */
+/**
+ * Maps each partition of one lineage (a volume with its snapshots and clones) to the number of the
+ * local disk that holds it. Immutable.
+ */
 public final class Locations {
   /** The location of a partition of which this server has nothing. */
   public static final int NONE = LocationChoice.NOWHERE;

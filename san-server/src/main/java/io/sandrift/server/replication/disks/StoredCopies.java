@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Tells {@link LocationChoice} what each of this server's disks holds of one partition. No method
- * blocks.
+ * Reports what each of this server's disks holds of one partition, so that {@link LocationChoice}
+ * can decide which disk has the current replica. No method blocks.
  */
 record StoredCopies(Disks disks, LocationRecords records, LineageSpec spec, int partition)
     implements LocationChoice.DiskFacts {

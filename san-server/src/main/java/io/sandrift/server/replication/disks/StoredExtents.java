@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * A read-only view of the space that a lineage has allocated on this server's disks. It works while
- * the lineage is closed, too.
+ * A read-only view of the space that a lineage (a volume with its snapshots and clones) has
+ * allocated on this server's disks. It works while the lineage is closed, too.
  */
 record StoredExtents(LineageSpec spec, Locations locations, Map<Integer, LineageStore> stores)
     implements ExtentUsage {

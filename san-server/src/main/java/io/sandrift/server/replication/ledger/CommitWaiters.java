@@ -8,7 +8,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The callers waiting for a commit. Safe for all threads; they are notified with no lock held. */
+/**
+ * Holds the callbacks that wait for a change of replica metadata to become durable, and calls them
+ * with the result of the commit. Safe for all threads; they are notified with no lock held.
+ */
 final class CommitWaiters {
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitWaiters.class);

@@ -4,8 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory bitmap with one bit for each grain of a {@link ResyncBitmapSegment}, in words of 32
- * bits. Only regions that are partly marked take heap. Not thread-safe.
+ * An in-memory bitmap with one bit for each grain (64 KiB) of the 1 GiB that a {@link
+ * ResyncBitmapSegment} covers, in words of 32 bits. A set bit marks a grain that a resync must
+ * compare. Only the 16 MiB regions that are partly marked take heap. Not thread-safe.
  */
 final class GrainBits {
   static final int REGION_WORDS = GrainPage.WORDS / ResyncBitmapSegment.REGIONS;

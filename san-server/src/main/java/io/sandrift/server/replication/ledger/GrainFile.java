@@ -8,12 +8,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The file that holds the resync bitmaps at grain resolution, with one {@link GrainPage} for each
- * {@link ResyncBitmapSegment}. Page 0 holds the format number. Only the ledger's thread uses it.
+ * The file that holds a disk's resync bitmaps, in which each bit (a mark) says that one grain (64
+ * KiB) of a replica has changed. It has one {@link GrainPage} for each {@link ResyncBitmapSegment},
+ * which covers 1 GiB. Page 0 holds the format number. Only the thread that writes the replica
+ * metadata uses it.
  *
  * <p>The current marks are on the heap. A commit writes a segment's page with every grain of its
- * marked regions set, so after a kill those regions are resynced completely. Only an orderly stop
- * writes their exact marks. The file grows in steps that are written and synced before their use.
+ * marked 16 MiB regions set, so after a kill those regions are resynced completely. Only an orderly
+ * stop writes their exact marks. The file grows in steps that are written and synced before their
+ * use.
  */
 final class GrainFile {
 

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 
 /**
- * One 4 KiB page of the {@link GrainFile}: the resync marks of one {@link ResyncBitmapSegment}, in
- * words of 32 bits. Each word shares eight aligned bytes with its checksum, so damage is detected.
+ * One 4 KiB page of the {@link GrainFile}, which stores the resync bitmap for 1 GiB of a partition
+ * (a {@link ResyncBitmapSegment}). It has one bit for each 64 KiB, in words of 32 bits. Each word
+ * shares eight aligned bytes with its checksum, so damage is detected.
  */
 final class GrainPage {
 

@@ -7,7 +7,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Gathers the changes to one table, and makes them durable together. */
+/**
+ * Gathers the pending changes to one table of a disk's replica metadata, and makes them durable
+ * together, so that they share the syncs.
+ */
 final class GroupCommit {
 
   private final MirroredTable table;

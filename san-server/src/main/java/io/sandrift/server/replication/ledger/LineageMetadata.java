@@ -13,8 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The replica metadata of one lineage on one disk: its clean flag, and a {@link PartitionMetadata}
- * for each partition, created on demand. Thread-safe.
+ * Holds the replica metadata of one lineage (a volume with its snapshots and clones) on one disk.
+ * These are its clean flag, which says whether all writes are synced, and a {@link
+ * PartitionMetadata} for each partition, created on demand. Thread-safe.
  */
 public final class LineageMetadata {
 

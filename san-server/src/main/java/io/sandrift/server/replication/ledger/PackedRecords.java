@@ -5,8 +5,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the replica records and move numbers of a volume's unused partitions in little memory:
- * equal records share one object. Guarded by its {@link LineageMetadata}.
+ * Holds the metadata of a volume's unused partitions in little memory, by letting equal records
+ * share one object. For each partition it has the replica's record (how recent its data are), and
+ * its move number (which shows which of the server's disks has the newest data). Guarded by its
+ * {@link LineageMetadata}.
  */
 final class PackedRecords {
 

@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.util.function.IntConsumer;
 
 /**
- * Holds one partition's replica record and move number, and saves them through a {@link
- * GroupCommit}. Its lock is never held during disk I/O.
+ * Holds one partition's replica record (how recent its data are) and its move number (which shows
+ * which of the server's disks has the newest data), and saves them through a {@link GroupCommit}.
+ * Its lock is never held during disk I/O.
  */
 final class PartitionRecord implements TableChange {
 

@@ -4,8 +4,10 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.nio.ByteBuffer;
 
 /**
- * The stored form of a replica's record: key, member (8 bytes), cleared (8), unsure (1), move
- * number (8).
+ * The table row that stores a {@link ReplicaRecord}, which says how recent a replica's data are.
+ * Its fields are the partition's key, the last epoch at which the replica was in sync (8 bytes),
+ * the epoch at which its resync bitmap was last cleared (8), whether it may have lost writes (1),
+ * and the move number (8), which shows which of the server's disks has the newest data.
  */
 record RecordRow(PartitionKey key, ReplicaRecord record, long move) {
 

@@ -3,9 +3,11 @@ package io.sandrift.server.replication.ledger;
 import java.nio.ByteBuffer;
 
 /**
- * The stored form of a {@link ResyncBitmapSegment}'s coarse marks: key, the segment's number (4
- * bytes), a bit for each 16 MiB region (8), whether the segment is exact (1), and the regions again
- * (8).
+ * The table row that stores the coarse part of a resync bitmap: which 16 MiB regions of a 1 GiB
+ * {@link ResyncBitmapSegment} count as changed as a whole. Its fields are the partition's key, the
+ * segment's number (4 bytes), a bit for each region (8), whether the segment is exact (1), and the
+ * regions again (8). A segment is exact if its {@link GrainPage}, which has a bit for each 64 KiB,
+ * is durable too.
  *
  * <p>Earlier versions read only the first field of regions, and write zeros after it. So an exact
  * segment has all bits of that field set.

@@ -16,9 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's write-intent bitmap: it marks each grain before it is written, so that a resync
- * copies only what may differ. The replica and the ledger's thread share it. The lock is never held
- * during a write or a sync, and a grain that is already marked needs no lock.
+ * A partition's write-intent bitmap: it marks each grain (64 KiB range) before it is written, so
+ * that a resync copies only what may differ. The replica and the thread that writes the replica
+ * metadata share it. The lock is never held during a write or a sync, and a grain that is already
+ * marked needs no lock.
  */
 final class ResyncBitmap implements TableChange {
 

@@ -5,8 +5,9 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
 /**
- * The {@link PartitionMetadata} that combines a partition's record, its resync bitmap and its
- * volume's clean flag. Each is saved separately.
+ * Implements the durable metadata of one replica ({@link PartitionMetadata}) from three parts: the
+ * replica's record, which says how recent its data are, its resync bitmap, and its volume's clean
+ * flag, which says whether all writes are synced. Each is saved separately.
  */
 record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag flag)
     implements PartitionMetadata {

@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Saves the first {@link ReplicaRecord} of an empty replica of a new partition. Without a record,
- * the replica could not become primary later.
+ * Saves the first {@link ReplicaRecord} (the metadata that say how recent a replica's data are) of
+ * an empty replica of a new partition. Without a record, the replica could not become primary
+ * later.
  *
- * <p>This is safe only while the partition's entry is blank, which means that it never had a
- * primary. The entry was read after this process started, and was still blank. So this server has
- * lost no write of the partition, even if its disk is new. If another member has become primary
- * since, this one is out of the in-sync set, and the record says only that it was once empty.
+ * <p>This is safe only while the partition's entry in the partition map is blank, which means that
+ * the partition never had a primary. The entry was read after this process started, and was still
+ * blank. So this server has lost no write of the partition, even if its disk is new. If another
+ * member has become primary since, this one is out of the in-sync set, and the record says only
+ * that it was once empty.
  */
 final class BlankReplicaRecorder {
 

@@ -1,6 +1,10 @@
 package io.sandrift.server.replication.protocol;
 
-/** A secondary's state about the primary that it follows. */
+/**
+ * What a secondary keeps about the primary that currently replicates to it: the primary's process,
+ * their replication session, the writes that may not be on every replica yet, and the reads that
+ * the secondary answers itself.
+ */
 final class FollowedPrimary {
 
   final ServerRun primary;

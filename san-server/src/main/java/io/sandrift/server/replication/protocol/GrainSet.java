@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compact set of grain numbers of one partition, stored as runs of consecutive numbers. It takes
- * four bytes for each run and about eighty for each GiB that has one, however large the partition
- * is. Not thread-safe.
+ * A compact set of grains (64 KiB ranges) of one partition, such as those that a resync must copy.
+ * It stores them as runs of consecutive grain numbers. It takes four bytes for each run and about
+ * eighty for each GiB that has one, however large the partition is. Not thread-safe.
  */
 public final class GrainSet {
   /** Runs are cut into chunks of so many grains, so that a change copies little. */

@@ -12,11 +12,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Requests {@link Leases} from other servers, and passes the answers to the local primaries.
+ * Renews the {@link Leases} that let this server act as a primary: it sends the requests to the
+ * other servers, and passes their answers to the local primaries.
  *
- * <p>An answer also shows that its sender still follows all links that its current process has
- * accepted, except those that the answer names. This needs no clock. So where clocks can't be
- * relied on, one renewal confirms all reads and flushes that arrived before it was requested.
+ * <p>An answer also shows that its sender still follows all links (replication sessions from a
+ * primary to a secondary) that its current process has accepted, except those that the answer
+ * names. This needs no clock. So where clocks can't be relied on, one renewal confirms all reads
+ * and flushes that arrived before it was requested.
  */
 final class LeaseRenewals {
 

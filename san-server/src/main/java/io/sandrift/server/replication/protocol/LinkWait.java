@@ -5,10 +5,10 @@ import io.sandrift.load.task.StretchLevels;
 import java.time.Duration;
 
 /**
- * Decides how long a secondary waits for its primary to open a link, before it takes over. A
- * takeover would drop the copy of a primary that is only late. All times are in {@link
- * ReplicaEnvironment#runningTime}, so a pause of this server doesn't use them up. Safety doesn't
- * depend on this wait; it depends on {@link Replica#promise}.
+ * Decides how long a secondary waits for its primary to open a link (a replication session), before
+ * it takes over. A takeover would drop the copy of a primary that is only late. All times are in
+ * {@link ReplicaEnvironment#runningTime}, so a pause of this server doesn't use them up. Safety
+ * doesn't depend on this wait; it depends on {@link Replica#promise}.
  */
 final class LinkWait {
 

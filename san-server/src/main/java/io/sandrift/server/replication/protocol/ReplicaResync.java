@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings a secondary's replica back in sync, by copying from the primary. Once the secondary has
- * accepted its link, it gets every new write, and the grains that differ, each under a range lock.
- * Stripe units that neither side has allocated are skipped. A secondary that runs out of space
- * keeps its link, but gets only writes that free space until it has space again.
+ * accepted the primary's link (replication session), it gets every new write, and the grains (64
+ * KiB ranges) that differ, each under a range lock. Stripe units that neither side has allocated
+ * are skipped. A secondary that runs out of space keeps its link, but gets only writes that free
+ * space until it has space again.
  */
 final class ReplicaResync {
 

@@ -1,6 +1,9 @@
 package io.sandrift.server.replication.protocol;
 
-/** Receives the outcome of a request, once. */
+/**
+ * The callback that receives the outcome of a request to a replica, such as a write or a flush. It
+ * is called once.
+ */
 @FunctionalInterface
 public interface Reply {
   void end(RequestOutcome outcome);

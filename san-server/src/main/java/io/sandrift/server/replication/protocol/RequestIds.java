@@ -9,8 +9,8 @@ import java.util.Set;
 
 /**
  * Remembers the most recent at-most-once requests (such as COMPARE AND WRITE) that a replica has
- * executed for each nexus, so that a retry doesn't run twice. The ids are replicated with the
- * writes, so a new primary knows them too.
+ * executed for each nexus (host session), so that a retry doesn't run twice. The ids are replicated
+ * with the writes, so a new primary knows them too.
  */
 public final class RequestIds {
 

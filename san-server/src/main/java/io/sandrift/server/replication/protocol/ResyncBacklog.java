@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grains that a resyncing replica still lacks, and the order in which they are copied. Grains
- * that free space go first. If the replica runs out of space, the resync stalls ({@link
- * #isStalled}): it keeps its backlog, and retries one grain periodically.
+ * Tracks the grains (64 KiB ranges) that a resyncing replica still lacks, and decides the order in
+ * which they are copied. Grains that free space go first. If the replica runs out of space, the
+ * resync stalls ({@link #isStalled}): it keeps its backlog, and retries one grain periodically.
  */
 final class ResyncBacklog {
   /** The interval between two retries of a stalled resync. */

@@ -9,7 +9,11 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The primary's state about one secondary, for the lifetime of one link. */
+/**
+ * What a primary keeps about one secondary for the lifetime of one link (replication session): the
+ * unanswered messages and their timeouts, the secondary's lease, the progress of its resync, and
+ * whether it counts as in sync.
+ */
 final class SecondaryLink {
 
   /** After this time without an answer the other server counts as lost. */

@@ -7,10 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an in-sync secondary answer reads from its own replica, for as long as it follows one link.
- * A read is answered if no write touched its range, and the primary confirms that the replica is
- * still in sync: by a read lease, or else by its response to a request that was sent after the
- * read. {@link GrantedReadLeases} is the primary's side.
+ * Lets an in-sync secondary answer reads from its own replica, for as long as it follows one link
+ * (a replication session from a primary to a secondary). A read is answered if no write touched its
+ * range, and the primary confirms that the replica is still in sync: by a read lease, or else by
+ * its response to a request that was sent after the read. {@link GrantedReadLeases} is the
+ * primary's side.
  *
  * <p>See docs/decisions/0017-secondaries-answer-reads.md.
  */

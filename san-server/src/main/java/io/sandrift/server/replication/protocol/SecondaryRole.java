@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secondary's side of the replication protocol for one partition. It accepts one link from a
- * primary at a time, and carries out that primary's writes, syncs and other requests.
+ * The secondary's side of the replication protocol for one partition. It accepts one link
+ * (replication session) from a primary at a time, and carries out that primary's writes, syncs and
+ * other requests.
  */
 final class SecondaryRole {
 

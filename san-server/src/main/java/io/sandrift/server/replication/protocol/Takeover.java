@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Promotes an in-sync replica to primary, in a failover or a handover. First it <em>settles</em>
  * with the secondaries that still follow the old primary: they leave it, and report their
- * unfinished writes. Then it writes an entry whose in-sync set is itself and those members. The new
- * primary serves only after that, and after the old primary's writes to its replica have completed.
+ * unfinished writes. Then it writes the partition's new entry to ZooKeeper, with an in-sync set of
+ * itself and those secondaries. The new primary serves only after that, and after the old primary's
+ * writes to its replica have completed.
  */
 final class Takeover {
 

@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that a secondary has received over one link, and that may not be on every replica yet.
- * Its replica equals the primary's everywhere else. Safe for all threads.
+ * Tracks the writes that a secondary has received over one link (a replication session with its
+ * primary), and that may not be on every replica yet. Its replica equals the primary's everywhere
+ * else. Safe for all threads.
  */
 final class UnfinishedWrites {
 

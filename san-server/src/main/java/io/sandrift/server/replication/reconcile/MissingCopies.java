@@ -11,7 +11,8 @@ import java.util.Set;
 
 /**
  * The replicas that one volume needs next: one for each partition that lacks any. The reconciler
- * checks that they all fit before it starts a rebuild.
+ * (the service that rebuilds and moves replicas) checks that they all fit before it starts a
+ * rebuild.
  *
  * @param wishes the wanted replicas of the partitions for which this server is primary
  * @param candidates the servers that may take them, the best first

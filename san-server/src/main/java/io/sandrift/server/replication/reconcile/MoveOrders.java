@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Passes replica moves from the running plans to the reconciler, and their progress back.
- * Thread-safe.
+ * Passes the replica moves that the running repartitioning plans want to the reconciler (the
+ * service that rebuilds and moves replicas), and passes their progress back. Thread-safe.
  */
 public final class MoveOrders {
 

@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The inputs, besides its map, that decide whether a volume needs the reconciler.
+ * The state of the cluster that the reconciler (the service that rebuilds and moves replicas) uses,
+ * together with a volume's partition map, to decide whether the volume's replicas must change.
  *
  * @param overdue the servers that have been absent for too long
- * @param moves of the running plans, by lineage
- * @param space as it was lately; unknown where it couldn't change any zone
+ * @param moves the replica moves of the running repartitioning plans, by lineage (a volume with its
+ *     snapshots and clones)
+ * @param space the cluster's space as it was lately; unknown where it couldn't change any zone
  */
 public record ReconcileInputs(
     PlacementTopology servers,

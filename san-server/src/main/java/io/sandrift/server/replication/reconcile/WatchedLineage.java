@@ -15,8 +15,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reconciler's cached state of a volume, so that a settled volume costs only a few comparisons.
- * Used by one thread.
+ * Caches what the reconciler (the service that rebuilds and moves replicas) knows about one lineage
+ * (a volume with its snapshots and clones): its partition map, its planned moves, and the
+ * partitions that may need a change. So a volume whose replicas are all in place costs only a few
+ * comparisons in each poll. Used by one thread.
  */
 final class WatchedLineage {
 

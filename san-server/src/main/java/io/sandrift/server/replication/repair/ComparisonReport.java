@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What one server has found by comparing its copies with the others.
+ * The result of one server's comparison of its replicas with those on other servers during a scrub:
+ * how much data differed, and where.
  *
- * @param differingBytes in grains of 64 KiB
+ * @param differingBytes how many bytes differed, counted in whole ranges of 64 KiB
  * @param unrepairedBytes of those, what still differed afterwards
  * @param skippedPartitions how many couldn't be compared to their end
  * @param ranges the first of those that differed

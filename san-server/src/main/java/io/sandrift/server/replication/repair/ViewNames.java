@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user-visible names of views: {@code db} or {@code db:monday}. Reads the catalog once, when
- * first asked. Used by one thread.
+ * Translates the internal numbers of views (volumes, clones and snapshots) into the names that
+ * users see, such as {@code db} or {@code db:monday}. Reads the catalog once, when first asked.
+ * Used by one thread.
  */
 final class ViewNames {
 

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Failed moves and their retry times. The backoff grows with each attempt. Used by one thread. */
+/**
+ * Remembers which moves of partitions between servers have failed, and when each may be retried.
+ * The backoff grows with each attempt. Used by one thread.
+ */
 final class MoveFailures {
 
   private static final long FIRST_PAUSE_MILLIS = 250;

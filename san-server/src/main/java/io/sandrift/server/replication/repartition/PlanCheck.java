@@ -16,7 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Checks whether a plan, which may have been made long ago, can still be run. */
+/**
+ * Checks whether a plan for moving partitions between servers, which may have been made long ago,
+ * can still be run. Its volumes must still exist, its replicas must be where it expects them, and
+ * its destinations must be running, not draining, and have enough free space.
+ */
 final class PlanCheck {
 
   private PlanCheck() {}

@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the input for planning: queries every server for its partitions' size and traffic, and
- * answers such queries. Thread-safe; {@link #take} blocks.
+ * Collects the input for planning moves of partitions between servers. It queries every server for
+ * its partitions' size and traffic, and answers such queries. Thread-safe; {@link #take} blocks.
  */
 final class PlanInputs implements AutoCloseable {
 

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports this server's progress on plans to ZooKeeper, on its own thread {@code
- * repartition-report}.
+ * Reports this server's progress on the running plans for moving partitions to ZooKeeper, on its
+ * own thread {@code repartition-report}.
  */
 final class PlanReports implements AutoCloseable {
 

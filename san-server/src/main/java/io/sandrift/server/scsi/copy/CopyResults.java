@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The results of one disk's last few EXTENDED COPY commands, by nexus and list identifier, for
- * RECEIVE COPY RESULTS. Thread-safe.
+ * Keeps the results of one disk's last few SCSI EXTENDED COPY commands, by nexus (host session) and
+ * list identifier, so that a host can query them with RECEIVE COPY RESULTS. It also limits how many
+ * copies run at once. Thread-safe.
  */
 public final class CopyResults {
 

@@ -8,7 +8,11 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.SenseData;
 import java.util.List;
 
-/** The block commands (SBC-3), decoded from their CDBs for the {@link BlockUnit}. */
+/**
+ * Defines the command table's entries for the SCSI block commands (SBC-3), such as READ, WRITE and
+ * UNMAP. Each decodes its command descriptor block (CDB), and passes the fields to the {@link
+ * BlockUnit}, which performs the command.
+ */
 final class BlockCommands {
 
   // Where the fields are: LBA and length of the CDBs of 10, 12 and 16 bytes.

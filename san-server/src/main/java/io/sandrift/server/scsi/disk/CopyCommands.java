@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** EXTENDED COPY(LID1) and RECEIVE COPY RESULTS, decoded from their CDBs. */
+/**
+ * Defines the command table's entries for SCSI copy offload. They decode EXTENDED COPY(LID1) and
+ * start the copy, and they answer RECEIVE COPY RESULTS, with which a host asks for a copy's status
+ * or for the limits.
+ */
 final class CopyCommands {
 
   private CopyCommands() {}

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Measures for how long a nexus has been writing into the cache without a flush or FUA. The
- * session's thread notes the commands; any thread may ask.
+ * Measures for how long a host's session has been writing into the write cache without a flush or a
+ * FUA (force unit access) write. The session's thread notes the commands; any thread may ask.
  */
 final class FlushWatch {
 

@@ -15,9 +15,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running command that changes the state that all servers share. An abort ends the command at
- * once, because it has no I/O in flight, so two nexuses that preempt each other don't wait for each
- * other. Its change is then dropped, unless it is being written already.
+ * A running SCSI command that changes the state that all servers of a logical unit share, such as
+ * its reservations. An abort ends the command at once, because it has no I/O in flight, so two
+ * nexuses (host sessions) that preempt each other don't wait for each other. Its change is then
+ * dropped, unless it is being written already.
  */
 final class PendingChange<R> implements Execution.Later {
 

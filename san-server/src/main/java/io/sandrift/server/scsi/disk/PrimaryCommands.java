@@ -17,7 +17,10 @@ import io.sandrift.server.scsi.unit.UnitRules;
 import java.util.List;
 import java.util.Optional;
 
-/** The commands of every SCSI device (SPC-4), decoded from their CDBs. */
+/**
+ * Decodes and answers the commands that every SCSI device has (the "primary commands" of SPC-4),
+ * such as INQUIRY, MODE SENSE and REPORT LUNS. It supplies their entries in the command table.
+ */
 final class PrimaryCommands {
 
   static final int REQUEST_SENSE = 0x03;

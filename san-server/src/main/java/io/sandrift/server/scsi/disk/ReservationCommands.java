@@ -25,8 +25,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * PERSISTENT RESERVE IN and OUT (SPC-4), and RESERVE and RELEASE (SPC-2), decoded for {@link
- * UnitRules}.
+ * Decodes and answers the SCSI commands with which hosts reserve a disk or query its reservations:
+ * PERSISTENT RESERVE IN and OUT (SPC-4), and RESERVE and RELEASE (SPC-2). {@link UnitRules}
+ * computes the changes that they make.
  */
 final class ReservationCommands {
 

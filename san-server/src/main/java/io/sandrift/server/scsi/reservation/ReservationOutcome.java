@@ -5,7 +5,11 @@ import io.sandrift.server.scsi.task.SenseData;
 import java.util.List;
 import java.util.Set;
 
-/** The result of a {@link ReservationRequest}. */
+/**
+ * The result of a SCSI PERSISTENT RESERVE OUT request ({@link ReservationRequest}): a reservation
+ * conflict, a refusal with sense data, or the new reservation state with the unit attentions and
+ * aborts that it causes.
+ */
 public sealed interface ReservationOutcome {
 
   /** Status RESERVATION CONFLICT; nothing has changed. */

@@ -10,9 +10,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects data-out that must be complete before it is used. The command's limit bounds one
- * collection. The unit's {@link MemoryBudget} bounds all of them together, and commands beyond it
- * get BUSY. Used only on the session's thread, except for the work that follows.
+ * Buffers all the data that a host sends with a SCSI command, for commands that can't begin until
+ * their data are complete, and then starts the command's work. The command's limit bounds one
+ * collection. The logical unit's {@link MemoryBudget} bounds all of them together, and commands
+ * beyond it get BUSY. Used only on the session's thread, except for the work that follows.
  */
 final class CollectedData implements Execution.DataSink {
 

@@ -6,7 +6,10 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ScsiStatus;
 import org.jspecify.annotations.Nullable;
 
-/** VERIFY, BYTCHK 00b: succeeds if the range can be read. */
+/**
+ * Executes a SCSI VERIFY command that has no data to compare (BYTCHK 00b). It reads the allocated
+ * parts of the range, and succeeds if they can be read.
+ */
 final class VerifyReadable extends SteppedWork {
 
   private final BlockUnit unit;

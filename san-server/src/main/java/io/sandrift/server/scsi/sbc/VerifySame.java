@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.sandrift.server.scsi.task.Response;
 
-/** VERIFY, BYTCHK 11b: compares one block with each block of a range. */
+/**
+ * Executes a SCSI VERIFY command that compares one block from the host with each block of a range
+ * (BYTCHK 11b).
+ */
 final class VerifySame extends SteppedWork {
 
   private final BlockUnit unit;

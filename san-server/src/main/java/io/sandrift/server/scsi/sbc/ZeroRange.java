@@ -7,9 +7,10 @@ import java.util.Deque;
 import java.util.Iterator;
 
 /**
- * Makes a range read as zeros, and frees its space. Of a long range it skips what has no data,
- * since hosts discard whole thin volumes. Primaries answer that search as they answer a read: with
- * their lease, and not while a write is overdue.
+ * Makes a range read as zeros, and frees its space. In a long range it first looks up which parts
+ * are allocated, and skips the others, since hosts discard whole thin volumes. The partitions'
+ * primaries answer that lookup under the same conditions as a read: only with a valid lease, and
+ * not while a write is overdue.
  */
 final class ZeroRange extends SteppedWork {
 

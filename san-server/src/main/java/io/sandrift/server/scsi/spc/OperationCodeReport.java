@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** REPORT SUPPORTED OPERATION CODES and REPORT SUPPORTED TASK MANAGEMENT FUNCTIONS (SPC-4). */
+/**
+ * Builds the responses that tell a host which SCSI commands and task management functions a disk
+ * supports: REPORT SUPPORTED OPERATION CODES and REPORT SUPPORTED TASK MANAGEMENT FUNCTIONS
+ * (SPC-4).
+ */
 public final class OperationCodeReport {
 
   private static final int TIMEOUTS_DESCRIPTOR_LENGTH = 0x0a;

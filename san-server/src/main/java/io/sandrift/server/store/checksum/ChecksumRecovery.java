@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.util.BitSet;
 
 /**
- * Keeps one extent file's checksums valid across power cuts. After a power cut it marks the blocks
- * of marked regions as unverified. In normal operation it syncs the checksums, and clears the marks
- * of idle regions. After startup, the {@link Scrubber} fetches the unverified regions from it, and
- * the {@link ChecksumMarkClearer} calls the rest.
+ * Keeps one extent file's block checksums valid across power cuts, which can leave data and
+ * checksums inconsistent in the regions that were being written. The {@link StaleChecksumMap} marks
+ * those regions. After a power cut, this class declares their blocks unverified, which means that a
+ * mismatch need not be corruption. In normal operation it syncs the checksums, and clears the marks
+ * of idle regions.
+ *
+ * <p>After startup, the {@link Scrubber} fetches the unverified regions from it, and the {@link
+ * ChecksumMarkClearer} calls its other methods.
  */
 public final class ChecksumRecovery {
 

@@ -3,8 +3,11 @@ package io.sandrift.server.store.index;
 import org.rocksdb.RocksDBException;
 
 /**
- * Counts a volume's flushes, so that a layer's record can say which flush makes its new blocks
- * durable. A flush then writes one number, however many blocks are pending. Safe for all threads.
+ * Numbers the periods between a volume's flushes, called generations, and tracks the last one whose
+ * data are durable. The index record of a snapshot layer is stamped with the generation in which
+ * its new blocks were written, so after a power cut the store can tell which blocks were never
+ * flushed. A flush then writes only one number to the index, however many blocks are pending. Safe
+ * for all threads.
  *
  * <pre>
  *   writer   data ─▶ mark the file ─▶ stamp ─▶ record

@@ -16,8 +16,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * One atomic change of extents and layers, and of the {@link IndexSummary} with them. Memory
- * changes only after the index has taken the batch. The {@link IndexWriter} runs one at a time.
+ * One atomic write to a store's RocksDB index. It changes the records of extents and snapshot
+ * layers, and updates the {@link IndexSummary} to match. The state in memory changes only after the
+ * index has accepted the batch. The {@link IndexWriter} runs one batch at a time.
  */
 public final class IndexBatch implements AutoCloseable {
   private record Page(StoredBitmap bits, long number) {}

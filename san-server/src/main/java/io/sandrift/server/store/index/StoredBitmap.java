@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sparse bitmap that the index keeps, one record for each page. Any thread reads. An {@link
- * IndexBatch} replaces whole pages.
+ * A sparse bitmap, such as that of the stripe units in use, that is held in memory and persisted in
+ * a store's index as one record for each page of bits. Any thread may read it. An {@link
+ * IndexBatch} changes it by replacing whole pages.
  */
 public final class StoredBitmap {
   static final int PAGE_BITS = 2048;

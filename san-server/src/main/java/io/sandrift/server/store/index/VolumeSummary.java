@@ -6,8 +6,10 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
 
 /**
- * One volume's part of the {@link IndexSummary}. Any thread reads. An {@link IndexBatch} changes
- * it.
+ * The summary of one volume's records in a store's index: the total size of its allocated space,
+ * whether it may have snapshot layers, and a bitmap of the stripe units that have records. It is
+ * part of the {@link IndexSummary}, which saves a start from reading all records. Any thread may
+ * read it; an {@link IndexBatch} changes it.
  */
 public final class VolumeSummary {
   /**

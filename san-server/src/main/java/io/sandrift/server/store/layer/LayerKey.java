@@ -3,7 +3,8 @@ package io.sandrift.server.store.layer;
 import io.sandrift.volume.lineage.View;
 
 /**
- * Identifies a snapshot layer within a stripe unit. Of two layers that a view includes, the one
+ * Identifies a snapshot layer (the blocks changed between two snapshots) within a stripe unit, by
+ * its branch of the snapshot tree and its number. If a volume or snapshot reads two layers, the one
  * with the greater key is the newer.
  */
 public record LayerKey(long branch, long number) implements Comparable<LayerKey> {

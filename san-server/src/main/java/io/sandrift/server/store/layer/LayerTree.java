@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arranges a stripe unit's snapshot layers in a tree, by which live views read them. Layers with
- * the same readers form one node, and layers without readers are left out. A view reads from its
- * newest node towards the root. So one walk finds the blocks that each view reads, however many
- * views there are.
+ * Arranges a stripe unit's copy-on-write snapshot layers in a tree, to find out which blocks each
+ * existing view (a volume, snapshot or clone) reads. Layers that the same views read form one node,
+ * and layers that no view reads are left out. A view reads from its newest node towards the root.
+ * So one walk of the tree finds the blocks that each view reads, however many views there are.
  */
 final class LayerTree {
 

@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The garbage collection plan for one grain: three steps that drop the blocks that no view needs,
- * and merge its snapshot layers. No step changes the data of a live view, and each must be durable
- * before the next.
+ * The garbage collection plan for one grain (64 KiB range) of a stripe unit. Its three steps drop
+ * the blocks that no volume or snapshot reads, and merge the grain's snapshot layers. The plan is
+ * stated in patches, each of which is one layer's part of the grain. No step changes the data of an
+ * existing volume or snapshot, and each step must be durable before the next.
  *
  * @param trimmed step one: the patches without the unread blocks
  * @param copies step two: copies into places that no trimmed patch holds

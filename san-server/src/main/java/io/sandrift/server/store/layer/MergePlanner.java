@@ -8,10 +8,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Plans the garbage collection of a grain's layers after snapshots or clones are deleted. Blocks
- * that no view reads are dropped. Layers with the same readers are merged. An empty place in the
- * main slot goes to the oldest layer with data. A unit that all views see alike ends up wholly in
- * its main extent. None of this takes a new slot.
+ * Plans the garbage collection of the snapshot layers in one grain (64 KiB range) of a stripe unit,
+ * after snapshots or clones are deleted. Blocks that no view (a volume, snapshot or clone) reads
+ * are dropped, and layers that the same views read are merged.
+ *
+ * <p>An unused place in the stripe unit's main extent, its full-size allocation, goes to the oldest
+ * layer with data. A stripe unit that is the same in all views ends up wholly in its main extent.
+ * None of this allocates a new slot in the store's files.
  */
 public final class MergePlanner {
 

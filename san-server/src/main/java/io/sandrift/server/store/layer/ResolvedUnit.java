@@ -8,9 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The block map of a stripe unit for one view: it tells from which slot each block is read, and to
- * which layer it is written. The layers that the view can't write are flattened, so that neither
- * size nor speed depends on their number. Immutable.
+ * The block map of a stripe unit for one view (a volume or a snapshot). It tells from which slot of
+ * the store's files each block is read, and to which copy-on-write layer it is written. The layers
+ * that the view can't write are flattened, so that neither the map's size nor its speed depends on
+ * their number. Immutable.
  */
 public final class ResolvedUnit {
 

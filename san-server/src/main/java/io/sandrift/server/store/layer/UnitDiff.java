@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the blocks of a stripe unit in which two views differ: those that they don't read from the
- * same layer.
+ * Finds the blocks of a stripe unit that may differ between two views (volumes or snapshots). These
+ * are the blocks that the two don't read from the same copy-on-write layer, so no data need to be
+ * compared.
  */
 public final class UnitDiff {
 

@@ -3,8 +3,9 @@ package io.sandrift.server.store.layer;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Adds up the space of each volume and snapshot of a lineage, one stripe unit at a time: the
- * written blocks that a view reads, and those that no other view reads. For one thread.
+ * Adds up the disk space of each view (a volume, snapshot or clone) in a family that shares data,
+ * one stripe unit at a time. For each view it counts the written blocks that the view reads, and
+ * those that no other view reads. Used by one thread.
  */
 public final class UnitSpace {
 

@@ -7,8 +7,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a write in the write log: its lineage, view, stripe unit and byte range. It names
- * no slot, so slots may be freed and reused before a replay.
+ * The header of a write in a disk's write-ahead log. It gives the write's lineage (a volume with
+ * its snapshots and clones), its view (which copy-on-write layers it addresses), its stripe unit
+ * and its byte range. It names no slot, that is, no physical location, so slots may be freed and
+ * reused before a replay.
  *
  * <pre>
  *   lineage (16)  unit (8)  offset (4)  length (4)  partition (4)  first grain (4)  grains (4)

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Collects the overwrite notices of a write log, and computes which parts of each logged write a
- * replay must still repeat. Used by one thread.
+ * Computes which parts of each logged write must still be repeated when the write-ahead log is
+ * replayed. For this it collects the log's overwrite notices: records which say that a later change
+ * has bypassed the log and replaced a range, so that the replay must not put older data there. Used
+ * by one thread.
  */
 final class OverwriteNotices {
 

@@ -364,7 +364,8 @@ final class SimulatedDisks {
   }
 
   /**
-   * A newcomer can lose its disk just before it enters the set, and then be all that is left of it.
+   * A newcomer can lose its disk just before it joins the in-sync set, and then be all that is left
+   * of it.
    */
   private boolean hasOnlyEmptyMembers(PartitionId partition, PartitionState entry) {
     return !entry.isBlank()

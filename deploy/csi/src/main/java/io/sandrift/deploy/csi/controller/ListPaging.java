@@ -6,7 +6,10 @@ import io.sandrift.deploy.csi.wire.CsiException;
 import io.sandrift.volume.cli.AdminClient;
 import java.util.function.Consumer;
 
-/** Translates CSI's paging of lists to the API's. */
+/**
+ * Reads a paged list from Sandrift's admin API on behalf of a CSI list call. It translates CSI's
+ * {@code max_entries} and starting token into the API's parameters {@code limit} and {@code after}.
+ */
 final class ListPaging {
 
   private static final String TOKEN_PREFIX = "after ";

@@ -12,7 +12,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds out which of a pod's volumes must be fenced before it may run elsewhere. */
+/**
+ * Decides which pods of an unresponsive Kubernetes node may fail over, and finds the Sandrift
+ * volumes from which the node must be fenced first. A pod must have opted in with a label, and must
+ * not write to shared storage that can't be fenced.
+ */
 final class PodVolumes {
 
   /** These hold nothing that two copies of a pod could damage. */

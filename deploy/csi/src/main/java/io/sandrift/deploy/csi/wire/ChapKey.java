@@ -5,8 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The key from which the controller and a node derive the same CHAP secret, so that none travels
- * through Kubernetes.
+ * Derives the CHAP secret (the iSCSI login password) for a volume and a host from a key that the
+ * CSI controller and the node plugins share. Both sides compute the same secret, so no CHAP secret
+ * has to travel through Kubernetes.
  */
 public final class ChapKey {
 

@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts a {@link Login} to and from the CSI publish context, which the controller passes to a
- * node. Anyone in the Kubernetes cluster may read it, so it holds no secret.
+ * Converts a volume's iSCSI login parameters ({@link Login}) to and from the CSI publish context,
+ * the map of strings that the controller passes to a node. Anyone in the Kubernetes cluster may
+ * read that map, so it holds no secret.
  */
 public final class PublishContext {
 

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a backup's index tree, which maps offsets in the volume to stored objects. The entries
- * of level 0 name pieces, and those of levels 1 and 2 name pages of the level below. An empty entry
- * stands for zeros. Used by one thread.
+ * of level 0 name pieces (1 MiB of volume data each), and those of levels 1 and 2 name pages of the
+ * level below. An empty entry stands for zeros. Used by one thread.
  */
 final class IndexPage {
 

@@ -5,8 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a backup object, either a piece of data or an index page, by its content hash and its
- * generation.
+ * Identifies a backup object, either a piece of data or a page of the backup's index, by its
+ * content hash and its generation. The generation is a number that rises with each garbage
+ * collection at the backup target.
  *
  * @param hash of its content, in 64 hexadecimal digits
  * @param generation in which it was first sent. Content that is sent again after a collection gets

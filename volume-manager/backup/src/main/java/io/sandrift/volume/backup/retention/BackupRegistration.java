@@ -17,8 +17,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects one backup in progress from concurrent garbage collection. It takes the backup through
- * the steps that {@link TargetLedger} requires: register, upload, and write the root.
+ * Protects one backup in progress from concurrent garbage collection at its target. It takes the
+ * backup through three steps: it registers the backup in the {@link TargetLedger}, the shared
+ * record of running jobs, then uploads the data, and finally writes the root (the backup's
+ * manifest).
  */
 public final class BackupRegistration {
 

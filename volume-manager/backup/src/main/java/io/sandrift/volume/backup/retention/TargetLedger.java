@@ -17,8 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shared state that lets garbage collection run safely beside backups and restores at one
- * target: the running jobs, the deleted backups, and the current generation. Immutable; each change
- * is stored by compare-and-set, and may be applied twice.
+ * backup target: the running jobs, the deleted backups, and the current generation. Immutable; each
+ * change is stored by compare-and-set, and may be applied twice.
+ *
+ * <p>A <em>generation</em> is a number that is part of the name of each uploaded object. A backup's
+ * <em>base</em> is the earlier backup whose objects it reuses, and its <em>root</em> is its
+ * manifest.
  *
  * <p>A server may pause for any time before a request to the target, and S3 can't refuse a late
  * request. So safety rests on names, not on locks:

@@ -11,9 +11,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads a snapshot's changed pieces to a backup target, and builds the backup's index tree. The
- * tree names only objects of the upload's own generation and of its base, because collection spares
- * exactly those. Used once.
+ * Uploads the changed 1 MiB pieces of a snapshot to a backup target, and builds the backup's index
+ * tree. The tree refers only to objects of the upload's own generation (the period between two
+ * garbage collections) and of its base (the earlier backup whose pieces it reuses), because those
+ * are the objects that garbage collection spares for it. Used once.
  */
 public final class Upload {
 

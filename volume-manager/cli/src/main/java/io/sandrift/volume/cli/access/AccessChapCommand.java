@@ -20,7 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift access chap}. */
+/**
+ * The command {@code sandrift access chap}, which sets or removes a CHAP user of a volume. Once a
+ * volume has CHAP users, every initiator must log in as one of them.
+ */
 @Command(
     name = "chap",
     description =

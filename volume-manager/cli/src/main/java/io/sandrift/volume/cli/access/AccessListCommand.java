@@ -6,7 +6,10 @@ import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift access list}. */
+/**
+ * The command {@code sandrift access list}, which shows who may log in to a volume. It never shows
+ * secrets.
+ */
 @Command(
     name = "list",
     aliases = "show",

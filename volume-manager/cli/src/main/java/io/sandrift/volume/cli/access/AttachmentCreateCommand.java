@@ -13,7 +13,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift attachment create}. */
+/**
+ * The command {@code sandrift attachment create}, which attaches a volume to a host, and prints the
+ * details with which that host logs in. Repeating it gives the same result.
+ */
 @Command(
     name = "create",
     description =

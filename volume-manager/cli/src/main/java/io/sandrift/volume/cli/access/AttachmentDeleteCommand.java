@@ -14,7 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift attachment delete}. */
+/**
+ * The command {@code sandrift attachment delete}, which detaches a host from a volume and fences
+ * it. It succeeds only when no write of that host can reach the volume any more.
+ */
 @Command(
     name = "delete",
     description =

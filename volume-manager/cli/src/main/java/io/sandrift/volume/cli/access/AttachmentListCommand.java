@@ -7,7 +7,10 @@ import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift attachment list}. */
+/**
+ * The command {@code sandrift attachment list}, which lists the hosts that a volume is attached to,
+ * and when each was last in contact.
+ */
 @Command(
     name = "list",
     description = "Show the hosts that a volume is attached to, and when each was last heard from.",

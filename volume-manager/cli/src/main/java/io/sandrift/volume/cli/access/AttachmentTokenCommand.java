@@ -11,7 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift attachment token}. */
+/**
+ * The command {@code sandrift attachment token}, which prints a one-time token with which a Linux
+ * host finds the cluster and attaches one volume.
+ */
 @Command(
     name = "token",
     description = {

@@ -12,7 +12,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift user create}. */
+/**
+ * The command {@code sandrift user create}, which creates a user of the admin API and prints its
+ * token. The token is shown only this once, because the server keeps only its hash.
+ */
 @Command(
     name = "create",
     description = {

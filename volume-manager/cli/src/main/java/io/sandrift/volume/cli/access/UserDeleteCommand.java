@@ -7,7 +7,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift user delete}. */
+/**
+ * The command {@code sandrift user delete}, which deletes a user of the admin API, so that its
+ * token stops working.
+ */
 @Command(
     name = "delete",
     aliases = "rm",

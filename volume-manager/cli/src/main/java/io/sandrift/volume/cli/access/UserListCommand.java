@@ -6,7 +6,7 @@ import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift user list}. */
+/** The command {@code sandrift user list}, which lists the users of the admin API. */
 @Command(
     name = "list",
     aliases = "ls",

@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift user quota}. */
+/**
+ * The command {@code sandrift user quota}, which changes the storage quota of a user who is
+ * restricted to volume names with a given prefix. Existing volumes are not affected.
+ */
 @Command(
     name = "quota",
     description =

@@ -9,7 +9,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift user rotate}. */
+/**
+ * The command {@code sandrift user rotate}, which gives a user of the admin API a new token and
+ * prints it. The old token stops working.
+ */
 @Command(
     name = "rotate",
     description = "Give a user a new token, and print it; the old one stops working.",

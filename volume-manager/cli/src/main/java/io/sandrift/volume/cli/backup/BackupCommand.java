@@ -2,7 +2,10 @@ package io.sandrift.volume.cli.backup;
 
 import picocli.CommandLine.Command;
 
-/** {@code sandrift backup}. */
+/**
+ * The command {@code sandrift backup}, which groups the subcommands that back volumes up to S3 or a
+ * directory, verify the backups, and restore them.
+ */
 @Command(
     name = "backup",
     description = {

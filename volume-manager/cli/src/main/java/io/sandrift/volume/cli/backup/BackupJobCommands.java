@@ -18,8 +18,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code sandrift backup create}, {@code verify}, {@code accept-loss}, {@code delete}, {@code
- * collect} and {@code cancel}.
+ * The subcommands of {@code sandrift backup} that back volumes up now ({@code create}), check
+ * stored backups ({@code verify}), accept and back up a volume that has lost data ({@code
+ * accept-loss}), delete a backup ({@code delete}), free the space of deleted backups ({@code
+ * collect}), and end a running job ({@code cancel}).
  */
 final class BackupJobCommands {
 

@@ -22,7 +22,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift backup status} and {@code list}. */
+/**
+ * The subcommands of {@code sandrift backup} that only report: {@code status} shows each volume's
+ * newest backup and the running jobs, and {@code list} lists the backups that are stored at a
+ * backup target.
+ */
 final class BackupReportCommands {
 
   private BackupReportCommands() {}

@@ -14,7 +14,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift backup restore}, {@code follow} and {@code promote}. */
+/**
+ * The subcommands of {@code sandrift backup} that restore data. {@code restore} restores backups
+ * into new or existing volumes. {@code follow} creates a standby volume, which is closed to hosts
+ * and receives each new backup of another volume. {@code promote} ends that, and opens the standby
+ * volume to hosts.
+ */
 final class BackupRestoreCommands {
 
   private BackupRestoreCommands() {}

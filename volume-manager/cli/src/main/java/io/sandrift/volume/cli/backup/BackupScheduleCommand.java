@@ -27,7 +27,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift backup schedule}, with {@code list} and {@code remove}. */
+/**
+ * The command {@code sandrift backup schedule}, which sets up periodic backups of a volume, a
+ * service class, or all volumes with a label. Its subcommands {@code list} and {@code remove} list
+ * and remove such schedules.
+ */
 @Command(
     name = "schedule",
     description = {

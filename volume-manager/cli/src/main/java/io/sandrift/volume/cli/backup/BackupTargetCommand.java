@@ -30,7 +30,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift backup target}, with {@code add}, {@code list} and {@code remove}. */
+/**
+ * The command {@code sandrift backup target}, which manages backup targets, the S3 buckets and
+ * directories that hold backups, with its subcommands {@code add}, {@code list} and {@code remove}.
+ */
 @Command(
     name = "target",
     description = "Add, list and remove the places that hold backups.",

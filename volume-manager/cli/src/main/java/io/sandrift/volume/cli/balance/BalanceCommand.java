@@ -2,7 +2,10 @@ package io.sandrift.volume.cli.balance;
 
 import picocli.CommandLine.Command;
 
-/** {@code sandrift balance}. */
+/**
+ * The command {@code sandrift balance}, which groups the subcommands that show and configure the
+ * automatic rebalancing of data for slow disks, load and free space.
+ */
 @Command(
     name = "balance",
     description = "Show and set how data are rebalanced for slow disks, load and free space.",

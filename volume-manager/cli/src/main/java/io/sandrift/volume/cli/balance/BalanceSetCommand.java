@@ -9,7 +9,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift balance set}. */
+/**
+ * The command {@code sandrift balance set}, which sets how much automatic rebalancing the cluster
+ * may do: nothing, only give advice, also choose the primaries and the replicas that serve reads,
+ * or also move data and throttle volumes.
+ */
 @Command(
     name = "set",
     description = {

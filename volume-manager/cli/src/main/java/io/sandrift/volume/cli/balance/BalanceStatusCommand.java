@@ -11,7 +11,10 @@ import java.time.temporal.ChronoUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift balance status}. */
+/**
+ * The command {@code sandrift balance status}, which shows the state of automatic rebalancing: each
+ * disk's load, what is slow, which data are moving, and what each decision gained.
+ */
 @Command(
     name = "status",
     description = {

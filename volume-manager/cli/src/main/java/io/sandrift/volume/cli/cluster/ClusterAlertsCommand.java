@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift cluster alerts}. */
+/**
+ * The command {@code sandrift cluster alerts}, which lists the open alerts. With {@code --check},
+ * it fails if there are any.
+ */
 @Command(
     name = "alerts",
     description = "Show the open alerts. 'sandrift audit --kind alert' shows past ones.",

@@ -22,7 +22,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift cluster capacity}. */
+/**
+ * The command {@code sandrift cluster capacity}, which shows the used, free and provisioned space,
+ * how much hosts can still write, and how long it will be until a disk is full. It can also show
+ * the effect of adding capacity, or of losing a server or a disk.
+ */
 @Command(
     name = "capacity",
     description = {

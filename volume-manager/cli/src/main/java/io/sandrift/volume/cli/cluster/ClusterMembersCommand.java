@@ -7,7 +7,10 @@ import io.sandrift.volume.text.ControlCharacters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift cluster members}. */
+/**
+ * The command {@code sandrift cluster members}, which lists the machines of the ZooKeeper ensemble
+ * that Sandrift runs, and shows which of them vote.
+ */
 @Command(
     name = "members",
     description = "List the machines of the ZooKeeper that Sandrift runs, and show which vote.",

@@ -20,7 +20,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift cluster recover}. */
+/**
+ * The command {@code sandrift cluster recover}, which rebuilds the volume catalog in an empty or
+ * outdated ZooKeeper from the metadata on the servers' disks. Without {@code --yes}, it only shows
+ * what it would do.
+ */
 @Command(
     name = "recover",
     description = {

@@ -19,7 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift cluster status}. */
+/**
+ * The command {@code sandrift cluster status}, which shows the cluster's health, its current
+ * problems, and all its servers.
+ */
 @Command(
     name = "status",
     description = {

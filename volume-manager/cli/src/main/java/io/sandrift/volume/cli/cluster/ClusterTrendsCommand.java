@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift cluster trends}. */
+/**
+ * The command {@code sandrift cluster trends}, which shows the history of capacity, load and
+ * latency, by default for the last day.
+ */
 @Command(
     name = "trends",
     description = {

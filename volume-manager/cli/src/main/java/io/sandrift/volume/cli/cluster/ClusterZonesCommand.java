@@ -21,7 +21,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift cluster zones}. */
+/**
+ * The command {@code sandrift cluster zones}, which shows whether the cluster would survive the
+ * failure of each zone (failure domain). It also sets which zone keeps serving after a network
+ * split, and which hosts are in which zone.
+ */
 @Command(
     name = "zones",
     description = {

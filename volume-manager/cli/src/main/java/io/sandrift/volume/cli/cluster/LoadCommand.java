@@ -7,7 +7,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift load}. */
+/**
+ * The command {@code sandrift load}, which shows each server's pressure and what contributes to it.
+ * Pressure is a normalised load: 0 is idle, and 1 is saturated.
+ */
 @Command(
     name = "load",
     description = {

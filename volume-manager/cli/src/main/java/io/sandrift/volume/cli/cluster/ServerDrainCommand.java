@@ -11,7 +11,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift server drain}. */
+/**
+ * The command {@code sandrift server drain}, which moves all iSCSI sessions off a server, and keeps
+ * new ones away from it. It also offers to move the data whose only replica is on that server.
+ */
 @Command(
     name = "drain",
     description = {

@@ -8,7 +8,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift server list}. */
+/** The command {@code sandrift server list}, which lists the servers of the cluster. */
 @Command(
     name = "list",
     aliases = "ls",

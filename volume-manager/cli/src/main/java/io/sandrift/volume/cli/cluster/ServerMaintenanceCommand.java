@@ -20,7 +20,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift server maintenance}. */
+/**
+ * The command {@code sandrift server maintenance}, which starts or ends a planned downtime of a
+ * server. The server's sessions move away, and for the given time its missing replicas are not
+ * rebuilt elsewhere and raise no alert.
+ */
 @Command(
     name = "maintenance",
     description = {

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift server may-stop}. */
+/**
+ * The command {@code sandrift server may-stop}, which tells whether a server's machine can be
+ * stopped now without making hosts wait. It only checks, and reserves nothing.
+ */
 @Command(
     name = "may-stop",
     description = {

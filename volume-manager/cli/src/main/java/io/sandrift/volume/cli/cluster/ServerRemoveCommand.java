@@ -20,7 +20,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift server remove}. */
+/**
+ * The command {@code sandrift server remove}, which takes a server out of the cluster permanently.
+ * Its sessions and partitions move to the other servers; if it is lost, its replicas are rebuilt
+ * from theirs. A machine that joined with a token also leaves the ZooKeeper ensemble.
+ */
 @Command(
     name = "remove",
     description = {

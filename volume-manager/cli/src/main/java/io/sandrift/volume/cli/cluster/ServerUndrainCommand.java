@@ -15,7 +15,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift server undrain}. */
+/**
+ * The command {@code sandrift server undrain}, which lets a drained server accept iSCSI sessions
+ * again.
+ */
 @Command(
     name = "undrain",
     description = {

@@ -26,7 +26,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift store scrub}. */
+/**
+ * The command {@code sandrift store scrub}, which has the servers check all stored blocks against
+ * their checksums, repair damaged ones from other replicas, and report where replicas differ. The
+ * scrub continues if the command ends.
+ */
 @Command(
     name = "scrub",
     description = {

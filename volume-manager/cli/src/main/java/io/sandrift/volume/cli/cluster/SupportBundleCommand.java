@@ -24,7 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift support-bundle}. */
+/**
+ * The command {@code sandrift support-bundle}, which saves the status, settings, versions, logs,
+ * threads and recent events of all servers in one ZIP file for troubleshooting.
+ */
 @Command(
     name = "support-bundle",
     description = {

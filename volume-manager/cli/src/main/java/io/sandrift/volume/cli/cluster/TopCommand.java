@@ -23,8 +23,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift top}. In a terminal it draws on the alternate screen, and restores the normal
- * screen however it ends. Elsewhere it prints one table after the other.
+ * The command {@code sandrift top}, which shows the servers' load, and refreshes it until the user
+ * quits. In a terminal it draws on the alternate screen, and restores the normal screen however it
+ * ends. Elsewhere it prints one table after the other.
  */
 @Command(
     name = "top",

@@ -2,7 +2,10 @@ package io.sandrift.volume.cli.disk;
 
 import picocli.CommandLine.Command;
 
-/** {@code sandrift disk}. */
+/**
+ * The command {@code sandrift disk}, which groups the subcommands that manage the servers' data
+ * disks.
+ */
 @Command(
     name = "disk",
     description = {"Add, list, empty, replace and remove the disks of servers."},

@@ -8,7 +8,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift disk drain}. */
+/**
+ * The command {@code sandrift disk drain}, which moves a disk's replicas to the other disks of its
+ * server, and keeps new replicas off it. The server continues if the command is interrupted.
+ */
 @Command(
     name = "drain",
     description = {

@@ -4,7 +4,10 @@ import io.sandrift.volume.cli.AdminMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift disk list}. */
+/**
+ * The command {@code sandrift disk list}, which lists the disks of all servers, with their class,
+ * space, drive and state.
+ */
 @Command(
     name = "list",
     description = {

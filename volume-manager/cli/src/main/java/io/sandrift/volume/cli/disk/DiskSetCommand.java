@@ -7,7 +7,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift disk set}. */
+/**
+ * The command {@code sandrift disk set}, which corrects a disk's class, such as {@code ssd} or
+ * {@code hdd}.
+ */
 @Command(
     name = "set",
     description = {"Correct a disk's class."},

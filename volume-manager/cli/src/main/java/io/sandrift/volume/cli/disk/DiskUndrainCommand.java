@@ -6,7 +6,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift disk undrain}. */
+/**
+ * The command {@code sandrift disk undrain}, which stops the draining or removal of a disk, and
+ * lets it receive replicas again.
+ */
 @Command(
     name = "undrain",
     description = {"Stop draining or removing a disk, and let it take copies again."},

@@ -19,7 +19,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift notify add}. */
+/**
+ * The command {@code sandrift notify add}, which adds a notification channel for alerts: mail, a
+ * webhook or a heartbeat.
+ */
 @Command(
     name = "add",
     description = {

@@ -10,7 +10,10 @@ import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift notify list}. */
+/**
+ * The command {@code sandrift notify list}, which lists the notification channels for alerts, and
+ * the results of their deliveries.
+ */
 @Command(
     name = "list",
     aliases = "ls",

@@ -7,7 +7,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift notify remove}. */
+/**
+ * The command {@code sandrift notify remove}, which removes a notification channel, and drops the
+ * messages that are queued for it.
+ */
 @Command(
     name = "remove",
     aliases = "rm",

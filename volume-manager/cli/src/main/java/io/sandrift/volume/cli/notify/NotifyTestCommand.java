@@ -16,7 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift notify test}. */
+/**
+ * The command {@code sandrift notify test}, which sends a test message through notification
+ * channels, and reports whether it was accepted.
+ */
 @Command(
     name = "test",
     description = {

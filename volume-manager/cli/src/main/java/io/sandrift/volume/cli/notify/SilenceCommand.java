@@ -9,7 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift notify silence}. */
+/**
+ * The command {@code sandrift notify silence}, which suppresses the notifications about some or all
+ * alerts for a given time.
+ */
 @Command(
     name = "silence",
     description = {

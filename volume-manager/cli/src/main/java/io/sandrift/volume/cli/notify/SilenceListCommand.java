@@ -8,7 +8,10 @@ import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift notify silences}. */
+/**
+ * The command {@code sandrift notify silences}, which lists the silences (temporary suppressions of
+ * alert notifications) that have not ended.
+ */
 @Command(
     name = "silences",
     description = "List the silences that have not ended.",

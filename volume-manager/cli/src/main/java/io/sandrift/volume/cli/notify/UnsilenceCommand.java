@@ -7,7 +7,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift notify unsilence}. */
+/**
+ * The command {@code sandrift notify unsilence}, which ends a silence (a temporary suppression of
+ * alert notifications) early. Alerts that are still open are then sent.
+ */
 @Command(
     name = "unsilence",
     description = "End a silence now. Alerts that are still open are then sent.",

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift repartition history}. */
+/**
+ * The command {@code sandrift repartition history}, which lists the running and past repartition
+ * plans (sets of replica moves between servers), the newest first.
+ */
 @Command(
     name = "history",
     description = "List the plans that run or ran, the newest first.",

@@ -14,7 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift repartition plan}. */
+/**
+ * The command {@code sandrift repartition plan}, which shows which replicas would have to move to
+ * add or remove servers or to rebalance them, and how long that would take. It moves nothing, but
+ * can save the plan to a file.
+ */
 @Command(
     name = "plan",
     description =

@@ -20,7 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift repartition run}. */
+/**
+ * The command {@code sandrift repartition run}, which starts moving replicas between servers, by a
+ * saved plan or a newly computed one. The volumes stay in use.
+ */
 @Command(
     name = "run",
     description = "Run a plan: one that was saved, or one made anew. Volumes stay in use.",

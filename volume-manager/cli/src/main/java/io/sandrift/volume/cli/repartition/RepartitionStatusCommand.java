@@ -10,7 +10,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift repartition status}. */
+/**
+ * The command {@code sandrift repartition status}, which shows the progress of a repartition plan
+ * (a set of replica moves between servers), and what each server is doing for it.
+ */
 @Command(
     name = "status",
     description = "Show a plan's progress, and what each server is doing for it.",

@@ -7,7 +7,10 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift policy list}. */
+/**
+ * The command {@code sandrift policy list}, which lists the available policies for distributing
+ * iSCSI sessions over the servers, and the policy that each service class uses.
+ */
 @Command(
     name = "list",
     aliases = "ls",

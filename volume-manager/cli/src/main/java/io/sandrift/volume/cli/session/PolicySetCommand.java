@@ -14,7 +14,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift policy set}. */
+/**
+ * The command {@code sandrift policy set}, which sets the policy by which all servers distribute
+ * the iSCSI sessions of one service class (a named group of volumes).
+ */
 @Command(
     name = "set",
     description = "Switch the policy of a service class, for all servers, from now on.",

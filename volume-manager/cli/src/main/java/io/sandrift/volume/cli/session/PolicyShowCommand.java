@@ -8,7 +8,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift policy show}. */
+/**
+ * The command {@code sandrift policy show}, which shows the policy that distributes one service
+ * class's iSCSI sessions over the servers, with all its parameters.
+ */
 @Command(
     name = "show",
     description = "Show the policy of one service class with all its parameters.",

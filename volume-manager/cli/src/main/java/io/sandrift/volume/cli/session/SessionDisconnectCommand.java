@@ -9,7 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift session disconnect}. */
+/**
+ * The command {@code sandrift session disconnect}, which ends an iSCSI session. It doesn't keep the
+ * initiator from logging in again.
+ */
 @Command(
     name = "disconnect",
     description = {

@@ -9,7 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift session list}. */
+/**
+ * {@code sandrift session list}: lists the iSCSI sessions of all servers, with filters, sorting and
+ * paging.
+ */
 @Command(
     name = "list",
     aliases = "ls",

@@ -9,7 +9,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift session move}. */
+/**
+ * The command {@code sandrift session move}, which moves an iSCSI session to another server while
+ * its I/O continues, and waits until it has arrived.
+ */
 @Command(
     name = "move",
     description =

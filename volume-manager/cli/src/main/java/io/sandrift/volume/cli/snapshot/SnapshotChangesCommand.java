@@ -15,7 +15,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift snapshot changes}. Prints as it goes: there may be millions of ranges. */
+/**
+ * The command {@code sandrift snapshot changes}, which lists the byte ranges that may differ
+ * between two snapshots, or all ranges that one snapshot holds. It prints the ranges as they
+ * arrive, because there may be millions.
+ */
 @Command(
     name = "changes",
     description = {

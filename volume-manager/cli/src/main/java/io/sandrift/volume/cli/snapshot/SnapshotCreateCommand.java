@@ -12,7 +12,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift snapshot create}. */
+/**
+ * The command {@code sandrift snapshot create}, which takes a snapshot of a volume, or of several
+ * volumes at the same instant.
+ */
 @Command(
     name = "create",
     description = {

@@ -8,7 +8,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift snapshot delete}. */
+/**
+ * The command {@code sandrift snapshot delete}, which deletes a snapshot. Its space is freed in the
+ * background.
+ */
 @Command(
     name = "delete",
     aliases = "rm",

@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift snapshot label}. */
+/**
+ * The command {@code sandrift snapshot label}, which sets or removes labels (keys with values) of a
+ * snapshot.
+ */
 @Command(
     name = "label",
     description = "Set or remove labels of a snapshot. Its other labels stay.",

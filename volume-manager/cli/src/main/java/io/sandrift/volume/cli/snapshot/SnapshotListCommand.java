@@ -14,7 +14,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift snapshot list}. */
+/**
+ * The command {@code sandrift snapshot list}, which lists snapshots, with the data that each holds
+ * and the space that deleting it would free.
+ */
 @Command(
     name = "list",
     aliases = "ls",

@@ -5,7 +5,10 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
 
-/** The shared parts of the commands about snapshots. */
+/**
+ * The picocli mixin of the snapshot commands. It adds their exit codes, and methods that print a
+ * result or a remark, to the usual options for the server's address and the output format.
+ */
 @Command(exitCodeList = {SnapshotMixin.NOT_FOUND_LINE, SnapshotMixin.CONFLICT_LINE})
 final class SnapshotMixin extends AdminMixin {
 

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift snapshot publish}. */
+/**
+ * The command {@code sandrift snapshot publish}, which exposes a snapshot as a read-only iSCSI
+ * target, to the same initiators that may use its volume.
+ */
 @Command(
     name = "publish",
     description = {

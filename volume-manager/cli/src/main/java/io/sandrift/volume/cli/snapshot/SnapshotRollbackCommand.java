@@ -8,7 +8,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift snapshot rollback}. */
+/**
+ * The command {@code sandrift snapshot rollback}, which rolls a volume back to one of its
+ * snapshots. Newer snapshots stay, and by default the state before the rollback is kept as another
+ * snapshot.
+ */
 @Command(
     name = "rollback",
     description = {

@@ -25,7 +25,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift snapshot schedule}, with {@code list} and {@code remove}. */
+/**
+ * The command {@code sandrift snapshot schedule}, which sets up periodic snapshots of a volume, and
+ * how many of them are kept. Its subcommands {@code list} and {@code remove} list and remove such
+ * schedules.
+ */
 @Command(
     name = "schedule",
     description = {

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift snapshot show}. */
+/**
+ * The command {@code sandrift snapshot show}, which shows one snapshot: its space, its clones, and
+ * where it is published as an iSCSI target.
+ */
 @Command(
     name = "show",
     description = "Show one snapshot: what it takes, its clones, and where it is published.",

@@ -4,7 +4,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift snapshot unpublish}. */
+/**
+ * The command {@code sandrift snapshot unpublish}, which removes the read-only iSCSI target of a
+ * snapshot. The snapshot itself stays.
+ */
 @Command(
     name = "unpublish",
     description = "Take a snapshot's target away. The snapshot stays.",

@@ -14,7 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift trash empty}. */
+/**
+ * The command {@code sandrift trash empty}, which permanently deletes one or all of the volumes in
+ * the trash, where deleted volumes stay restorable for a while.
+ */
 @Command(
     name = "empty",
     description =

@@ -9,7 +9,10 @@ import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift trash list}. */
+/**
+ * The command {@code sandrift trash list}, which lists the deleted volumes that can still be
+ * restored, the newest first.
+ */
 @Command(
     name = "list",
     aliases = "ls",

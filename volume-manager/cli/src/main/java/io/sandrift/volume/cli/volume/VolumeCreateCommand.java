@@ -29,7 +29,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift volume create}. */
+/**
+ * The command {@code sandrift volume create}, which creates a thin-provisioned volume, either empty
+ * or as a clone.
+ */
 @Command(
     name = "create",
     description = {

@@ -15,7 +15,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift volume delete}. */
+/**
+ * The command {@code sandrift volume delete}, which deletes a volume. By default the volume goes to
+ * the trash, from which it can be restored for a while.
+ */
 @Command(
     name = "delete",
     aliases = "rm",

@@ -12,7 +12,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift volume label}. */
+/**
+ * The command {@code sandrift volume label}, which sets or removes labels (keys with values) of a
+ * volume.
+ */
 @Command(
     name = "label",
     description = "Set or remove labels of a volume. Its other labels stay.",

@@ -19,7 +19,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift volume limit}. */
+/**
+ * The command {@code sandrift volume limit}, which shows or changes the IOPS and bandwidth limits
+ * and the minimum IOPS of a volume or a service class.
+ */
 @Command(
     name = "limit",
     description = {

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift volume list}. */
+/**
+ * The command {@code sandrift volume list}, which lists volumes, and can search, filter and sort
+ * them.
+ */
 @Command(
     name = "list",
     aliases = "ls",

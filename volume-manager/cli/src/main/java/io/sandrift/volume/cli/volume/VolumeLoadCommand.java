@@ -7,7 +7,10 @@ import io.sandrift.volume.cli.repartition.RepartitionViews;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift volume load}. */
+/**
+ * The command {@code sandrift volume load}, which shows the I/O load and the server of each
+ * partition of a volume.
+ */
 @Command(
     name = "load",
     description = "Show the I/O load of each partition of a volume, and its server.",

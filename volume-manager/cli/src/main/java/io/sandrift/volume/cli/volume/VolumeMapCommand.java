@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift volume map}. */
+/**
+ * The command {@code sandrift volume map}, which shows which servers hold which of a volume's
+ * partitions.
+ */
 @Command(
     name = "map",
     description = "Show which server holds which of a volume's partitions, and how many extents.",

@@ -8,7 +8,10 @@ import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift volume protect}. */
+/**
+ * The command {@code sandrift volume protect}, which protects a volume against deletion and
+ * rollback. Hosts can still write to it.
+ */
 @Command(
     name = "protect",
     description =

@@ -21,7 +21,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift volume recover}. */
+/**
+ * The command {@code sandrift volume recover}, which brings back the partitions that have lost all
+ * in-sync replicas, from the data that one server still has. This is a last resort that loses data,
+ * so the command shows what would be lost, and asks first.
+ */
 @Command(
     name = "recover",
     description = {

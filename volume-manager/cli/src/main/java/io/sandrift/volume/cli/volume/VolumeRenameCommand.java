@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift volume rename}. */
+/**
+ * The command {@code sandrift volume rename}, which renames a volume. Its iSCSI target name doesn't
+ * change, so its hosts stay connected.
+ */
 @Command(
     name = "rename",
     description = {

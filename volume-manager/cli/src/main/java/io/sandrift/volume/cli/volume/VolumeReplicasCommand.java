@@ -21,7 +21,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift volume replicas}. */
+/**
+ * The command {@code sandrift volume replicas}, which changes a volume's number of replicas while
+ * it stays in use, and shows the progress.
+ */
 @Command(
     name = "replicas",
     description = {

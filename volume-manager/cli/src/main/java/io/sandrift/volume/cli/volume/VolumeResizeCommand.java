@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift volume resize}. */
+/** The command {@code sandrift volume resize}, which grows a volume. A volume can't shrink. */
 @Command(
     name = "resize",
     description =

@@ -13,7 +13,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sandrift volume restore}. */
+/**
+ * The command {@code sandrift volume restore}, which brings a deleted volume back from the trash.
+ */
 @Command(
     name = "restore",
     description = {

@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift volume set}. */
+/**
+ * The command {@code sandrift volume set}, which changes properties of an existing volume, such as
+ * multipath, its cache mode, its disk class or its service class.
+ */
 @Command(
     name = "set",
     description = "Change how a volume is used. Existing sessions stay as they are.",

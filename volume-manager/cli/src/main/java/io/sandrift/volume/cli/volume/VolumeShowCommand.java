@@ -6,7 +6,9 @@ import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift volume show}. */
+/**
+ * The command {@code sandrift volume show}, which shows the properties and the state of one volume.
+ */
 @Command(
     name = "show",
     description = "Show one volume.",

@@ -7,7 +7,10 @@ import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code sandrift volume unprotect}. */
+/**
+ * The command {@code sandrift volume unprotect}, which allows a protected volume to be deleted and
+ * rolled back again.
+ */
 @Command(
     name = "unprotect",
     description = "Allow the deletion and rollback of a protected volume again. For admins.",

@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift volume why}. */
+/**
+ * The command {@code sandrift volume why}, which diagnoses why a volume is slow, and says what to
+ * do. For this, all servers observe the volume for a few seconds.
+ */
 @Command(
     name = "why",
     description = {
