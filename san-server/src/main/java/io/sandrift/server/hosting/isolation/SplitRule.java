@@ -142,9 +142,8 @@ final class SplitRule {
     others.remove(self);
     links.advance(millis, others);
     if (facts.hasZooKeeper() && withoutZooKeeper >= WITHOUT_ZOOKEEPER) {
-      links
-          .forget(); // The others have only now noticed this server's absence, and should claim
-                     // first.
+      // The others have only now noticed this server's absence, and should claim first.
+      links.forget();
     }
     withZooKeeper = facts.hasZooKeeper() ? withZooKeeper + millis : 0;
     withoutZooKeeper = facts.hasZooKeeper() ? 0 : withoutZooKeeper + millis;

@@ -556,8 +556,8 @@ public final class ChecksummedFile implements ExtentFile {
       }
       if (BlockChecksum.isDamaged(after[i])) {
         marks.noteDamaged(upkeep::flawedRegions);
-        checksums.putDurably(
-            first + i, after[i]); // first, or a crash could make its zeros look sound
+        // First, or a crash could make its zeros look sound.
+        checksums.putDurably(first + i, after[i]);
       }
       block.clear().put(from, source, source.position(), length);
       source.position(source.position() + length);
