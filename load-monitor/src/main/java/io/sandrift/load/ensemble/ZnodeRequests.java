@@ -1,5 +1,8 @@
 package io.sandrift.load.ensemble;
 
+import io.sandrift.load.task.ProcessorLag;
+import io.sandrift.load.task.RunningClock;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -49,6 +52,17 @@ public final class ZnodeRequests {
       }
       return answer;
     };
+  }
+
+  /**
+   * Says what to do about a request that has failed. After a pause of this process, or while it
+   * lags, requests time out although ZooKeeper is well.
+   */
+  public static String advice() {
+    return ProcessorLag.SYSTEM.isLagging()
+            || RunningClock.SYSTEM.hasPausedWithin(Duration.ofSeconds(15))
+        ? "this server is short of processor time, or has paused; repeat later"
+        : "check that ZooKeeper runs, then repeat";
   }
 
   /**

@@ -377,9 +377,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
       throw format
           .failure()
           .apply(
-              "could not %s %s (%s); check that ZooKeeper runs, then repeat"
-                  .formatted(verb, path(key), e),
-              e);
+              ("could not %s %s (%s); " + ZnodeRequests.advice()).formatted(verb, path(key), e), e);
     }
   }
 

@@ -161,6 +161,6 @@ public final class Znodes {
   public static CatalogException failure(String action, Throwable cause) {
     ZnodeRequests.keepInterrupt(cause);
     return new UnavailableException(
-        "could not " + action + " (" + cause + "); check that ZooKeeper runs, then repeat", cause);
+        "could not " + action + " (" + cause + "); " + ZnodeRequests.advice(), cause);
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
@@ -382,7 +383,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
         throw new UnavailableException("interrupted: could not " + what, e);
       } catch (Exception e) {
         throw new UnavailableException(
-            "could not " + what + " (" + e + "); check that ZooKeeper runs, then repeat", e);
+            "could not " + what + " (" + e + "); " + ZnodeRequests.advice(), e);
       }
     }
   }

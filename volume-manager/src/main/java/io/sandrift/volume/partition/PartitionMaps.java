@@ -378,7 +378,8 @@ public final class PartitionMaps {
             + name
             + "' ("
             + cause
-            + "); check that ZooKeeper runs, then repeat",
+            + "); "
+            + ZnodeRequests.advice(),
         cause);
   }
 }

@@ -62,7 +62,7 @@ public final class DownServers {
     } catch (Exception e) {
       ZnodeRequests.keepInterrupt(e);
       throw new UnavailableException(
-          "the cluster's servers can't be read (" + e + "); check that ZooKeeper runs", e);
+          "the cluster's servers can't be read (" + e + "); " + ZnodeRequests.advice(), e);
     }
   }
 

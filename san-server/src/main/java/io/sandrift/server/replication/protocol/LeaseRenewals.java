@@ -91,6 +91,7 @@ final class LeaseRenewals {
    */
   void tick(boolean isHealthy) {
     this.isHealthy = isHealthy;
+    contacts.checkForPause();
     long now = environment.now();
     if (isHealthy && now - renewAt >= 0) {
       renewAt = now + Leases.RENEWAL_INTERVAL;

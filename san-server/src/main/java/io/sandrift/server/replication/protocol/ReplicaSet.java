@@ -261,7 +261,7 @@ final class ReplicaSet {
       return;
     }
     changeWantedAt = replica.entry().epoch();
-    if (isOwnLinkSuspect() || removesAReader(to)) {
+    if (isOwnLinkSuspect() || isBeingReplaced() || removesAReader(to)) {
       return;
     }
     isChanging = true;
@@ -306,6 +306,21 @@ final class ReplicaSet {
       return true;
     }
     return hearsNobody;
+  }
+
+  /**
+   * Whether a member has probably left its link to take over, because this server has paused. It
+   * gets a head start, so that the copy that must resync is the one at the server that pauses.
+   */
+  private boolean isBeingReplaced() {
+    return members.values().stream()
+            .anyMatch(
+                member ->
+                    member.isLost
+                        && !member.isSilent
+                        && !member.hasFailed
+                        && replica.entry().inSync().contains(member.server))
+        && replica.renewals().contacts().hasPausedWithin(Takeover.HEAD_START * replica.stretch());
   }
 
   private boolean removesAReader(PartitionState to) {

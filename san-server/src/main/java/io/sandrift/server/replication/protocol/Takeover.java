@@ -44,7 +44,7 @@ final class Takeover {
   private static final long RETRY_INTERVAL = Duration.ofMillis(100).toNanos();
 
   /** How long a server whose link is in doubt lets the others go first; see {@link PeerDelays}. */
-  private static final long HEAD_START = Duration.ofMillis(2500).toNanos();
+  static final long HEAD_START = Duration.ofMillis(2500).toNanos();
 
   /** How long a primary behind a slow link waits for a late member to take the lead. */
   private static final long HEAD_START_OF_SUCCESSOR = Duration.ofSeconds(8).toNanos();

@@ -32,6 +32,22 @@ class PausedServersTest {
   }
 
   @Test
+  @Tag("D7")
+  void aPrimaryThatResumesDuringATakeoverLetsItFinish() {
+    ManyGrainsFixture copies = new ManyGrainsFixture(2);
+    copies.pass(5);
+    PartitionState before = copies.entry();
+    copies.world.ignoresChangesOf = copies.b;
+
+    copies.a.pause();
+    copies.pass(3);
+    copies.a.resume();
+    copies.pass(1);
+
+    assertThat(copies.entry()).isEqualTo(before);
+  }
+
+  @Test
   void aPrimaryThatDiesDuringAPauseOfItsSecondaryIsStillReplaced() {
     ManyGrainsFixture copies = new ManyGrainsFixture(2);
     copies.pass(5);
