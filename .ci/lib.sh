@@ -129,7 +129,7 @@ forget_reports() {
 
 save_reports() { # DIRECTORY
   rm -rf "$1" && mkdir -p "$1"
-  find ./{*,*/*}/target -maxdepth 2 \( -path '*-reports/*.txt' -o -name 'faults-*.txt' \) -exec cp --backup=numbered -t "$1" {} +
+  find . -maxdepth 5 -regextype posix-extended -regex '(/?[^/]+){2,3}/target/([^/]+-reports/.*|faults-.*)\.txt' -exec cp --backup=numbered -t "$1" {} +
 }
 
 # Names the test classes that take several seeds, and those whose source matches a further pattern.
@@ -187,7 +187,7 @@ failed_classes() { # LOG...
 }
 
 reports_of() { # CLASS SUFFIX
-  find ./{*,*/*}/target -path '*-reports/*' \( -name "*.$1$2" -o -name "*.$1\$*$2" \) -exec cat {} +
+  find . -maxdepth 5 -path '*/target/*-reports/*' ! -path './target/*' \( -name "*.$1$2" -o -name "*.$1\$*$2" \) -exec cat {} +
 }
 
 # Prints a class's failures, and for each seed among them the command that repeats it.

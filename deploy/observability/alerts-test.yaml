@@ -93,7 +93,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: "copies are missing, and none has been made for half an hour"
-              description: "There may be no server with room for them, or too many servers are away."
+              description: "There may be no server with free space for them, or too many servers are away."
               runbook: docs/troubleshooting/operating.md#a-volume-lacks-copies
 
   - name: a server is off for maintenance, and later another one fails
@@ -162,7 +162,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: sandrift}
             exp_annotations:
-              summary: "volumes are promised more space than there is"
+              summary: "more space is provisioned for volumes than there is"
               description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
               runbook: docs/troubleshooting/operating.md#overcommit
       - eval_time: 4m
@@ -183,7 +183,7 @@ tests:
           - exp_labels: {severity: critical, instance: "s1:8480"}
             exp_annotations:
               summary: "s1:8480 can't reach ZooKeeper"
-              description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or mend the network."
+              description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or repair the network."
               runbook: docs/troubleshooting/operating.md#zookeeper-is-away
 
   - name: a server's alert fires for that server only

@@ -51,7 +51,7 @@ groups:
           severity: critical
         annotations:
           summary: "copies are missing, and none has been made for half an hour"
-          description: "There may be no server with room for them, or too many servers are away."
+          description: "There may be no server with free space for them, or too many servers are away."
           runbook: docs/troubleshooting/operating.md#a-volume-lacks-copies
 
       - alert: SandriftServerSuspect
@@ -100,7 +100,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "volumes are promised more space than there is"
+          summary: "more space is provisioned for volumes than there is"
           description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
           runbook: docs/troubleshooting/operating.md#overcommit
 
@@ -150,7 +150,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has damaged blocks that no other copy has mended"
+          summary: "{{ $labels.instance }} has damaged blocks that no other copy has repaired"
           description: "Reading them fails. 'sandrift store scrub --status' names the volumes and offsets."
           runbook: docs/explanations/checksums.md#blocks-are-damaged
 
@@ -211,7 +211,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} can't reach ZooKeeper"
-          description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or mend the network."
+          description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or repair the network."
           runbook: docs/troubleshooting/operating.md#zookeeper-is-away
 
       # These two pass on the alerts that have no rule of their own.

@@ -35,8 +35,9 @@ import org.apache.curator.framework.CuratorFramework;
 
 /**
  * Disconnects and fences hosts' sessions on an administrator's request, such as a detach or a
- * change of an access list. It reports success only when none of the sessions' writes can reach a
- * disk any more. Blocks; safe for all threads.
+ * change of an access list. Each call returns the servers at which a write of those sessions may
+ * still reach a disk; the request has succeeded only if there is none. Blocks; safe for all
+ * threads.
  */
 public final class Disconnects {
 

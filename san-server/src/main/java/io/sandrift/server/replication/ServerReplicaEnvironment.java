@@ -91,8 +91,8 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void answeredAfter(ServerId server, long nanos) {
-    if (!StretchLevels.isLagging(
-        stretch(server))) { // otherwise the delay says nothing about the link
+    // Under lag, the delay says nothing about the link.
+    if (!StretchLevels.isLagging(stretch(server))) {
       slowCopies.answeredAfter(server, nanos);
     }
     resyncs.answeredAfter(server, nanos);

@@ -11,7 +11,8 @@ import java.util.function.LongSupplier;
  * Completes reads that have missed the page cache, with few threads. The kernel has already
  * requested their data from the disk. So one thread can wait for all short misses of an event
  * loop's iteration: it waits for the newest, and then finds most of the others cached. Only those
- * that are still missing get threads of their own. Safe for all threads.
+ * that are still missing get threads of their own; on a slow disk, every read does. Safe for all
+ * threads.
  */
 final class MissedReads {
 

@@ -9,8 +9,9 @@ import java.util.Map;
  *
  * <p>A server's pressure is attributed to its partitions, in proportion to their operations. A
  * moving partition takes its part along, scaled by the two servers' weights: a tenth of one server
- * is a twentieth of a server with twice the weight. This is an estimate. Other load stays on its
- * server only as far as it shows in no partition. The work of secondaries isn't counted separately.
+ * is a twentieth of a server with twice the weight. This is an estimate. Load from other causes
+ * moves with the partitions too, unless they have no operations. The work of secondaries isn't
+ * counted separately.
  */
 final class PressureForecast {
 

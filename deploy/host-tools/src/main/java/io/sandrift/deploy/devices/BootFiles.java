@@ -42,19 +42,19 @@ public record BootFiles(Path etc, Path root) {
   private static final Pattern LINE =
       Pattern.compile(
           "(UUID=|/dev/mapper/%s)(%s)\\s+(\\S+)\\s.*x-sandrift\\.disk.*"
-              .formatted(BootDisk.PREFIX, BootDisk.UUID_FORM));
+              .formatted(FormattedDisk.PREFIX, FormattedDisk.UUID_FORM));
   private static final String UNFINISHED = ".unfinished";
 
   /** How long data without a signature are attributed to an interrupted formatting run. */
   private static final Duration NOTE_LIFE = Duration.ofHours(1);
 
-  public List<BootDisk> disks() throws IOException {
+  public List<FormattedDisk> disks() throws IOException {
     return fstab().entries().stream()
         .map(LINE::matcher)
         .filter(Matcher::matches)
         .map(
             line ->
-                new BootDisk(
+                new FormattedDisk(
                     Path.of(line.group(3).replace("\\040", " ")),
                     line.group(2),
                     !line.group(1).equals("UUID=")))
@@ -66,7 +66,7 @@ public record BootFiles(Path etc, Path root) {
     return Stream.concat(
             fstab().entries().stream().filter(LINE.asMatchPredicate().negate()),
             crypttab().entries().stream()
-                .filter(line -> !line.startsWith(BootDisk.PREFIX))
+                .filter(line -> !line.startsWith(FormattedDisk.PREFIX))
                 .map(line -> line.replaceFirst("\\S+\\s+", "")))
         .map(line -> line.replaceAll("\\s.*|\"", ""))
         .collect(Collectors.toSet());
@@ -89,7 +89,7 @@ public record BootFiles(Path etc, Path root) {
     return root.resolve("d" + number);
   }
 
-  void add(BootDisk disk) throws IOException {
+  void add(FormattedDisk disk) throws IOException {
     if (disk.isEncrypted()) {
       crypttab()
           .add(
@@ -105,25 +105,25 @@ public record BootFiles(Path etc, Path root) {
                     OPTIONS));
   }
 
-  void remove(BootDisk disk) throws IOException {
+  void remove(FormattedDisk disk) throws IOException {
     noteFinished(disk);
     crypttab().removeIf(line -> line.startsWith(disk.mapping()));
     fstab().removeIf(line -> LINE.matcher(line).matches() && line.contains(disk.uuid()));
     Files.deleteIfExists(keyFile(disk));
   }
 
-  Path keyFile(BootDisk disk) {
+  Path keyFile(FormattedDisk disk) {
     return directory().resolve(disk.uuid() + ".key");
   }
 
-  void saveKey(BootDisk disk, String key) throws IOException {
+  void saveKey(FormattedDisk disk, String key) throws IOException {
     DurableFiles.replacePrivate(keyFile(disk), key.getBytes(StandardCharsets.UTF_8), null);
   }
 
   /** The disks' keys, also of dead or unmounted ones, but not of those that a reset has left. */
   public List<String> keys() throws IOException {
     Set<String> keys = new LinkedHashSet<>();
-    for (BootDisk disk : disks()) {
+    for (FormattedDisk disk : disks()) {
       if (disk.mount().startsWith(root) && Files.exists(keyFile(disk)) && !disk.isSetAside()) {
         keys.add(Files.readString(keyFile(disk)));
       }
@@ -135,13 +135,13 @@ public record BootFiles(Path etc, Path root) {
    * Writes the marker of unfinished formatting. It is written before the device is changed, and
    * deleted before it is mounted.
    */
-  void noteBegun(BootDisk disk, Device device) throws IOException {
+  void noteBegun(FormattedDisk disk, Device device) throws IOException {
     DurableFiles.replace(
         directory().resolve(disk.uuid() + UNFINISHED),
         identity(device).getBytes(StandardCharsets.UTF_8));
   }
 
-  void noteFinished(BootDisk disk) throws IOException {
+  void noteFinished(FormattedDisk disk) throws IOException {
     if (Files.deleteIfExists(directory().resolve(disk.uuid() + UNFINISHED))) {
       DurableFiles.syncDirectory(directory());
     }

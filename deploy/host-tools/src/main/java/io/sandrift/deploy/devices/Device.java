@@ -47,13 +47,13 @@ public record Device(
         .filter(
             each ->
                 each.device.equals(path)
-                    && each.label.matches(BootDisk.PREFIX + "\\d{1,3}")
-                    && each.uuid.matches(BootDisk.UUID_FORM))
+                    && each.label.matches(FormattedDisk.PREFIX + "\\d{1,3}")
+                    && each.uuid.matches(FormattedDisk.UUID_FORM))
         .findFirst();
   }
 
   public boolean isSandrifts() {
-    return signatures.stream().anyMatch(each -> each.label.startsWith(BootDisk.PREFIX));
+    return signatures.stream().anyMatch(each -> each.label.startsWith(FormattedDisk.PREFIX));
   }
 
   /** Empty if it is blank. */

@@ -24,7 +24,8 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
    * @param key to encrypt it with
    * @param taken the mount points that the server knows
    */
-  public BootDisk format(Device device, Optional<String> key, Set<Path> taken) throws IOException {
+  public FormattedDisk format(Device device, Optional<String> key, Set<Path> taken)
+      throws IOException {
     DiskMounts mounts = new DiskMounts(tools, files);
     try (Closeable alone = files.lock()) {
       if (!new DeviceScan(tools, files).named(device.path()).equals(device)) {
@@ -32,21 +33,21 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
             ExitCode.CONFLICT,
             device + " has changed meanwhile, and is left as it is; repeat the command");
       }
-      for (BootDisk old : files.disks()) {
+      for (FormattedDisk old : files.disks()) {
         if (old.isOn(device)) {
           mounts.forget(old);
         }
       }
       int number = files.freeNumber(1, taken);
-      BootDisk disk =
-          new BootDisk(files.mountOf(number), UUID.randomUUID().toString(), key.isPresent());
+      FormattedDisk disk =
+          new FormattedDisk(files.mountOf(number), UUID.randomUUID().toString(), key.isPresent());
       Optional<String> earlier = files.unfinished(device);
       files.noteBegun(disk, device);
       wipe(device);
       if (earlier.isPresent()) {
-        files.remove(new BootDisk(disk.mount(), earlier.get(), true));
+        files.remove(new FormattedDisk(disk.mount(), earlier.get(), true));
       }
-      String label = BootDisk.PREFIX + number;
+      String label = FormattedDisk.PREFIX + number;
       if (key.isPresent()) {
         files.saveKey(disk, key.get());
         // The key is random, so it needs no slow derivation.
@@ -84,7 +85,7 @@ public record DeviceFormatter(DiskPrograms tools, BootFiles files) {
   /** Without --force, each of these programs refuses a device that is in use. */
   private void wipe(Device device) throws IOException {
     for (String part : device.parts()) {
-      if (part.startsWith("/dev/mapper/" + BootDisk.PREFIX)) {
+      if (part.startsWith("/dev/mapper/" + FormattedDisk.PREFIX)) {
         tools.run("cryptsetup", "close", part);
       } else {
         tools.run("wipefs", "--all", part);

@@ -20,7 +20,8 @@ import java.util.function.Predicate;
  * @param kept those that an earlier run has finished
  * @param skipped the reason why each of the other devices is left out of {@code --disks all}
  */
-public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List<String> skipped) {
+public record DevicePlan(
+    List<Device> toFormat, Map<FormattedDisk, Device> kept, List<String> skipped) {
   public static final DevicePlan NONE = new DevicePlan(List.of(), Map.of(), List.of());
 
   /** What XFS and LUKS need. */
@@ -30,7 +31,7 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
   public static DevicePlan ofAll(List<Device> devices, BootFiles files) throws IOException {
     DevicePlan plan = new DevicePlan(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
     for (Device device : devices) {
-      Optional<BootDisk> own = diskOn(device, files);
+      Optional<FormattedDisk> own = diskOn(device, files);
       String obstacle = obstacle(device, files, false);
       if (own.isPresent()) {
         plan.kept.put(own.get(), device);
@@ -55,12 +56,12 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
       List<Device> devices,
       BootFiles files,
       boolean wipes,
-      Predicate<BootDisk> isNeeded,
+      Predicate<FormattedDisk> isNeeded,
       boolean canAsk)
       throws IOException {
     DevicePlan plan = new DevicePlan(new ArrayList<>(), new LinkedHashMap<>(), List.of());
     for (Device device : new LinkedHashSet<>(devices)) {
-      Optional<BootDisk> own = diskOn(device, files);
+      Optional<FormattedDisk> own = diskOn(device, files);
       String obstacle =
           devices.stream().anyMatch(other -> other.parts().contains(device.path()))
               ? "it is a part of another of these devices"
@@ -85,7 +86,7 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
     return plan;
   }
 
-  private static Optional<BootDisk> diskOn(Device device, BootFiles files) throws IOException {
+  private static Optional<FormattedDisk> diskOn(Device device, BootFiles files) throws IOException {
     return files.disks().stream().filter(disk -> disk.isOn(device)).findFirst();
   }
 
@@ -96,7 +97,7 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
     if (device.bytes() < MIN_BYTES) {
       return "it is smaller than " + new ByteSize(MIN_BYTES);
     }
-    for (BootDisk disk : files.disks()) {
+    for (FormattedDisk disk : files.disks()) {
       if (device.path().equals(disk.mappedDevice())
           || (!disk.isOn(device)
               && device.signatures().stream().anyMatch(its -> its.uuid().equals(disk.uuid())))) {

@@ -48,12 +48,12 @@ public record DeviceScan(DiskPrograms tools, BootFiles files) {
       for (JsonNode node :
           kindOf(whole) == Device.Kind.REMOTE ? List.<JsonNode>of() : tree(whole).toList()) {
 
-        if (labelOf(node).startsWith(BootDisk.PREFIX)) {
+        if (labelOf(node).startsWith(FormattedDisk.PREFIX)) {
           found.put(text(node, "name"), inspect(node, ""));
         }
       }
     }
-    List<BootDisk> known = files.disks();
+    List<FormattedDisk> known = files.disks();
     return found.values().stream()
         .filter(device -> device.ownSignature().isPresent())
         .filter(
@@ -248,7 +248,8 @@ public record DeviceScan(DiskPrograms tools, BootFiles files) {
   }
 
   private static boolean isOwnMapping(JsonNode node) {
-    return text(node, "name").matches("/dev/mapper/" + BootDisk.PREFIX + BootDisk.UUID_FORM);
+    return text(node, "name")
+        .matches("/dev/mapper/" + FormattedDisk.PREFIX + FormattedDisk.UUID_FORM);
   }
 
   private static Stream<JsonNode> tree(JsonNode node) {

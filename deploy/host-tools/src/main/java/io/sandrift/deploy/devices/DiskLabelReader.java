@@ -20,7 +20,7 @@ import java.util.Optional;
  * norecovery}, since a plain read-only mount would replay the file system's log.
  */
 public record DiskLabelReader(DiskPrograms tools, BootFiles files) {
-  private static final String MAPPING = BootDisk.PREFIX + "look";
+  private static final String MAPPING = FormattedDisk.PREFIX + "look";
 
   /**
    * @param isSetAside whether the label is among what {@code cluster reset} has moved
@@ -51,7 +51,7 @@ public record DiskLabelReader(DiskPrograms tools, BootFiles files) {
     List<Inspection> inspections = new ArrayList<>();
     // LUKS has two headers.
     for (Device.Signature each : new LinkedHashSet<>(device.signatures())) {
-      if (each.type().matches("xfs|ext4") || each.label().startsWith(BootDisk.PREFIX)) {
+      if (each.type().matches("xfs|ext4") || each.label().startsWith(FormattedDisk.PREFIX)) {
         try {
           inspections.add(inspect(device, each, keys));
         } catch (IOException unreadable) {
@@ -65,7 +65,8 @@ public record DiskLabelReader(DiskPrograms tools, BootFiles files) {
   private Inspection inspect(Device device, Device.Signature signature, List<String> keys)
       throws IOException {
     try (Closeable alone = files.lock()) {
-      BootDisk disk = new BootDisk(Files.createDirectories(mount()), signature.uuid(), true);
+      FormattedDisk disk =
+          new FormattedDisk(Files.createDirectories(mount()), signature.uuid(), true);
       try {
         if (!signature.isLuks()) {
           return read(signature.type(), signature.device());
@@ -84,7 +85,7 @@ public record DiskLabelReader(DiskPrograms tools, BootFiles files) {
   }
 
   /** The disk's own key file if that unlocks the device, or else a scratch file. Needs the lock. */
-  Path keyOf(BootDisk disk, String device, List<String> keys) throws IOException {
+  Path keyOf(FormattedDisk disk, String device, List<String> keys) throws IOException {
     if (opens(files.keyFile(disk), device)) {
       return files.keyFile(disk);
     }
@@ -118,7 +119,7 @@ public record DiskLabelReader(DiskPrograms tools, BootFiles files) {
     tools.run("mount", "-t", type, "-o", options, fileSystem, mount().toString());
     Optional<DiskLabel> label = DiskLabel.read(mount());
     for (Path entry : label.isPresent() ? List.<Path>of() : DiskLabel.mountsBelow(mount())) {
-      if (String.valueOf(entry.getFileName()).startsWith(BootDisk.ASIDE)
+      if (String.valueOf(entry.getFileName()).startsWith(FormattedDisk.ASIDE)
           && DiskLabel.read(entry).isPresent()) {
         return new Inspection(DiskLabel.read(entry), true, isClean, dataOf());
       }

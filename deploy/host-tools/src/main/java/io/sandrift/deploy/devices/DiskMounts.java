@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 public record DiskMounts(DiskPrograms tools, BootFiles files) {
 
   /** Does nothing if it is mounted. */
-  public void mount(BootDisk disk, Device device) throws IOException {
+  public void mount(FormattedDisk disk, Device device) throws IOException {
     files.noteFinished(disk);
     if (!isMounted(disk.mount())) {
       tools.run("install", "-d", disk.mount().toString());
@@ -35,7 +35,7 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
     }
   }
 
-  void unlock(BootDisk disk, Device device) throws IOException {
+  void unlock(FormattedDisk disk, Device device) throws IOException {
     if (disk.isEncrypted() && !tools.succeeds("cryptsetup", "status", disk.mapping())) {
       tools.run(
           "cryptsetup",
@@ -51,7 +51,7 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
    * Changes the owner of a disk's files to the owner of a directory, whose uid may differ after a
    * reinstall.
    */
-  public void handOver(BootDisk disk, Path model) throws IOException {
+  public void handOver(FormattedDisk disk, Path model) throws IOException {
     if (Files.exists(model) && !Files.getOwner(model).equals(Files.getOwner(disk.mount()))) {
       tools.run("chown", "-R", "--reference=" + model, disk.mount().toString());
     }
@@ -70,12 +70,12 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
    *     which may still be in its log
    * @throws IOException if it is left alone; says why
    */
-  public BootDisk adopt(
+  public FormattedDisk adopt(
       Device device, List<String> keys, Predicate<DiskLabel> isWanted, boolean isForced)
       throws IOException {
     Device.Signature signature =
         device.ownSignature().orElseThrow(() -> new IOException("Sandrift hasn't formatted it"));
-    Optional<BootDisk> listed =
+    Optional<FormattedDisk> listed =
         files.disks().stream().filter(known -> known.isOn(device)).findFirst();
     // A copy that is still being made has the disk's UUID too.
     if (!device.use().isEmpty()
@@ -101,7 +101,7 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
       }
     }
     try (Closeable alone = files.lock()) {
-      for (BootDisk known : files.disks()) {
+      for (FormattedDisk known : files.disks()) {
         if (known.isOn(device)) {
           findKey(known, device, keys);
           if (device.use().isEmpty()) {
@@ -113,8 +113,10 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
       }
       int number =
           files.freeNumber(
-              Integer.parseInt(signature.label().substring(BootDisk.PREFIX.length())), Set.of());
-      BootDisk disk = new BootDisk(files.mountOf(number), signature.uuid(), signature.isLuks());
+              Integer.parseInt(signature.label().substring(FormattedDisk.PREFIX.length())),
+              Set.of());
+      FormattedDisk disk =
+          new FormattedDisk(files.mountOf(number), signature.uuid(), signature.isLuks());
       findKey(disk, device, keys);
       files.add(disk);
       mount(disk, device);
@@ -123,7 +125,7 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
   }
 
   /** A drive that was pulled and put back may have left a dead mount, and a mapping to nothing. */
-  private void dropRemains(BootDisk disk) throws IOException {
+  private void dropRemains(FormattedDisk disk) throws IOException {
     if (isMounted(disk.mount()) && Files.isDirectory(disk.mount())) {
       throw new IOException("another device is mounted at " + disk.mount());
     }
@@ -133,7 +135,7 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
     }
   }
 
-  private void findKey(BootDisk disk, Device device, List<String> keys) throws IOException {
+  private void findKey(FormattedDisk disk, Device device, List<String> keys) throws IOException {
     if (disk.isEncrypted()) {
       Path key = new DiskLabelReader(tools, files).keyOf(disk, device.path(), keys);
       if (!key.equals(files.keyFile(disk))) {
@@ -143,14 +145,14 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
   }
 
   /** Unmounts a disk that its server has forgotten, for good. */
-  public void release(BootDisk disk) throws IOException {
+  public void release(FormattedDisk disk) throws IOException {
     try (Closeable alone = files.lock()) {
       forget(disk);
       lock(disk);
     }
   }
 
-  void forget(BootDisk disk) throws IOException {
+  void forget(FormattedDisk disk) throws IOException {
     unmount(disk.mount());
     files.remove(disk);
     tellSystemd();
@@ -164,7 +166,7 @@ public record DiskMounts(DiskPrograms tools, BootFiles files) {
     tools.succeeds("rmdir", mount.toString());
   }
 
-  private void lock(BootDisk disk) {
+  private void lock(FormattedDisk disk) {
     if (disk.isEncrypted()) {
       tools.succeeds("cryptsetup", "close", "--deferred", disk.mapping());
     }

@@ -1,10 +1,10 @@
 package io.sandrift.deploy.disks;
 
-import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceFormatter;
 import io.sandrift.deploy.devices.DevicePlan;
 import io.sandrift.deploy.devices.DiskLabelReader;
+import io.sandrift.deploy.devices.FormattedDisk;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
@@ -36,7 +36,7 @@ final class DeviceAddition {
   private final LocalDisks disks;
   private final FormatOptions options;
   private final List<String> names;
-  private final List<BootDisk> formatted = new ArrayList<>();
+  private final List<FormattedDisk> formatted = new ArrayList<>();
   private DevicePlan plan = DevicePlan.NONE;
 
   DeviceAddition(LocalDisks disks, FormatOptions options, List<String> names) {
@@ -69,7 +69,8 @@ final class DeviceAddition {
    *
    * @param cluster null if there is none to ask yet
    */
-  void choose(Predicate<BootDisk> isNeeded, @Nullable WipeCheck cluster, List<String> moreLosses)
+  void choose(
+      Predicate<FormattedDisk> isNeeded, @Nullable WipeCheck cluster, List<String> moreLosses)
       throws IOException {
     disks.labelReader.cleanUp();
     if (names.contains(ALL)) {
@@ -149,7 +150,7 @@ final class DeviceAddition {
     disks.tools.require(key.isPresent());
     for (Device device : plan.toFormat()) {
       tell((key.isPresent() ? "Encrypting and formatting " : "Formatting ") + device.path() + ".");
-      BootDisk disk = new DeviceFormatter(disks.tools, disks.files).format(device, key, taken);
+      FormattedDisk disk = new DeviceFormatter(disks.tools, disks.files).format(device, key, taken);
       disks.handOver(disk);
       formatted.add(disk);
     }
@@ -159,19 +160,21 @@ final class DeviceAddition {
       throws IOException, SetupException, SettingsException {
     if (!formatted.isEmpty()) {
       server.add(
-          formatted.stream().map(BootDisk::mount).toList(), diskClass, disks.allowsPlain(options));
+          formatted.stream().map(FormattedDisk::mount).toList(),
+          diskClass,
+          disks.allowsPlain(options));
     }
-    disks.shareKeysOf(plan.kept().keySet().stream().map(BootDisk::mount).toList());
+    disks.shareKeysOf(plan.kept().keySet().stream().map(FormattedDisk::mount).toList());
     Set<Path> listed = server.mounts();
-    for (Map.Entry<BootDisk, Device> kept : plan.kept().entrySet()) {
+    for (Map.Entry<FormattedDisk, Device> kept : plan.kept().entrySet()) {
       if (!listed.contains(kept.getKey().mount())) {
         finish(kept.getKey(), kept.getValue(), server, diskClass);
       }
     }
-    if (chosen().map(BootDisk::mount).noneMatch(server.mounts()::contains)) {
+    if (chosen().map(FormattedDisk::mount).noneMatch(server.mounts()::contains)) {
       throw new CommandFailure(ExitCode.CONFLICT, "no disk was added; the warnings say why");
     }
-    if (chosen().anyMatch(BootDisk::isEncrypted) && !server.drainDataDirectoryIfPossible()) {
+    if (chosen().anyMatch(FormattedDisk::isEncrypted) && !server.drainDataDirectoryIfPossible()) {
       tell(
           "Warning: the data directory still takes copies, and isn't encrypted; run 'sandrift disk drain %s:data-dir'."
               .formatted(server.server()));
@@ -181,32 +184,34 @@ final class DeviceAddition {
 
   /** Has a new server add the encrypted disks while it starts, before it gets any copy. */
   void announce() throws IOException, SetupException, SettingsException {
-    if (chosen().findAny().isEmpty() || !chosen().allMatch(BootDisk::isEncrypted)) {
+    if (chosen().findAny().isEmpty() || !chosen().allMatch(FormattedDisk::isEncrypted)) {
       return;
     }
     // The server doesn't start without these disks, and an earlier run may have left one half made.
-    for (Map.Entry<BootDisk, Device> kept : plan.kept().entrySet()) {
+    for (Map.Entry<FormattedDisk, Device> kept : plan.kept().entrySet()) {
       disks.mounts.mount(kept.getKey(), kept.getValue());
       disks.handOver(kept.getKey());
     }
-    List<Path> usable = chosen().filter(disk -> !disk.isSetAside()).map(BootDisk::mount).toList();
+    List<Path> usable =
+        chosen().filter(disk -> !disk.isSetAside()).map(FormattedDisk::mount).toList();
     if (usable.isEmpty()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
           "the disks hold only the data from before 'cluster reset'; delete the folder before-reset-* in %s, or name a blank disk, and repeat"
-              .formatted(Words.listed(chosen().map(BootDisk::mount).toList())));
+              .formatted(Words.listed(chosen().map(FormattedDisk::mount).toList())));
     }
     disks.machine.directory.write(
         disks.machine.directory.firstDisksFile(),
         usable.stream().map(mount -> mount + "\n").collect(Collectors.joining()));
   }
 
-  private Stream<BootDisk> chosen() {
+  private Stream<FormattedDisk> chosen() {
     return Stream.concat(formatted.stream(), plan.kept().keySet().stream());
   }
 
   /** Adds a disk that an earlier run has formatted. */
-  private void finish(BootDisk disk, Device device, ServerDisks server, @Nullable String diskClass)
+  private void finish(
+      FormattedDisk disk, Device device, ServerDisks server, @Nullable String diskClass)
       throws IOException, SetupException, SettingsException {
     disks.mounts.mount(disk, device);
     disks.handOver(disk);

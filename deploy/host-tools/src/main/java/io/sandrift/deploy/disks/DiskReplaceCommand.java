@@ -1,8 +1,8 @@
 package io.sandrift.deploy.disks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.Device;
+import io.sandrift.deploy.devices.FormattedDisk;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.json.Json;
@@ -85,7 +85,7 @@ final class DiskReplaceCommand implements Runnable {
     Optional<Path> mount =
         disks.files.disks().stream()
             .filter(each -> each.isOn(found))
-            .map(BootDisk::mount)
+            .map(FormattedDisk::mount)
             .findFirst();
     if (old != null) {
       if (mount.equals(Optional.of(Path.of(old.path("path").asText())))) {

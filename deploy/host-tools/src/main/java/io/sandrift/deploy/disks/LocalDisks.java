@@ -1,6 +1,5 @@
 package io.sandrift.deploy.disks;
 
-import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.BootFiles;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceScan;
@@ -8,6 +7,7 @@ import io.sandrift.deploy.devices.DiskLabelReader;
 import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.deploy.devices.DiskMounts;
 import io.sandrift.deploy.devices.DiskPrograms;
+import io.sandrift.deploy.devices.FormattedDisk;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.ServerData;
@@ -127,7 +127,7 @@ final class LocalDisks {
         .collect(Collectors.toSet());
   }
 
-  void handOver(BootDisk disk) throws IOException, SetupException, SettingsException {
+  void handOver(FormattedDisk disk) throws IOException, SetupException, SettingsException {
     mounts.handOver(disk, ServerData.directory(settings()));
   }
 
@@ -218,20 +218,21 @@ final class LocalDisks {
   }
 
   /** Mounts those of the devices that are wanted, and says why it leaves the others. */
-  List<BootDisk> adopt(
+  List<FormattedDisk> adopt(
       List<Device> devices,
       List<String> moreKeys,
       Predicate<DiskLabel> isWanted,
       Predicate<Inspection> isOwn,
       boolean isForced)
       throws IOException, SetupException, SettingsException {
-    List<BootDisk> adopted = new ArrayList<>();
+    List<FormattedDisk> adopted = new ArrayList<>();
     // Labels don't prove whose machine this is: an earlier run may have mounted another's disk.
     boolean isServer = Files.exists(ServerData.directory(settings()).resolve("server.json"));
     for (Device device :
         isServer ? devices : unclaimed(devices, keys(moreKeys), isWanted.and(fitsData()), isOwn)) {
       try {
-        BootDisk disk = mounts.adopt(device, keys(moreKeys), isWanted.and(fitsData()), isForced);
+        FormattedDisk disk =
+            mounts.adopt(device, keys(moreKeys), isWanted.and(fitsData()), isForced);
         handOver(disk);
         adopted.add(disk);
         machine.tell(ControlCharacters.escapeLine(device + " is mounted at " + disk.mount() + "."));
@@ -307,7 +308,7 @@ final class LocalDisks {
 
   /** Unmounts a disk for good, if Sandrift has formatted it, and the server no longer lists it. */
   boolean release(ServerDisks server, Path mount) throws IOException {
-    for (BootDisk disk : files.disks()) {
+    for (FormattedDisk disk : files.disks()) {
       if (disk.mount().equals(mount) && !server.mounts().contains(mount)) {
         mounts.release(disk);
         return true;

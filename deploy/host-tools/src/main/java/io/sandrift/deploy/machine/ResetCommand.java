@@ -1,6 +1,6 @@
 package io.sandrift.deploy.machine;
 
-import io.sandrift.deploy.devices.BootDisk;
+import io.sandrift.deploy.devices.FormattedDisk;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.deploy.local.Services;
@@ -114,7 +114,7 @@ final class ResetCommand implements Runnable {
           "--yes stops Sandrift here, and sets aside the keys and all volumes' data in %s. Nothing was changed."
               .formatted(String.join(", ", named));
     } else {
-      String name = BootDisk.ASIDE + TIME.format(Instant.now());
+      String name = FormattedDisk.ASIDE + TIME.format(Instant.now());
       try (Closeable alone = local.lock(data)) {
         local.stop();
         for (Services.Service service : Services.Service.values()) {
@@ -185,7 +185,7 @@ final class ResetCommand implements Runnable {
               .map(each -> each.getFileName().toString())
               .sorted(Comparator.comparingInt(MARKS::indexOf))
               .toList()) {
-        if (!entry.matches(BootDisk.ASIDE + ".*|lost\\+found|command\\.lock")) {
+        if (!entry.matches(FormattedDisk.ASIDE + ".*|lost\\+found|command\\.lock")) {
           DurableFiles.rename(place.resolve(entry), aside.resolve(entry));
         }
       }

@@ -22,7 +22,7 @@ class BootFilesTest {
   void aKeyIsLeftOutOnlyIfItsDiskShowsAReset(String directories, int keys, @TempDir Path system)
       throws IOException {
     BootFiles files = new BootFiles(system, system.resolve("srv"));
-    BootDisk disk = new BootDisk(files.mountOf(1), new UUID(0, 1).toString(), true);
+    FormattedDisk disk = new FormattedDisk(files.mountOf(1), new UUID(0, 1).toString(), true);
     Files.createDirectories(files.directory());
     files.saveKey(disk, "key");
     files.add(disk);

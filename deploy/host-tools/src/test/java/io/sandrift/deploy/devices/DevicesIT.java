@@ -109,7 +109,7 @@ class DevicesIT {
 
   @Test
   void anUnmountedDiskOfTheServerIsKeptDespiteWipe() throws IOException {
-    BootDisk disk = format(plan(false), Optional.empty());
+    FormattedDisk disk = format(plan(false), Optional.empty());
     machine.stop();
 
     assertThat(plan(true).kept()).containsOnlyKeys(disk);
@@ -129,7 +129,7 @@ class DevicesIT {
     cutOffAfter(step, key);
 
     DevicePlan again = plan(false);
-    BootDisk disk =
+    FormattedDisk disk =
         again.kept().isEmpty() ? format(again, key) : again.kept().keySet().iterator().next();
     mounts().mount(disk, scan());
 
@@ -153,7 +153,7 @@ class DevicesIT {
     assertThatThrownBy(() -> plan(false)).hasMessageContaining("a Sandrift cluster's data");
     assertThatThrownBy(() -> mounts().adopt(scan(), List.of("wrong"), any -> true, false))
         .hasMessageContaining("no known key");
-    BootDisk disk =
+    FormattedDisk disk =
         mounts().adopt(mounts().formatted().get(0), List.of("wrong", KEY), label::equals, false);
 
     assertThat(DiskLabel.read(disk.mount())).contains(label);
@@ -178,7 +178,7 @@ class DevicesIT {
 
   @Test
   void aFailedMountKeepsTheKeyOfADiskThatFstabHasLost() throws IOException {
-    BootDisk disk = format(plan(false), Optional.of(KEY));
+    FormattedDisk disk = format(plan(false), Optional.of(KEY));
     machine.stop();
     Files.delete(fstab());
 
@@ -189,7 +189,7 @@ class DevicesIT {
 
   @Test
   void aDiskInFstabGetsItsLostKeyBack() throws IOException {
-    BootDisk disk = format(plan(false), Optional.of(KEY));
+    FormattedDisk disk = format(plan(false), Optional.of(KEY));
     machine.stop();
     Files.delete(machine.files.keyFile(disk));
 
@@ -209,7 +209,7 @@ class DevicesIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void lookingAtADiskThatWasNotUnmountedWritesNothing(boolean encrypts) throws IOException {
-    BootDisk disk = format(plan(false), Optional.of(KEY).filter(any -> encrypts));
+    FormattedDisk disk = format(plan(false), Optional.of(KEY).filter(any -> encrypts));
     DiskLabel label = fill(disk.mount());
     machine.stop();
     assertThat(look().inspect(scan(), List.of()))
@@ -232,7 +232,7 @@ class DevicesIT {
     Path mount = Files.createDirectory(directory.resolve("mine"));
     machine.run("mkfs.ext4", "-q", device);
     machine.run("mount", device, mount.toString());
-    DiskLabel label = fill(Files.createDirectory(mount.resolve(BootDisk.ASIDE + "1")));
+    DiskLabel label = fill(Files.createDirectory(mount.resolve(FormattedDisk.ASIDE + "1")));
     machine.stop();
 
     assertThat(look().inspectAll(scan(), List.of()))
@@ -294,7 +294,7 @@ class DevicesIT {
 
   @Test
   void aDiskInFstabIsNotMountedWhileAProgramHasItOpen() throws IOException {
-    BootDisk disk = format(plan(false), Optional.empty());
+    FormattedDisk disk = format(plan(false), Optional.empty());
     assertThat(mounts().adopt(scan(), List.of(), any -> true, false)).isEqualTo(disk);
     machine.stop();
 
@@ -340,7 +340,7 @@ class DevicesIT {
     byte[] before =
         "# caf\u00e9\n\n/dev/none  /  ext4 defaults 0 1\n".getBytes(StandardCharsets.ISO_8859_1);
     Files.write(fstab(), before);
-    BootDisk disk = format(plan(false), Optional.of(KEY));
+    FormattedDisk disk = format(plan(false), Optional.of(KEY));
 
     mounts().release(disk);
 
@@ -437,7 +437,7 @@ class DevicesIT {
     return DevicePlan.ofNamed(List.of(scan()), machine.files, wipes, disk -> true, false);
   }
 
-  private BootDisk format(DevicePlan plan, Optional<String> key) throws IOException {
+  private FormattedDisk format(DevicePlan plan, Optional<String> key) throws IOException {
     return new DeviceFormatter(machine.tools, machine.files)
         .format(plan.toFormat().get(0), key, Set.of());
   }

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Gives typed access to the fields of a request's JSON body. A missing field, or one of the wrong
- * type, throws a {@link Problem} with status 422 that names the field.
+ * Gives typed access to the fields of a request's JSON body. A missing field that is required, or a
+ * field of the wrong type, throws a {@link Problem} with status 422 that names the field.
  */
 public final class RequestBody {
 

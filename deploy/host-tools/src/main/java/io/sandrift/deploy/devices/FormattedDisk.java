@@ -5,12 +5,11 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * A data disk that Sandrift has formatted, and that the system mounts at each boot. It is not the
- * disk that the system boots from.
+ * A data disk that Sandrift has formatted, and that the system mounts at each boot.
  *
  * @param uuid the UUID of its LUKS header, or of its file system if it isn't encrypted
  */
-public record BootDisk(Path mount, String uuid, boolean isEncrypted) {
+public record FormattedDisk(Path mount, String uuid, boolean isEncrypted) {
   /** Begins a device's label, before the disk's number, and the name of its unlocked device. */
   static final String PREFIX = "sandrift-";
 
