@@ -85,6 +85,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private int version;
   private long lastHeardNanos = RunningClock.SYSTEM.getAsLong();
   private long suspectedUntil = lastHeardNanos;
+
+  /**
+   * The largest stretch during the suspicion, since a queue outlasts the overload that filled it.
+   */
+  private int suspectFactor = 1;
+
   private boolean isPingInFlight;
 
   /** Whether a block request was sent since the last probe. */
@@ -418,11 +424,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     long silence = now - lastHeardNanos;
     long waited = inFlight.longestWait(now);
     int factor = stretch.of(peer);
-    // A closed connection would cost an overloaded server all its other copies, too.
-    long suspectTimeout =
-        SUSPECT_TIMEOUT_NANOS * factor * (StretchLevels.isOverloaded(factor) ? 3 : 1);
     // The suspicion lasts for as long as a request from its time is unanswered.
     boolean isSuspected = suspectedUntil - (now - waited) > 0;
+    suspectFactor = isSuspected ? Math.max(suspectFactor, factor) : 1;
+    // A closed connection would cost an overloaded server all its other copies, too.
+    long suspectTimeout =
+        SUSPECT_TIMEOUT_NANOS * suspectFactor * (StretchLevels.isOverloaded(suspectFactor) ? 3 : 1);
     if (silence > factor * limits.silence().toNanos()
         || (isSuspected && isPingInFlight && silence > suspectTimeout)) {
       return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";

@@ -50,6 +50,9 @@ final class ReplicaSet {
   private boolean isChanging;
   private long changeFrom;
 
+  /** Since when a member that has left may go first; 0 if none may. */
+  private long headStartSince;
+
   /** The epoch of the last entry that was to be changed. ZooKeeper may do that at any time. */
   private long changeWantedAt = -1;
 
@@ -311,16 +314,25 @@ final class ReplicaSet {
   /**
    * Whether a member has probably left its link to take over, because this server has paused. It
    * gets a head start, so that the copy that must resync is the one at the server that pauses.
+   * Further pauses don't extend it, since the member may have left for another reason.
    */
   private boolean isBeingReplaced() {
-    return members.values().stream()
+    long headStart = Takeover.HEAD_START * replica.stretch();
+    boolean hasLeft =
+        members.values().stream()
             .anyMatch(
                 member ->
                     member.isLost
                         && !member.isSilent
                         && !member.hasFailed
-                        && replica.entry().inSync().contains(member.server))
-        && replica.renewals().contacts().hasPausedWithin(Takeover.HEAD_START * replica.stretch());
+                        && replica.entry().inSync().contains(member.server));
+    if (!hasLeft || !replica.renewals().contacts().hasPausedWithin(headStart)) {
+      return false;
+    }
+    if (headStartSince == 0) {
+      headStartSince = replica.now();
+    }
+    return replica.now() - headStartSince < headStart;
   }
 
   private boolean removesAReader(PartitionState to) {
@@ -366,6 +378,7 @@ final class ReplicaSet {
 
   /** ZooKeeper has a newer entry, which this server has made. */
   void adopt(PartitionState entry) {
+    headStartSince = 0;
     suspectSince = 0;
     List<SecondaryLink> out = new ArrayList<>();
     for (SecondaryLink member : members.values()) {

@@ -48,6 +48,24 @@ class PausedServersTest {
   }
 
   @Test
+  @Tag("D7")
+  void aPrimaryThatKeepsPausingRemovesAMemberWhoseTakeoverNeverEnds() {
+    ManyGrainsFixture copies = new ManyGrainsFixture(2);
+    copies.pass(5);
+    long epoch = copies.entry().epoch();
+    copies.world.ignoresChangesOf = copies.b;
+
+    for (int pause = 0; pause < 4; pause++) {
+      copies.a.pause();
+      copies.pass(2);
+      copies.a.resume();
+      copies.pass(1);
+    }
+
+    assertThat(copies.entry().epoch()).isGreaterThan(epoch);
+  }
+
+  @Test
   void aPrimaryThatDiesDuringAPauseOfItsSecondaryIsStillReplaced() {
     ManyGrainsFixture copies = new ManyGrainsFixture(2);
     copies.pass(5);
