@@ -23,7 +23,7 @@ class ServerRemovalMessagesTest {
     RedundancyFixture scene = new RedundancyFixture(2, 1).partition("ac", "a").away("ac");
 
     assertThat(removal(scene).unreachableData(server -> false).orElseThrow())
-        .contains("db; bring a back, or give");
+        .contains("db; bring a back, or accept the loss");
   }
 
   @Test
