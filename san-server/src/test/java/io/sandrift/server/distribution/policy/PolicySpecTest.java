@@ -92,7 +92,7 @@ class PolicySpecTest {
   void aSilenceTooShortForALiveIntakeIsRefusedWithAReason() {
     assertThatThrownBy(() -> new PolicySpec("intake", Map.of("silence", "1")))
         .hasMessageContaining("silence is '1', expected 3 to 600 s")
-        .hasMessageContaining("a living intake has one every 2 s");
+        .hasMessageContaining("a running intake sends one every 2 s");
     new PolicySpec("intake", Map.of("silence", "3"));
   }
 
