@@ -21,6 +21,7 @@ import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,6 +120,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public long runningTime() {
     return RunningClock.SYSTEM.getAsLong();
+  }
+
+  @Override
+  public boolean hasPausedWithin(long nanos) {
+    return RunningClock.SYSTEM.hasPausedWithin(Duration.ofNanos(nanos));
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.StretchLevels;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records when each other server last granted or requested a lease, to tell a failed peer from a
@@ -22,33 +21,8 @@ final class LeaseContacts {
   private final Map<ServerId, Contact> grants = new HashMap<>();
   private final Map<ServerId, Contact> requests = new HashMap<>();
 
-  /** The real time that hadn't counted as running time at the last check. */
-  private long pausedTotal;
-
-  /** When the last pause that may have cost the leases ended; null before the first. */
-  private @Nullable Long pauseEndedAt;
-
   LeaseContacts(ReplicaEnvironment environment) {
     this.environment = environment;
-    this.pausedTotal = environment.now() - environment.runningTime();
-  }
-
-  /** Notices a pause that has just ended. Called at each tick. */
-  void checkForPause() {
-    long now = environment.now();
-    long paused = now - environment.runningTime();
-    if (paused - pausedTotal > Leases.LEASE_DURATION / 2) {
-      pauseEndedAt = now;
-    }
-    pausedTotal = paused;
-  }
-
-  /**
-   * Whether this server has resumed, within this time, from a pause that may have cost its leases.
-   */
-  boolean hasPausedWithin(long nanos) {
-    checkForPause();
-    return pauseEndedAt != null && environment.now() - pauseEndedAt < nanos;
   }
 
   /**

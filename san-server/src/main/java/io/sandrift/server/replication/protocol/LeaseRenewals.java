@@ -91,7 +91,6 @@ final class LeaseRenewals {
    */
   void tick(boolean isHealthy) {
     this.isHealthy = isHealthy;
-    contacts.checkForPause();
     long now = environment.now();
     if (isHealthy && now - renewAt >= 0) {
       renewAt = now + Leases.RENEWAL_INTERVAL;

@@ -25,6 +25,9 @@ public interface ReplicaEnvironment {
    */
   long runningTime();
 
+  /** Whether this process has resumed from a pause of a second or more within this time. */
+  boolean hasPausedWithin(long nanos);
+
   /**
    * The factor for the timeouts that blame this server: above 1 while it or the local server is
    * short of processor time. It never applies to leases.

@@ -326,7 +326,7 @@ final class ReplicaSet {
                         && !member.isSilent
                         && !member.hasFailed
                         && replica.entry().inSync().contains(member.server));
-    if (!hasLeft || !replica.renewals().contacts().hasPausedWithin(headStart)) {
+    if (!hasLeft || !replica.environment().hasPausedWithin(headStart)) {
       return false;
     }
     if (headStartSince == 0) {

@@ -72,6 +72,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   private boolean isPaused;
   private long pausedAt;
   private long pausedNanos;
+  private Long longPauseEndedAt;
 
   /** Requests of clients by session: the newest, and whether it is in flight. */
   private Map<Integer, Long> newest = new HashMap<>();
@@ -287,6 +288,9 @@ final class SimulatedServer implements ReplicaEnvironment {
     }
     world.say(() -> id + "  continues");
     isPaused = false;
+    if (now() - pausedAt >= SimulatedWorld.SECOND) {
+      longPauseEndedAt = now();
+    }
     pausedNanos += Math.max(0, now() - pausedAt - SimulatedWorld.SECOND / 5);
     List<Runnable> now = new ArrayList<>(missed);
     missed.clear();
@@ -333,6 +337,11 @@ final class SimulatedServer implements ReplicaEnvironment {
   @Override
   public long runningTime() {
     return now() - pausedNanos;
+  }
+
+  @Override
+  public boolean hasPausedWithin(long nanos) {
+    return longPauseEndedAt != null && now() - longPauseEndedAt < nanos;
   }
 
   @Override
