@@ -1,5 +1,6 @@
 package io.sandrift.load.membership;
 
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Objects;
@@ -25,6 +26,20 @@ public record ServerId(String value) implements Comparable<ServerId> {
               + value
               + "' is not 1 to 63 lower-case letters, digits and inner hyphens, such as server-1");
     }
+  }
+
+  /**
+   * Written out because a record's own method is slow until it is fully compiled. Checking large
+   * maps compares ids so often that this took a tenth of a rebuild's processor time.
+   */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ServerId id && value.equals(id.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value.hashCode();
   }
 
   @Override

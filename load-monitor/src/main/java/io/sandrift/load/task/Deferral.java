@@ -1,11 +1,12 @@
 package io.sandrift.load.task;
 
+import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
  * Skips some runs of a periodic task while the process is short of processor time, so that hosts'
  * commands get that time. The task's timer keeps its period, so the normal rate returns as soon as
- * the lag ends. Not for leases, heartbeats or repairs. For one thread at a time.
+ * the lag ends. Not for leases, heartbeats or the copying of repairs. For one thread at a time.
  */
 public final class Deferral {
   /** At least one of this many runs takes place. Load samples must be less than 8 s apart. */
@@ -25,8 +26,16 @@ public final class Deferral {
 
   /** Returns whether the scheduled run should take place, or else be skipped. */
   public boolean isDue() {
-    int maxSkipped = (stretch.getAsInt() - 1) * (MAX_FACTOR - 1) / (StretchLevels.MAX - 1);
-    skipped = skipped < maxSkipped ? skipped + 1 : 0;
+    skipped = skipped + 1 < factor() ? skipped + 1 : 0;
     return skipped == 0;
+  }
+
+  /** The pause for a task that schedules its own next run. On any thread. */
+  public Duration lengthen(Duration pause) {
+    return pause.multipliedBy(factor());
+  }
+
+  private int factor() {
+    return 1 + (stretch.getAsInt() - 1) * (MAX_FACTOR - 1) / (StretchLevels.MAX - 1);
   }
 }

@@ -89,6 +89,10 @@ public final class LineageReplicas {
   private volatile List<ReplicaStatus> statuses = List.of();
   private volatile boolean isClosed;
   private PartitionMap map;
+
+  /** The servers that have an out-of-sync replica in {@link #map}. */
+  private Set<ServerId> behind;
+
   private boolean haveStatusesChanged;
   private boolean willNotify;
 
@@ -105,6 +109,7 @@ public final class LineageReplicas {
     this.context = context;
     this.volume = volume;
     this.map = map;
+    this.behind = map.serversBehind();
     this.extents = extents;
     this.owned = owned;
     noteLosses(map);
@@ -259,8 +264,8 @@ public final class LineageReplicas {
     mayChange = null;
     lifecycles.forEach(lifecycle -> lifecycle.follow(newer));
     replicasChanged();
-    Set<ServerId> behindBefore = behind(before);
-    Set<ServerId> behind = behind(newer);
+    Set<ServerId> behindBefore = behind;
+    behind = newer.serversBehind();
     for (ServerId server : fallenOut(before, newer)) {
       context.suspect().accept(server);
       if (server.equals(context.self())) {
@@ -287,19 +292,12 @@ public final class LineageReplicas {
     return extents.unitLimit() > 0 || owned.hasNexuses() ? level : Level.DEBUG;
   }
 
-  /** The servers that have a replica which isn't in sync. */
-  private static Set<ServerId> behind(PartitionMap map) {
-    return map.entries().stream().flatMap(LineageReplicas::behind).collect(Collectors.toSet());
-  }
-
-  private static Stream<ServerId> behind(PartitionState entry) {
-    return entry.replicas().stream().filter(server -> !entry.inSync().contains(server));
-  }
-
   private static Set<ServerId> fallenOut(PartitionMap before, PartitionMap after) {
     Set<ServerId> servers = new HashSet<>();
     for (int p = 0; p < after.size(); p++) {
-      behind(after.entry(p)).filter(before.entry(p).inSync()::contains).forEach(servers::add);
+      if (after.entry(p).epoch() != before.entry(p).epoch()) {
+        before.entry(p).inSync().stream().filter(after.entry(p)::isBehind).forEach(servers::add);
+      }
     }
     return servers;
   }
@@ -487,7 +485,7 @@ public final class LineageReplicas {
               .filter(lifecycle -> lifecycle.partition() != null)
               .map(ReplicaLifecycle::status)
               .toList();
-      haveStatusesChanged = !behind(map).isEmpty();
+      haveStatusesChanged = !behind.isEmpty();
     }
   }
 

@@ -393,13 +393,14 @@ final class ReplicaLifecycle {
 
     ReplicatedPartition kept = Objects.requireNonNull(partition);
     ReplicaRecord record = kept.copy().record();
+    PrimaryRole resyncing = leading != null && leading.hasResyncs() ? leading : null;
     return new ReplicaStatus(
         number,
         leading != null,
         ReplicaStatus.lastInSync(record.member(), kept.replica().entry(), context.self()),
         record.isUnsure(),
-        leading == null ? Map.of() : bytesOf(leading.grainsToCopy()),
-        leading == null ? Map.of() : bytesOf(leading.grainsWithoutSpace()),
+        resyncing == null ? Map.of() : bytesOf(resyncing.grainsToCopy()),
+        resyncing == null ? Map.of() : bytesOf(resyncing.grainsWithoutSpace()),
         leading == null ? Set.of() : leading.awaitedForRepair(),
         leading != null && leading.keepsDifferingCopy());
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication;
 
+import io.sandrift.load.task.Deferral;
 import io.netty.buffer.ByteBuf;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
@@ -101,6 +102,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final Map<VolumeId, LineageReplicas> volumes = new ConcurrentHashMap<>();
   private final TimeSlicer publishing =
       new TimeSlicer(VOLUMES_PER_SLICE, this::inNextTurn, System::nanoTime);
+  private final Deferral publishingDeferral = new Deferral();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Runnable listener = () -> {};
   private volatile Map<VolumeId, Set<ServerId>> withoutSpace = Map.of();
@@ -245,7 +247,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     if (isPublishing) {
       loop.after(PUBLISH_EVERY, this::publish);
       resyncs.measure(PUBLISH_EVERY);
-      if (!publishing.isBusy()) {
+      if (publishingDeferral.isDue() && !publishing.isBusy()) {
         publishing.forEach(volumes.values(), LineageReplicas::publishStatuses);
       }
     }

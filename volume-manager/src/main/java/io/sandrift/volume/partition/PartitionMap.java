@@ -43,6 +43,21 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionState> en
     return Set.copyOf(servers);
   }
 
+  /** The servers that have a replica which isn't in sync. */
+  public Set<ServerId> serversBehind() {
+    Set<ServerId> behind = new HashSet<>();
+    for (PartitionState entry : entries) {
+      if (entry.inSync().size() < entry.replicas().size()) {
+        for (ServerId server : entry.replicas()) {
+          if (!entry.inSync().contains(server)) {
+            behind.add(server);
+          }
+        }
+      }
+    }
+    return behind;
+  }
+
   /**
    * Returns this map with other replicas for one partition, whose epoch is one more than before.
    *

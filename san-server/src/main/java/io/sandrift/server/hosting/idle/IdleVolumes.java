@@ -108,8 +108,7 @@ public final class IdleVolumes implements AutoCloseable {
   private volatile ReconcileInputs inputs = ReconcileInputs.NONE;
   private volatile int waiting;
 
-  /** Owned by the caller of {@link #follow}. */
-  private final Deferral idleChecks = new Deferral();
+  private final Deferral deferral = new Deferral();
 
   // Owned by the thread.
   private final Map<ClosableLineage, Watch> watches = new HashMap<>();
@@ -177,7 +176,7 @@ public final class IdleVolumes implements AutoCloseable {
     inputs = current;
     if (hasChanged
         || hasDiskFailed.getAsBoolean()
-        || (!hosting.keepsAllOpen() && !volumes.allHosted().isEmpty() && idleChecks.isDue())) {
+        || (!hosting.keepsAllOpen() && !volumes.allHosted().isEmpty() && deferral.isDue())) {
       roundAfter(hasChanged ? AFTER_CHANGE : WHILE_WORKING);
     }
   }
@@ -194,7 +193,7 @@ public final class IdleVolumes implements AutoCloseable {
 
   private void roundAfter(Duration pause) {
     if (!isRoundDue.getAndSet(true)) {
-      thread.after(pause, this::round);
+      thread.after(deferral.lengthen(pause), this::round);
     }
   }
 

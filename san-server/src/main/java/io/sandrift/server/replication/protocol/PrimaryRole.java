@@ -700,6 +700,16 @@ public final class PrimaryRole {
     return dropCheck.hasDifferences();
   }
 
+  /** If false, {@link #grainsToCopy} and {@link #grainsWithoutSpace} are empty. */
+  public boolean hasResyncs() {
+    for (SecondaryLink member : membership.members()) {
+      if (!member.isCounted || member.backlog.isStalled()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** How many grains each resyncing replica still lacks. Stalled resyncs are left out. */
   public Map<ServerId, Integer> grainsToCopy() {
     Map<ServerId, Integer> grains = new HashMap<>();

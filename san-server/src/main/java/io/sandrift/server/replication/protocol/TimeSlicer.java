@@ -25,6 +25,15 @@ public final class TimeSlicer {
 
   private static final int MAX_GROWTH = 32;
 
+  /**
+   * A slice ends after this time, however few steps it has made. A starved server would otherwise
+   * answer no lease request during the many seconds that it needs to begin hundreds of takeovers.
+   */
+  private static final long MAX_DURATION = Duration.ofMillis(100).toNanos();
+
+  /** The clock is read once in so many steps, since most steps cost little more than that. */
+  private static final int STEPS_PER_CHECK = 8;
+
   private final int stepsPerSlice;
   private final Executor nextTurn;
   private final LongSupplier nanoTime;
@@ -71,11 +80,15 @@ public final class TimeSlicer {
 
   private void slice(long waitedNanos) {
     long limit = stepsPerSlice * Math.max(1, Math.min(MAX_GROWTH, waitedNanos / WAIT_PER_SLICE));
+    long beganAt = nanoTime.getAsLong();
     isBusy = true;
     try {
-      for (int steps = 0; steps < limit && !loops.isEmpty(); steps++) {
+      for (int step = 1; step <= limit && !loops.isEmpty(); step++) {
         if (!loops.element().getAsBoolean()) {
           loops.remove();
+        }
+        if (step % STEPS_PER_CHECK == 0 && nanoTime.getAsLong() - beganAt > MAX_DURATION) {
+          break;
         }
       }
     } finally {

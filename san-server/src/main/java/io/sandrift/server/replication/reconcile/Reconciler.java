@@ -33,6 +33,9 @@ public final class Reconciler implements AutoCloseable {
    */
   private static final long SHORTEST_PAUSE_NANOS = Duration.ofMillis(30).toNanos();
 
+  /** Under lag, polls are further apart, so that more partitions share each write of their map. */
+  private static final long PAUSE_PER_STRETCH_NANOS = Duration.ofMillis(100).toNanos();
+
   private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long IDLE_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
@@ -162,7 +165,7 @@ public final class Reconciler implements AutoCloseable {
       }
       // Sleep in proportion to the poll's duration, so that thousands of waiting partitions don't
       // take a whole processor.
-      long rest = Math.min(LONGEST_PAUSE_NANOS, 3 * (System.nanoTime() - began));
+      long rest = Math.min(LONGEST_PAUSE_NANOS, 3 * (System.nanoTime() - began) + PAUSE_PER_STRETCH_NANOS * (control.stretch() - 1));
       park(rest, () -> false);
       park(pause - rest, isWoken::get);
     }

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.reconcile;
 
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
@@ -67,6 +68,9 @@ final class Reconciliation {
     /** By volume, the servers that would get its missing copies if they had free space. */
     final Map<VolumeId, Set<ServerId>> withoutSpace = new HashMap<>();
 
+    /** Under lag, returning primary roles to their preferred servers would slow the repairs down. */
+    final boolean defersBalance = isResyncing && StretchLevels.isLagging(stretch);
+
     boolean hasActed;
     private @Nullable ServerRanking ranking;
 
@@ -109,6 +113,9 @@ final class Reconciliation {
 
   /** When a resync last made progress. */
   private OptionalLong copiedAt = OptionalLong.empty();
+
+  /** Whether the last poll found or began a resync. */
+  private boolean isResyncing;
 
   private long standingsVersion;
   private long spaceAt;
@@ -180,7 +187,9 @@ final class Reconciliation {
             && known.values().stream().allMatch(volume -> volume.wanted() == 1);
     round.wishes.sort(
         Comparator.comparingInt(wish -> orders.rank(wish.volume().id(), wish.partition())));
-    return builds.begin(round.wishes, round.watched, servers) || round.hasActed;
+    boolean hasBegun = builds.begin(round.wishes, round.watched, servers);
+    isResyncing = hasBegun || round.watched.stream().anyMatch(led -> led.isResyncing(servers));
+    return hasBegun || round.hasActed;
   }
 
   private ClusterSpace spaceForZones(long now) {
@@ -320,7 +329,7 @@ final class Reconciliation {
             entry,
             volume.wanted(),
             overdue,
-            led.isSteady(),
+            led.isSteady() && !round.defersBalance,
             isAborted ? List.of() : moves,
             slow,
             withoutClass,

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.reconcile;
 
+import io.sandrift.load.task.Deferral;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
@@ -70,7 +71,8 @@ final class ResyncAdmission implements AutoCloseable {
   private final Supplier<FreeSpace> room;
   private final Worker thread = new Worker("reconcile-resyncs");
   private final Worker answering = new Worker("reconcile-sizes");
-  private final OnDemandTask rounds = thread.whileNeeded(PAUSE, this::round);
+  private final Deferral deferral = new Deferral();
+  private final OnDemandTask rounds = thread.whileNeeded(() -> deferral.lengthen(PAUSE), this::round);
 
   ResyncAdmission(
       ServerId self,

@@ -128,6 +128,11 @@ final class UnsettledPartition {
         && (!servers.isPresent(server) || straggler.stalledNanos >= STALL_NANOS);
   }
 
+  /** Whether some replica is out of sync, and is catching up. */
+  boolean isResyncing(PlacementTopology servers) {
+    return stragglers.keySet().stream().anyMatch(server -> !isStuck(server, servers));
+  }
+
   /** The bytes that a resyncing replica lacks; empty if it isn't resyncing. */
   Optional<Long> bytesToCopy(ServerId server) {
     return Optional.ofNullable(toCopy.get(server));

@@ -94,6 +94,19 @@ class TickScheduleTest {
   }
 
   @Test
+  @Tag("D7")
+  void aSliceOfSlowStepsEndsBeforeALeaseWouldExpire() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    AtomicLong now = new AtomicLong();
+
+    new TimeSlicer(64, turns::add, now::get)
+        .forEach(Collections.nCopies(64, 20 * SimulatedWorld.MILLI), now::addAndGet);
+
+    assertThat(now.get()).isLessThan(Leases.RENEWAL_INTERVAL);
+    assertThat(turns).hasSize(1);
+  }
+
+  @Test
   void noTurnHasMoreThanASliceOfALoop() {
     Queue<Runnable> turns = new ArrayDeque<>();
     List<PartitionId> visited = new ArrayList<>();

@@ -50,6 +50,8 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   private static final int UNIT = 1 << 20;
 
   final Set<ServerId> present = new TreeSet<>(ids("abc"));
+  final Set<Integer> handedOver = new HashSet<>();
+  int stretch = 1;
   final Set<ServerId> full = new HashSet<>();
   final Set<ServerId> silent = new HashSet<>();
   final Map<Integer, Map<ServerId, Long>> toCopy = new HashMap<>();
@@ -140,7 +142,15 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
 
   @Override
   public void handOver(VolumeId volume, int partition, ServerId to) {
-    throw new AssertionError("server a is the preferred leader");
+    if (!to.equals(map.entry(partition).preferredPrimary())) {
+      throw new AssertionError(to + " isn't the preferred primary");
+    }
+    handedOver.add(partition);
+  }
+
+  @Override
+  public int stretch() {
+    return stretch;
   }
 
   @Override

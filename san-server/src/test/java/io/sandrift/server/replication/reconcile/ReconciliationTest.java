@@ -37,6 +37,40 @@ class ReconciliationTest {
   }
 
   @Test
+  @Tag("D7")
+  void underLagPrimaryRolesReturnOnlyAfterTheResyncs() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ba/ab", "ab/a");
+    primary.stretch = 5;
+
+    primary.after(10);
+    assertThat(primary.handedOver).isEmpty();
+
+    primary.change(1, "ab/ab");
+    primary.after(2);
+    assertThat(primary.handedOver).containsExactly(0);
+  }
+
+  @Test
+  @Tag("D7")
+  void aStuckResyncKeepsNoPrimaryRoleFromReturning() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ba/ab", "ab/a");
+    primary.stretch = 5;
+
+    primary.after(20);
+
+    assertThat(primary.handedOver).containsExactly(0);
+  }
+
+  @Test
+  void withoutLagPrimaryRolesReturnBesideResyncs() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ba/ab", "ab/a");
+
+    primary.after(10);
+
+    assertThat(primary.handedOver).containsExactly(0);
+  }
+
+  @Test
   void aVolumeAtRestCostsNoQuestions() {
     ModelPrimary primary = new ModelPrimary(2, 0, "ab/ab");
     primary.after(10);
