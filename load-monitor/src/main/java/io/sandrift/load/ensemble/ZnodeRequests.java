@@ -2,7 +2,6 @@ package io.sandrift.load.ensemble;
 
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -59,8 +58,7 @@ public final class ZnodeRequests {
    * lags, requests time out although ZooKeeper is well.
    */
   public static String advice() {
-    return ProcessorLag.SYSTEM.isLagging()
-            || RunningClock.SYSTEM.hasPausedWithin(Duration.ofSeconds(15))
+    return RunningClock.SYSTEM.mayExplainDelay(ProcessorLag.SYSTEM.stretch())
         ? "this server is short of processor time, or has paused; repeat later"
         : "check that ZooKeeper runs, then repeat";
   }

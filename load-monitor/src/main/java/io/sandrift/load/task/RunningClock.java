@@ -21,6 +21,9 @@ public final class RunningClock implements LongSupplier {
   /** A gap of this length is a long pause: it costs a server its leases. */
   public static final Duration LONG_PAUSE = Duration.ofSeconds(1);
 
+  /** Requests from before a long pause time out, and mean delays forget it, within this time. */
+  private static final Duration RECOVERY = Duration.ofSeconds(15);
+
   /** Measures {@link ProcessorLag} too. */
   static final Worker THREAD = new Worker("running-clock");
 
@@ -65,6 +68,16 @@ public final class RunningClock implements LongSupplier {
     long now = nanoTime.getAsLong();
     return now - tickedAt >= LONG_PAUSE.toNanos()
         || (endedAt.isPresent() && now - endedAt.getAsLong() < time.toNanos());
+  }
+
+  /**
+   * Whether a lack of processor time, or a recent pause of this process, may explain a delay. The
+   * delay is then no evidence against a disk, a link or ZooKeeper.
+   *
+   * @param stretch the factor of the servers that are involved; see {@link StretchLevels}
+   */
+  public boolean mayExplainDelay(int stretch) {
+    return StretchLevels.isLagging(stretch) || hasPausedWithin(RECOVERY);
   }
 
   /** Called by one thread. */

@@ -1,9 +1,9 @@
 package io.sandrift.server.replication;
 
-import io.sandrift.load.task.Deferral;
 import io.netty.buffer.ByteBuf;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Deferral;
 import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;

@@ -133,6 +133,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
+  public boolean isStarvedButReachable(ServerId server) {
+    return messages.stretch().isStarvedButReachable(server);
+  }
+
+  @Override
   public void send(ServerId server, Message message, Consumer<Answer> then) {
     if (splits.isCutFrom(server)) {
       loop.soon(() -> then.accept(Answer.Plain.LOST));

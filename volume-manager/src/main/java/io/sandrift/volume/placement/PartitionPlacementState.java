@@ -13,7 +13,8 @@ import java.util.Set;
  *
  * @param wanted how many replicas its volume asks for
  * @param overdue replicas that have been out of sync for too long, without catching up
- * @param isSteady whether the primary role may return to its preferred server: the entry has been the same for some seconds, and no repair needs the processor time
+ * @param isSteady whether the primary role may return to its preferred server: the entry has been
+ *     the same for some seconds, and no repair needs the processor time
  * @param moves this partition's moves in a running plan, including finished moves
  * @param slow the servers whose copy is on a slow disk or server, or would be
  * @param withoutClass the servers that lack the volume's class of disk

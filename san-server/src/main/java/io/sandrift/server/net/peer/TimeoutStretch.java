@@ -22,6 +22,9 @@ public final class TimeoutStretch {
   /** A report expires after this time, multiplied by its own factor. */
   private static final Duration VALIDITY = Duration.ofSeconds(2);
 
+  /** A server counts as reachable for this long after a ping, or after the answer to one. */
+  private static final Duration REACHABLE_FOR = Duration.ofSeconds(10);
+
   private record Report(int stretch, long expiresAt) {}
 
   private final IntSupplier own;
@@ -29,6 +32,9 @@ public final class TimeoutStretch {
 
   /** Only of servers that lag. */
   private final Map<ServerId, Report> reports = new ConcurrentHashMap<>();
+
+  /** When each server last reported, in running time. */
+  private final Map<ServerId, Long> reportedAt = new ConcurrentHashMap<>();
 
   /** The servers whose port has refused the last connection. They are down, not late. */
   private final Set<ServerId> down = ConcurrentHashMap.newKeySet();
@@ -49,6 +55,7 @@ public final class TimeoutStretch {
 
   /** Notes the factor that a server has reported. Older versions report 0. */
   public void report(ServerId server, int stretch) {
+    reportedAt.put(server, runningTime.getAsLong());
     int limited = Math.min(stretch, StretchLevels.MAX);
     if (limited <= 1) {
       reports.remove(server);
@@ -71,6 +78,7 @@ public final class TimeoutStretch {
   /** Forgets the reports of servers that ZooKeeper no longer lists. */
   public void retainOnly(Set<ServerId> registered) {
     reports.keySet().retainAll(registered);
+    reportedAt.keySet().retainAll(registered);
   }
 
   /** How many servers are short of processor time, this one included. */
@@ -88,6 +96,12 @@ public final class TimeoutStretch {
   /** The factor for the answers of one server. */
   public int of(ServerId server) {
     return down.contains(server) ? 1 : Math.max(own(), reportedBy(server));
+  }
+
+  /** Whether that server or this one is starved, while pings still pass between them. */
+  public boolean isStarvedButReachable(ServerId server) {
+    Long at = StretchLevels.isStarved(of(server)) ? reportedAt.get(server) : null;
+    return at != null && runningTime.getAsLong() - at < REACHABLE_FOR.toNanos();
   }
 
   /** The factor for work that involves any server. */

@@ -134,7 +134,7 @@ public final class DataIdentity {
       ClusterVersions.note(zookeeper, server);
     } catch (Exception e) {
       throw new SetupException(
-          "this server's version can't be noted (" + e + "); check that ZooKeeper runs", e);
+          "this server's version can't be noted (" + e + "); " + ZnodeRequests.advice(), e);
     }
   }
 }

@@ -35,7 +35,7 @@ final class LinkWait {
 
   /** Begins the wait again, since the primary has shown that it is working. */
   void restart(ServerId primary) {
-    isLinkAnnounced = isLinkExpected(primary);
+    expireIfDue(primary);
     beganAt = environment.runningTime();
   }
 
@@ -47,17 +47,22 @@ final class LinkWait {
     promiseEndsAt = environment.runningTime() + nanos;
   }
 
-  /**
-   * Whether an announced link is still due. A wait that has ended stays so if the stretch grows.
-   */
-  boolean isLinkExpected(ServerId primary) {
-    isLinkAnnounced = isLinkAnnounced && !environment.hasTimedOut(primary, beganAt, TIMEOUT);
+  /** Ends the wait for an announced link. It then stays ended, even if the stretch grows. */
+  void expireIfDue(ServerId primary) {
+    isLinkAnnounced = isLinkAnnounced && isWithinTimeout(primary);
+  }
+
+  boolean isLinkExpected() {
     return isLinkAnnounced;
+  }
+
+  private boolean isWithinTimeout(ServerId primary) {
+    return !environment.hasTimedOut(primary, beganAt, TIMEOUT);
   }
 
   /** Whether a primary that answers may not have had the processor time to open its link. */
   boolean isPrimaryLagging(ServerId primary, int stretch) {
-    return StretchLevels.isLagging(stretch) && !environment.hasTimedOut(primary, beganAt, TIMEOUT);
+    return StretchLevels.isLagging(stretch) && isWithinTimeout(primary);
   }
 
   /**

@@ -146,6 +146,7 @@ public final class Replica {
   /** Called several times a second, unless the replica sleeps; see {@link TickSchedule}. */
   public void tick() {
     long now = now();
+    linkWait.expireIfDue(entry.primary());
     String brokenInvariant =
         isOutOfService || rules() != SafetyRule.Book.ALL ? null : brokenInvariant();
     if (brokenInvariant != null) {
@@ -191,7 +192,7 @@ public final class Replica {
     }
     return primaryRole != null
         ? primaryRole.waitsForNothingUntil(time)
-        : !linkWait.isLinkExpected(entry.primary()) && secondary.following() != null;
+        : !linkWait.isLinkExpected() && secondary.following() != null;
   }
 
   /** A primary's leases, or a secondary's promise. */
@@ -222,7 +223,7 @@ public final class Replica {
   }
 
   private boolean isAwaitingLink() {
-    return linkWait.isLinkExpected(entry.primary())
+    return linkWait.isLinkExpected()
         || (secondary.following() == null && linkWait.isPrimaryLagging(entry.primary(), stretch()));
   }
 

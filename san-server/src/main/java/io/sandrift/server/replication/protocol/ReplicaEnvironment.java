@@ -3,6 +3,7 @@ package io.sandrift.server.replication.protocol;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.partition.PartitionState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * the thread that drives the replicas.
  */
 public interface ReplicaEnvironment {
+  /** No timeout for a {@linkplain #isStarvedButReachable starved server} is shorter. */
+  long MIN_STARVED_TIMEOUT = Duration.ofSeconds(30).toNanos();
 
   /** A monotonic clock that keeps running while the process is paused, in nanoseconds. */
   long now();
@@ -34,9 +37,18 @@ public interface ReplicaEnvironment {
    */
   int stretch(ServerId server);
 
+  /**
+   * Whether that server or the local one gets hardly any processor time, while pings still pass
+   * between them. Pings have their own thread, whereas lease requests may wait behind the work of
+   * thousands of replicas.
+   */
+  boolean isStarvedButReachable(ServerId server);
+
   /** Whether a timeout that began at that {@link #runningTime} has passed, for this server. */
   default boolean hasTimedOut(ServerId server, long since, long timeout) {
-    return runningTime() - since > timeout * stretch(server);
+    long waited = runningTime() - since;
+    return waited > timeout * stretch(server)
+        && (waited > MIN_STARVED_TIMEOUT || !isStarvedButReachable(server));
   }
 
   /**

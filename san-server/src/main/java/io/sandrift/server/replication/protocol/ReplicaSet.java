@@ -50,8 +50,8 @@ final class ReplicaSet {
   private boolean isChanging;
   private long changeFrom;
 
-  /** Since when a member that has left may go first; 0 if none may. */
-  private long headStartSince;
+  /** Null until the entry is to be changed, since a server may have many thousands of sets. */
+  private @Nullable SuccessorWait successorWait;
 
   /** The epoch of the last entry that was to be changed. ZooKeeper may do that at any time. */
   private long changeWantedAt = -1;
@@ -264,7 +264,7 @@ final class ReplicaSet {
       return;
     }
     changeWantedAt = replica.entry().epoch();
-    if (isOwnLinkSuspect() || isBeingReplaced() || removesAReader(to)) {
+    if (isOwnLinkSuspect() || awaitSuccessor() || removesAReader(to)) {
       return;
     }
     isChanging = true;
@@ -311,28 +311,11 @@ final class ReplicaSet {
     return hearsNobody;
   }
 
-  /**
-   * Whether a member has probably left its link to take over, because this server has paused. It
-   * gets a head start, so that the copy that must resync is the one at the server that pauses.
-   * Further pauses don't extend it, since the member may have left for another reason.
-   */
-  private boolean isBeingReplaced() {
-    long headStart = Takeover.HEAD_START * replica.stretch();
-    boolean hasLeft =
-        members.values().stream()
-            .anyMatch(
-                member ->
-                    member.isLost
-                        && !member.isSilent
-                        && !member.hasFailed
-                        && replica.entry().inSync().contains(member.server));
-    if (!hasLeft || !replica.environment().hasPausedWithin(headStart)) {
-      return false;
+  private boolean awaitSuccessor() {
+    if (successorWait == null) {
+      successorWait = new SuccessorWait(replica);
     }
-    if (headStartSince == 0) {
-      headStartSince = replica.now();
-    }
-    return replica.now() - headStartSince < headStart;
+    return successorWait.awaitAfterPause(members.values());
   }
 
   private boolean removesAReader(PartitionState to) {
@@ -378,7 +361,7 @@ final class ReplicaSet {
 
   /** ZooKeeper has a newer entry, which this server has made. */
   void adopt(PartitionState entry) {
-    headStartSince = 0;
+    successorWait = null;
     suspectSince = 0;
     List<SecondaryLink> out = new ArrayList<>();
     for (SecondaryLink member : members.values()) {

@@ -1,7 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.StretchLevels;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +8,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -57,9 +55,7 @@ final class Takeover {
   /** The members of a blank entry that weren't ready, and are asked again at the next tick. */
   private final List<ServerId> unready = new ArrayList<>(0);
 
-  /** The members that were offered the primary role, and aren't taking over. */
-  private final Set<ServerId> declined = new LinkedHashSet<>();
-
+  private final SuccessorWait successorWait;
   private final long began;
   private final List<ServerId> replaced;
   private final boolean isUnsure;
@@ -92,6 +88,7 @@ final class Takeover {
       boolean hasReaders) {
     this.hasReaders = hasReaders;
     this.replica = replica;
+    this.successorWait = new SuccessorWait(replica);
     this.began = replica.now();
     this.replaced = replica.entry().inSync();
     this.isUnsure = replica.copy().record().isUnsure();
@@ -248,34 +245,11 @@ final class Takeover {
         replica.offerLead(now);
         return true;
       }
-      // One at a time: two members that took over at once would refuse each other.
-      Optional<ServerId> successor =
-          removed.stream().filter(server -> mayBeTakingOver(server, now)).findFirst();
-      successor.ifPresent(
-          server -> replica.offerLeadTo(server, now, answer -> offerAnswered(server, answer)));
-      return successor.isPresent();
+      return successorWait.awaitAfterRestart(removed);
     }
     return now - began < HEAD_START
         && (isLinkSlow
             || delays.hasNoPromptAnswerSince(now - Leases.LEASE_DURATION * replica.stretch()));
-  }
-
-  /**
-   * Whether a member may have failed to replace this restarted primary only for a lack of processor
-   * time. If this server won that race, the member would lose its copy although it hasn't failed.
-   */
-  private boolean mayBeTakingOver(ServerId server, long now) {
-    int stretch = replica.environment().stretch(server);
-    return StretchLevels.isLagging(stretch)
-        && !declined.contains(server)
-        && replica.renewals().delays().mayLead(server)
-        && now - began < HEAD_START * stretch;
-  }
-
-  private void offerAnswered(ServerId server, Answer answer) {
-    if (answer != Answer.Plain.DONE) {
-      declined.add(server);
-    }
   }
 
   private void change(long now) {

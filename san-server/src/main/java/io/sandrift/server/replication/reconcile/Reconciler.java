@@ -165,7 +165,10 @@ public final class Reconciler implements AutoCloseable {
       }
       // Sleep in proportion to the poll's duration, so that thousands of waiting partitions don't
       // take a whole processor.
-      long rest = Math.min(LONGEST_PAUSE_NANOS, 3 * (System.nanoTime() - began) + PAUSE_PER_STRETCH_NANOS * (control.stretch() - 1));
+      long rest =
+          Math.min(
+              LONGEST_PAUSE_NANOS,
+              3 * (System.nanoTime() - began) + PAUSE_PER_STRETCH_NANOS * (control.stretch() - 1));
       park(rest, () -> false);
       park(pause - rest, isWoken::get);
     }

@@ -1,8 +1,8 @@
 package io.sandrift.server.replication.reconcile;
 
-import io.sandrift.load.task.StretchLevels;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.ReplicaControl;
@@ -68,7 +68,9 @@ final class Reconciliation {
     /** By volume, the servers that would get its missing copies if they had free space. */
     final Map<VolumeId, Set<ServerId>> withoutSpace = new HashMap<>();
 
-    /** Under lag, returning primary roles to their preferred servers would slow the repairs down. */
+    /**
+     * Under lag, returning primary roles to their preferred servers would slow the repairs down.
+     */
     final boolean defersBalance = isResyncing && StretchLevels.isLagging(stretch);
 
     boolean hasActed;

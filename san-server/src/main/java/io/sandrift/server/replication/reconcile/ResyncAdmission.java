@@ -1,8 +1,8 @@
 package io.sandrift.server.replication.reconcile;
 
-import io.sandrift.load.task.Deferral;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Deferral;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
@@ -72,7 +72,8 @@ final class ResyncAdmission implements AutoCloseable {
   private final Worker thread = new Worker("reconcile-resyncs");
   private final Worker answering = new Worker("reconcile-sizes");
   private final Deferral deferral = new Deferral();
-  private final OnDemandTask rounds = thread.whileNeeded(() -> deferral.lengthen(PAUSE), this::round);
+  private final OnDemandTask rounds =
+      thread.whileNeeded(() -> deferral.lengthen(PAUSE), this::round);
 
   ResyncAdmission(
       ServerId self,

@@ -56,6 +56,24 @@ class TimeoutStretchTest {
   }
 
   @Test
+  void aStarvedServerIsReachableOnlyWhileItsPingsArrive() {
+    stretch.report(A, 10);
+    assertThat(stretch.isStarvedButReachable(A)).isTrue();
+
+    now += Duration.ofSeconds(11).toNanos();
+    assertThat(stretch.isStarvedButReachable(A)).isFalse();
+  }
+
+  @Test
+  void pingsExcuseNothingUnlessOneEndIsStarved() {
+    stretch.report(A, 7);
+    assertThat(stretch.isStarvedButReachable(A)).isFalse();
+
+    own = 8;
+    assertThat(stretch.isStarvedButReachable(A)).isTrue();
+  }
+
+  @Test
   void aPeerCannotAskForMoreThanTheLimit() {
     stretch.report(A, Byte.MAX_VALUE);
     stretch.report(B, Byte.MIN_VALUE);

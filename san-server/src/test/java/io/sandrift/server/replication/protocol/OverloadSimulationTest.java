@@ -64,6 +64,34 @@ class OverloadSimulationTest {
     assertThat(seen).noneMatch(entry -> entry.inSync().contains(starved.id));
   }
 
+  @Seeded(4)
+  void aStarvedServerThatAnswersPingsKeepsItsCopiesDuringALongBacklog(long seed) {
+    start(seed, 6);
+
+    giveBacklog(world.servers().get(world.random(3)), 22);
+    pass(40);
+
+    assertThat(drops).isZero();
+  }
+
+  @Test
+  void pingsDoNotExcuseAStarvedServerForEver() {
+    start(1, 6);
+    SimulatedServer starved = world.servers().get(0);
+
+    giveBacklog(starved, 600);
+    pass(45);
+
+    assertThat(seen)
+        .noneMatch(entry -> entry.inSync().size() == 2 && entry.inSync().contains(starved.id));
+  }
+
+  private void giveBacklog(SimulatedServer server, int seconds) {
+    server.stretch = 10;
+    server.messageCost = 1;
+    server.busyUntil = world.now() + seconds * SimulatedWorld.SECOND;
+  }
+
   /** Its queue then grows by about a second in each second. */
   private static void starve(SimulatedServer server) {
     server.stretch = 10;

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
@@ -39,7 +40,8 @@ final class SimulatedServer implements ReplicaEnvironment {
   /** The time that it takes to handle a message or an answer, at its share of a processor. */
   long messageCost;
 
-  private long busyUntil;
+  /** When it has handled all messages that have arrived. */
+  long busyUntil;
 
   /** Whether a single copy here takes writes that no replica sees. */
   boolean isBypassed;
@@ -347,6 +349,12 @@ final class SimulatedServer implements ReplicaEnvironment {
   @Override
   public int stretch(ServerId server) {
     return Math.max(stretch, world.server(server).stretch);
+  }
+
+  @Override
+  public boolean isStarvedButReachable(ServerId server) {
+    SimulatedServer other = world.server(server);
+    return StretchLevels.isStarved(stretch(server)) && other.isUp && !other.isPaused;
   }
 
   @Override
