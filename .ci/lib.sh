@@ -122,14 +122,22 @@ maven=(
   '-Dorg.slf4j.simpleLogger.'{defaultLogLevel=info,showDateTime=true}
 )
 
+# Runs find on all modules' test reports, and on their files of faults.
+find_reports() { # EXPRESSION...
+  local path
+  for path in ./{*,*/*}/target/{{surefire,failsafe}-reports,faults-*.txt}; do
+    [[ ! -e $path ]] || find "$path" "$@"
+  done
+}
+
 forget_reports() {
-  rm -rf ./{*,*/*}/target/{surefire,failsafe}-reports
+  find_reports -delete
   mkdir -p "$logs"
 }
 
 save_reports() { # DIRECTORY
   rm -rf "$1" && mkdir -p "$1"
-  find . -maxdepth 5 -regextype posix-extended -regex '(/?[^/]+){2,3}/target/([^/]+-reports/.*|faults-.*)\.txt' -exec cp --backup=numbered -t "$1" {} +
+  find_reports -name '*.txt' -exec cp --backup=numbered -t "$1" {} +
 }
 
 # Names the test classes that take several seeds, and those whose source matches a further pattern.
@@ -187,7 +195,7 @@ failed_classes() { # LOG...
 }
 
 reports_of() { # CLASS SUFFIX
-  find . -maxdepth 5 -path '*/target/*-reports/*' ! -path './target/*' \( -name "*.$1$2" -o -name "*.$1\$*$2" \) -exec cat {} +
+  find_reports \( -name "*.$1$2" -o -name "*.$1\$*$2" \) -exec cat {} +
 }
 
 # Prints a class's failures, and for each seed among them the command that repeats it.
@@ -220,7 +228,10 @@ seeds_in() { # CLASS SUFFIX
 # Fails if Netty's leak detection has found a buffer lost.
 check_leaks() { # LOG
   local leaks
-  leaks=$(grep -rs -A 20 'LEAK: ' "$1" ./{*,*/*}/target/*-reports --exclude='*.xml') || true
+  leaks=$(
+    grep -sH -A 20 'LEAK: ' "$1" || true
+    find_reports -type f ! -name '*.xml' -exec grep -sH -A 20 'LEAK: ' {} + || true
+  )
   [ "$leaks" ] || return 0
   sed -n 1,200p <<<"$leaks"
   echo "buffers were leaked; the reports above say where each was made"

@@ -13,6 +13,11 @@
   <name>Sandrift: deploy-csi</name>
   <description>The CSI driver for Kubernetes</description>
 
+  <properties>
+    <!-- Starting further processes would take longer than these few tests. -->
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sandrift</groupId>

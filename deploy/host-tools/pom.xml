@@ -13,6 +13,11 @@
   <name>Sandrift: deploy-host-tools</name>
   <description>The commands that set a machine up, format its drives, and attach volumes at a host</description>
 
+  <properties>
+    <!-- Starting further processes would take longer than these few tests. -->
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sandrift</groupId>

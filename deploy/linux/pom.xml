@@ -13,6 +13,11 @@
   <name>Sandrift: deploy-linux</name>
   <description>Runs a Linux host's own programs: open-iscsi, multipath, mkfs and mount</description>
 
+  <properties>
+    <!-- Starting further processes would take longer than these few tests. -->
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sandrift</groupId>

@@ -13,6 +13,11 @@
   <name>Sandrift: volume-cli</name>
   <description>The commands that administer a cluster through its admin API</description>
 
+  <properties>
+    <!-- Starting further processes would take longer than these few tests. -->
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sandrift</groupId>

@@ -13,6 +13,11 @@
   <name>Sandrift: volume-dashboard</name>
   <description>The pages of the dashboard, and the manual that servers show</description>
 
+  <properties>
+    <!-- Starting further processes would take longer than these few tests. -->
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.webjars.npm</groupId>

@@ -31,6 +31,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
@@ -54,6 +55,7 @@ import org.apache.curator.framework.recipes.cache.CuratorCache;
 @AnalyzeClasses(packages = "io.sandrift", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("gate")
 class ArchitectureTest {
+  @ArchTest static final ArchTests serializedNames = ArchTests.in(SerializedNameRules.class);
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =

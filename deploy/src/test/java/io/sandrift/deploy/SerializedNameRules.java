@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,11 +16,10 @@ import java.util.Set;
 /**
  * Record components and enum constants become JSON fields, labels and stored values, so renaming
  * one would break stored data or older servers without any compiler error. {@code
- * serialized-names.txt} lists those that must stay.
+ * serialized-names.txt} lists those that must stay. {@link ArchitectureTest} runs this, since
+ * importing all classes is slow.
  */
-@AnalyzeClasses(packages = "io.sandrift", importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("gate")
-class SerializedNamesTest {
+class SerializedNameRules {
 
   private static final Path LIST = Path.of("src", "test", "resources", "serialized-names.txt");
 
@@ -32,7 +28,7 @@ class SerializedNamesTest {
     List<Set<String>> types =
         classes.stream()
             .filter(type -> type.isRecord() || type.isEnum())
-            .map(SerializedNamesTest::fieldNames)
+            .map(SerializedNameRules::fieldNames)
             .toList();
 
     assertThat(Files.readAllLines(LIST))
