@@ -212,7 +212,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    */
   void suspect() {
     if (state == State.OPEN) {
-      suspectedUntil = RunningClock.SYSTEM.getAsLong() + SUSPICION_NANOS;
+      long now = RunningClock.SYSTEM.getAsLong();
+      if (inFlight.isEmpty() && now - suspectedUntil > 0) {
+        suspectFactor = 1; // No tick has run to end the last suspicion.
+      }
+      suspectedUntil = now + SUSPICION_NANOS;
       tick();
     } else {
       close("other servers have declared it lost");

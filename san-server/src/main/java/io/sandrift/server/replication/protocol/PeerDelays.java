@@ -109,13 +109,13 @@ final class PeerDelays {
     return peer != null && !peer.refuses;
   }
 
-  /** Whether a server has just granted a renewal, or probably only lacks the time for that. */
+  /** Whether a server has just granted a renewal. */
   boolean isResponsive(ServerId server) {
     Peer peer = peers.get(server);
     return peer != null
         && !peer.refuses
         && peer.heardUntil != 0
-        && (peer.heardUntil - environment.now() > 0 || environment.isStarvedButReachable(server));
+        && peer.heardUntil - environment.now() > 0;
   }
 
   private boolean canTell() {

@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * the thread that drives the replicas.
  */
 public interface ReplicaEnvironment {
-  /** No timeout for a {@linkplain #isStarvedButReachable starved server} is shorter. */
-  long MIN_STARVED_TIMEOUT = Duration.ofSeconds(30).toNanos();
+  /**
+   * Added to each timeout for a {@linkplain #isStarvedButReachable starved server}. A common
+   * minimum wouldn't do: the order of the timeouts decides which server acts first.
+   */
+  long EXTRA_TIME_IF_STARVED = Duration.ofSeconds(20).toNanos();
 
   /** A monotonic clock that keeps running while the process is paused, in nanoseconds. */
   long now();
@@ -46,9 +49,8 @@ public interface ReplicaEnvironment {
 
   /** Whether a timeout that began at that {@link #runningTime} has passed, for this server. */
   default boolean hasTimedOut(ServerId server, long since, long timeout) {
-    long waited = runningTime() - since;
-    return waited > timeout * stretch(server)
-        && (waited > MIN_STARVED_TIMEOUT || !isStarvedButReachable(server));
+    long overdue = runningTime() - since - timeout * stretch(server);
+    return overdue > 0 && (overdue > EXTRA_TIME_IF_STARVED || !isStarvedButReachable(server));
   }
 
   /**

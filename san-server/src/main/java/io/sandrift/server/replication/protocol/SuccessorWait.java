@@ -39,8 +39,11 @@ final class SuccessorWait {
   /**
    * Begins or continues to wait, if a member may have lacked the processor time to take over.
    * Offers the role to one member at a time, since two that took over would refuse each other.
+   *
+   * @param since when this server began to take over
    */
-  boolean awaitAfterRestart(List<ServerId> members) {
+  boolean awaitAfterRestart(List<ServerId> members, long since) {
+    beganAt = since;
     for (ServerId member : members) {
       int stretch = replica.environment().stretch(member);
       if (StretchLevels.isLagging(stretch)

@@ -71,8 +71,9 @@ final class Reconciliation {
     /**
      * Under lag, returning primary roles to their preferred servers would slow the repairs down.
      */
-    final boolean defersBalance = isResyncing && StretchLevels.isLagging(stretch);
+    final boolean defersBalance = isRepairing && StretchLevels.isLagging(stretch);
 
+    boolean hasRepairs;
     boolean hasActed;
     private @Nullable ServerRanking ranking;
 
@@ -116,8 +117,8 @@ final class Reconciliation {
   /** When a resync last made progress. */
   private OptionalLong copiedAt = OptionalLong.empty();
 
-  /** Whether the last poll found or began a resync. */
-  private boolean isResyncing;
+  /** Whether the last poll found or began a resync for a partition that lacks a copy. */
+  private boolean isRepairing;
 
   private long standingsVersion;
   private long spaceAt;
@@ -190,7 +191,9 @@ final class Reconciliation {
     round.wishes.sort(
         Comparator.comparingInt(wish -> orders.rank(wish.volume().id(), wish.partition())));
     boolean hasBegun = builds.begin(round.wishes, round.watched, servers);
-    isResyncing = hasBegun || round.watched.stream().anyMatch(led -> led.isResyncing(servers));
+    isRepairing =
+        round.hasRepairs
+            || (hasBegun && round.wishes.stream().anyMatch(wish -> wish.transfer().isUrgent()));
     return hasBegun || round.hasActed;
   }
 
@@ -276,6 +279,7 @@ final class Reconciliation {
           PartitionState entry = map.entry(partition);
           ReplicaStatus standing = standings.get(partition);
           observe(led, entry, standing == null ? Map.of() : standing.bytesToCopy(), round);
+          round.hasRepairs |= entry.inSync().size() < volume.wanted() && led.isResyncing(servers);
           if (standing == null || standing.isLeading()) {
             decide(volume, partition, led, shares, withoutClass, round);
             if (standing != null) {

@@ -3,20 +3,25 @@ package io.sandrift.server.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.Seeded;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three simulated servers with two copies of many partitions. Each message costs them time. */
+/** Three simulated servers with copies of many partitions. Each message costs them time. */
 @Tag("D7")
 class OverloadSimulationTest {
   private final List<PartitionId> partitions = new ArrayList<>();
   private final List<PartitionState> seen = new ArrayList<>();
+  private final Set<ServerId> droppedServers = new HashSet<>();
   private SimulatedWorld world;
   private int drops;
 
@@ -74,16 +79,18 @@ class OverloadSimulationTest {
     assertThat(drops).isZero();
   }
 
-  @Test
-  void pingsDoNotExcuseAStarvedServerForEver() {
-    start(1, 6);
-    SimulatedServer starved = world.servers().get(0);
+  @Seeded(8)
+  void aStarvedServerWhoseDiskHangsIsDroppedDespiteItsPingsAndNoOtherIs(long seed) {
+    start(seed, 6, 3);
+    SimulatedServer starved = world.servers().get(world.random(3));
+    world.servers().forEach(server -> server.messageCost = 20 * SimulatedWorld.MILLI);
+    world.servers().forEach(server -> server.stretch = 10);
 
-    giveBacklog(starved, 600);
+    starved.copies().forEach(copy -> copy.isStuck = true);
     pass(45);
 
-    assertThat(seen)
-        .noneMatch(entry -> entry.inSync().size() == 2 && entry.inSync().contains(starved.id));
+    assertThat(droppedServers).containsExactly(starved.id);
+    assertThat(drops).isEqualTo(partitions.size());
   }
 
   private void giveBacklog(SimulatedServer server, int seconds) {
@@ -99,6 +106,10 @@ class OverloadSimulationTest {
   }
 
   private void start(long seed, int count) {
+    start(seed, count, 2);
+  }
+
+  private void start(long seed, int count, int copies) {
     world = new SimulatedWorld(seed, false);
     world.trouble = 0;
     world.listsServers = true;
@@ -110,7 +121,8 @@ class OverloadSimulationTest {
     for (int i = 0; i < count; i++) {
       PartitionId partition = new PartitionId(new VolumeId(new UUID(1, 2)), i);
       PartitionState entry =
-          PartitionState.first(List.of(servers.get(i % 3).id, servers.get((i + 1) % 3).id));
+          PartitionState.first(
+              IntStream.range(i, i + copies).mapToObj(n -> servers.get(n % 3).id).toList());
       partitions.add(partition);
       seen.add(entry);
       world.create(partition, entry);
@@ -121,16 +133,20 @@ class OverloadSimulationTest {
     await(this::areAllInSync);
     pass(4);
     drops = 0;
+    droppedServers.clear();
   }
 
   private void countDrops(PartitionId partition) {
     PartitionState after = world.entry(partition);
     PartitionState before = seen.set(partition.number(), after);
     drops += after.inSync().containsAll(before.inSync()) ? 0 : 1;
+    before.inSync().stream().filter(after::isBehind).forEach(droppedServers::add);
   }
 
   private boolean areAllInSync() {
-    return partitions.stream().allMatch(each -> world.entry(each).inSync().size() == 2);
+    return partitions.stream()
+        .map(world::entry)
+        .allMatch(entry -> entry.inSync().containsAll(entry.replicas()));
   }
 
   private void await(BooleanSupplier condition) {
