@@ -69,7 +69,7 @@ class HistoryIT {
   @Order(3)
   void aRefusedLoginIsLogged() throws Exception {
     assertThatIOException().isThrownBy(() -> server.volume("db").read(0, 4 * KIB));
-    assertThat(server.run("audit --kind logins"))
+    assertThat(server.run("audit --kind logins -o wide"))
         .containsPattern("127.0.0.1 .* of iqn.* to db refused");
   }
 
