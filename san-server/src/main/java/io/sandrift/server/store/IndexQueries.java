@@ -45,22 +45,21 @@ final class IndexQueries {
       throws RocksDBException {
     int unitBytes = records.unitBytes();
     Ranges ranges = new Ranges(sink);
-    walk(
-        first,
-        end,
-        since == null
-            ? units
-            : records.layered().withAny(LayerNumberFilter.between(since, to)).and(units),
-        plain -> {
-          if (since == null) {
-            ranges.add(plain * unitBytes, unitBytes, false);
-          }
-        },
+    Consumer<LayerIndex.Records> compare =
         layered -> {
           if (since == null || tellsApart(layered.keys(), since, to)) {
             add(ranges, layered.unit() * unitBytes, new UnitDiff(layers(layered), since, to));
           }
-        });
+        };
+    if (since == null) {
+      walk(first, end, units, plain -> ranges.add(plain * unitBytes, unitBytes, false), compare);
+    } else {
+      // A unit without layer records is the same in all views.
+      LongPredicate mayDiffer = records.layered().withAny(LayerNumberFilter.between(since, to));
+      records
+          .index()
+          .scan(first, Math.min(end, records.unitLimit()), mayDiffer.and(units), compare::accept);
+    }
     ranges.flush();
   }
 

@@ -689,6 +689,26 @@ public final class LineageStore implements Stage, ExtentUsage {
     } catch (RocksDBException e) {
       throw unreadable(e);
     }
+    requirePresent();
+  }
+
+  /**
+   * The first unit from this one on in which any two views may differ, or -1.
+   *
+   * @throws UncheckedIOException if the index can't be read, or the volume was deleted
+   */
+  public long nextLayered(long from) {
+    try {
+      long next = records.index().nextUnit(from);
+      requirePresent();
+      return next;
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  /** Called after a query, since the index of a deleted volume shows no changes. */
+  private void requirePresent() {
     if (io.isRetired()) {
       throw new UncheckedIOException(new IOException("volume " + id + " has left this store"));
     }

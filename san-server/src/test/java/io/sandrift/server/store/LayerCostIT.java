@@ -7,6 +7,7 @@ import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
+import io.sandrift.volume.lineage.View;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,6 +64,35 @@ class LayerCostIT {
       System.out.println("changes: " + changes);
       System.out.println("usage: " + time(() -> volume.usage(lineage.views(), unit -> true)));
       assertThat(bytes.get() / UNIT).isEqualTo(TERABYTE_UNITS / 20 + 1);
+    }
+  }
+
+  /** Records only. It scans in steps of 256 MiB, as a server does. */
+  @Test
+  void twentyChangesInAFullTerabyteAreFound() throws Exception {
+    TestLineage lineage = new TestLineage();
+    View since = lineage.view(lineage.snapshot(0));
+    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT)) {
+      LineageStore volume = store.replica(CrashingStore.ID, UNIT);
+      for (int unit = 0; unit < TERABYTE_UNITS; unit++) {
+        Layer.Draft draft = Layer.empty(new LayerKey(0, 1), GRAINS).draft();
+        draft.set(0, new Patch(unit, 1, 0));
+        List<Layer> layers = unit % 50_000 == 49_999 ? List.of(draft.finish(0, 0)) : List.of();
+        volume.records().index().write(unit, layers, unit, List.of(), 0);
+      }
+      List<Long> offsets = new ArrayList<>();
+      ChangeSink sink = (offset, length, isZero) -> offsets.add(offset);
+
+      Duration took =
+          time(
+              () -> {
+                for (long at = volume.nextLayered(0); at >= 0; at = volume.nextLayered(at + 256)) {
+                  volume.changes(since, lineage.view(0), at, at + 256, unit -> true, sink);
+                }
+              });
+
+      System.out.println("twenty changes: " + took);
+      assertThat(offsets).hasSize(20);
     }
   }
 

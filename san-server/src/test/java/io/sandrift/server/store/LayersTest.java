@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -173,6 +174,20 @@ class LayersTest {
       assertThat(large.disk(lineage.view(snapshot)).read(0, last, BLOCK))
           .isEqualTo(filled(BLOCK, 1));
     }
+  }
+
+  @Test
+  void theSearchForLayersSkipsPlainUnitsAndFindsUnflushedRecords() {
+    for (int unit = 1; unit < 8; unit++) {
+      store.write(View.PLAIN, unit * UNIT, filled(BLOCK, 1));
+    }
+    store.write(now(), 4 * UNIT, filled(BLOCK, 2));
+    store.flush();
+    store.write(now(), 2 * UNIT, filled(BLOCK, 2));
+    store.write(now(), 6 * UNIT, filled(BLOCK, 2));
+
+    assertThat(LongStream.range(0, 8).map(store.volume::nextLayered))
+        .containsExactly(2L, 2L, 2L, 4L, 4L, 6L, 6L, -1L);
   }
 
   @Test

@@ -111,7 +111,7 @@ final class SnapshotIndexQueries {
 
     long deadline = runtime.nanoTime() + PAGE_TIME.toNanos();
     List<ChangedRanges.Range> ranges = new ArrayList<>();
-    for (long unit = nextAllocated(ask.share(), ask.offset() / unitBytes); unit >= 0; ) {
+    for (long unit = nextToScan(ask, ask.offset() / unitBytes); unit >= 0; ) {
       long end = unit + STEP_BYTES / unitBytes;
       long first = unit;
       survey(
@@ -132,15 +132,19 @@ final class SnapshotIndexQueries {
         ranges.sort(Comparator.comparingLong(ChangedRanges.Range::offset));
         return new ChangedRanges(ranges, end * unitBytes);
       }
-      unit = nextAllocated(ask.share(), end);
+      unit = nextToScan(ask, end);
     }
     ranges.sort(Comparator.comparingLong(ChangedRanges.Range::offset));
     return new ChangedRanges(ranges, -1);
   }
 
-  /** The first stripe unit, starting at this one, for which any disk has data, or -1. */
-  private long nextAllocated(Share share, long from) {
-    return survey(share, (store, units) -> store.nextAllocated(from)).stream()
+  /** The first stripe unit, starting at this one, that may have changed on any disk, or -1. */
+  private long nextToScan(AskChanges ask, long from) {
+    return survey(
+            ask.share(),
+            (store, units) ->
+                ask.since() == null ? store.nextAllocated(from) : store.nextLayered(from))
+        .stream()
         .filter(unit -> unit >= 0)
         .min(Long::compare)
         .orElse(-1L);

@@ -80,6 +80,25 @@ public final class LayerIndex {
     return found.isEmpty() ? List.of() : found.get(0).decode(grains);
   }
 
+  /** The first unit from this one on that has records, or -1. */
+  public long nextUnit(long from) throws RocksDBException {
+    // In this order, a record that moves to RocksDB meanwhile is found in at least one place.
+    Long deferred = writer.deferred(volume, from, Long.MAX_VALUE).ceilingKey(from);
+    long end = deferred == null ? Long.MAX_VALUE : deferred;
+    long next = database.read(entries -> nextStored(entries, from, end));
+    return next == Long.MAX_VALUE ? -1 : next;
+  }
+
+  private long nextStored(RocksDB entries, long from, long end) throws RocksDBException {
+    try (Slice bound = new Slice(key(end, LayerKey.BASE));
+        ReadOptions options = new ReadOptions().setIterateUpperBound(bound).setFillCache(false);
+        RocksIterator records = entries.newIterator(options)) {
+      records.seek(key(from, LayerKey.BASE));
+      records.status();
+      return records.isValid() ? IndexKeys.unitOf(ByteBuffer.wrap(records.key())) : end;
+    }
+  }
+
   /** Visits the units that have records, in order; each as it was at one moment. */
   public void scan(long first, long end, Visitor visitor) throws RocksDBException {
     scan(first, end, any -> true, visitor);
