@@ -8,9 +8,11 @@ import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -101,6 +103,7 @@ final class SnapshotGcScheduler {
       VolumeId id = each.pass().lineage.id();
       boolean isComplete = each.pass().isComplete && !lineages.disks().lacksStoreOf(id);
       each.times().passed(isComplete, runtime.nanoTime());
+      each.times().delay().passed(runtime.nanoTime(), usedBytes(id));
       if (isComplete && each.isLast()) {
         kept.remove(id);
       }
@@ -120,7 +123,7 @@ final class SnapshotGcScheduler {
       if (lineage.number() > 0 && lineage.beingTaken().isEmpty()) {
         lineages.disks().storesOf(id).forEach(store -> store.seal(lineage.number()));
       }
-      if (lineage.number() > 0 && its.isDue(lineage, open.map().version(), runtime.nanoTime())) {
+      if (lineage.number() > 0 && mustCollect(lineage, open.map().version(), its)) {
         due.add(new Due(guarded(open.spec(), lineage), its, false));
       }
       return lineage.number() > 0;
@@ -136,6 +139,35 @@ final class SnapshotGcScheduler {
       due.add(new Due(guarded(closed.spec(), closed.lineage()), its, !its.needsFollowUp()));
     }
     return true;
+  }
+
+  private boolean mustCollect(Lineage lineage, int mapVersion, SnapshotGcTimes its) {
+    long now = runtime.nanoTime();
+    its.delay().observe(SnapshotGcTimes.live(lineage), usedBytes(lineage.id()));
+    return its.isDue(lineage, mapVersion, now)
+        && !its.delay().mayWait(now, () -> usages(lineage.id()));
+  }
+
+  private long usedBytes(VolumeId id) {
+    return lineages.disks().working().stream()
+        .mapToLong(disk -> disk.store().allocatedBytes(id))
+        .sum();
+  }
+
+  private List<StoreUsage> usages(VolumeId id) {
+    return lineages.disks().working().stream()
+        .filter(disk -> disk.store().find(id).isPresent())
+        .map(SnapshotGcScheduler::usage)
+        .toList();
+  }
+
+  /** A disk that can't tell its free space counts as full. */
+  private static StoreUsage usage(Disk disk) {
+    try {
+      return disk.store().usageOnDisk();
+    } catch (IOException e) {
+      return new StoreUsage(0, 0, 0);
+    }
   }
 
   /** Answers {@link BranchFolding}, on the thread of the rounds. */

@@ -19,6 +19,7 @@ final class SnapshotGcTimes {
    */
   static final Duration ROUTINE = Duration.ofMinutes(5);
 
+  private final MergeDelay delay = new MergeDelay();
   private long ended = -1;
   private int mapVersion = -1;
   private boolean needsFollowUp;
@@ -45,15 +46,23 @@ final class SnapshotGcTimes {
     needsFollowUp = false;
   }
 
+  MergeDelay delay() {
+    return delay;
+  }
+
   boolean needsFollowUp() {
     return needsFollowUp;
   }
 
   /** How many views were deleted so far. */
   static long ended(Lineage lineage) {
-    return lineage.made()
-        - lineage.branches().stream().filter(branch -> branch.volume() != null).count()
-        - lineage.points().stream()
+    return lineage.made() - live(lineage);
+  }
+
+  /** How many views exist. */
+  static long live(Lineage lineage) {
+    return lineage.branches().stream().filter(branch -> branch.volume() != null).count()
+        + lineage.points().stream()
             .filter(point -> point.state() != SnapshotPoint.State.NAMELESS)
             .count();
   }
