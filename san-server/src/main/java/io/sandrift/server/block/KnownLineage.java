@@ -20,6 +20,12 @@ public record KnownLineage(
     return spec.id();
   }
 
+  /** Whether some partition has fewer copies in sync than it should. */
+  public boolean lacksACopy() {
+    return map.distinctEntries().stream()
+        .anyMatch(entry -> entry.inSync().size() < spec.replicas());
+  }
+
   public StripeLayout layout() {
     return new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
   }

@@ -693,13 +693,13 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * The first unit from this one on in which any two views may differ, or -1.
+   * The first unit of a range in which any two views may differ, or -1.
    *
    * @throws UncheckedIOException if the index can't be read, or the volume was deleted
    */
-  public long nextLayered(long from) {
+  public long nextLayered(long from, long end) {
     try {
-      long next = records.index().nextUnit(from);
+      long next = records.index().nextUnit(from, end);
       requirePresent();
       return next;
     } catch (RocksDBException e) {

@@ -86,7 +86,9 @@ class LayerCostIT {
       Duration took =
           time(
               () -> {
-                for (long at = volume.nextLayered(0); at >= 0; at = volume.nextLayered(at + 256)) {
+                for (long at = volume.nextLayered(0, TERABYTE_UNITS);
+                    at >= 0;
+                    at = volume.nextLayered(at + 256, TERABYTE_UNITS)) {
                   volume.changes(since, lineage.view(0), at, at + 256, unit -> true, sink);
                 }
               });

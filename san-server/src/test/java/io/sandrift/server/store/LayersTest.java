@@ -186,7 +186,7 @@ class LayersTest {
     store.write(now(), 2 * UNIT, filled(BLOCK, 2));
     store.write(now(), 6 * UNIT, filled(BLOCK, 2));
 
-    assertThat(LongStream.range(0, 8).map(store.volume::nextLayered))
+    assertThat(LongStream.range(0, 8).map(unit -> store.volume.nextLayered(unit, 8)))
         .containsExactly(2L, 2L, 2L, 4L, 4L, 6L, 6L, -1L);
   }
 

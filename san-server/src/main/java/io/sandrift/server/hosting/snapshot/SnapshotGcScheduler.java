@@ -66,6 +66,13 @@ final class SnapshotGcScheduler {
   private final Consumer<Lineage> guard;
   private final BooleanSupplier shouldContinue;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The cluster's lineages that lack a copy. No merge waits while there are any, since a rebuild
+   * that finds no space purges the trash.
+   */
+  private final Set<VolumeId> degraded = new HashSet<>();
+
   private Map<VolumeId, SnapshotGcTimes> times = Map.of();
 
   SnapshotGcScheduler(
@@ -88,6 +95,7 @@ final class SnapshotGcScheduler {
   boolean runOnce() {
     Set<VolumeId> ids = new HashSet<>(changed);
     ids.forEach(changed::remove);
+    ids.forEach(this::noteRedundancy);
     ids.addAll(times.keySet());
     lineages.volumes().allHosted().forEach(volume -> ids.add(volume.spec().id()));
     Map<VolumeId, SnapshotGcTimes> kept = new HashMap<>();
@@ -145,7 +153,15 @@ final class SnapshotGcScheduler {
     long now = runtime.nanoTime();
     its.delay().observe(SnapshotGcTimes.live(lineage), usedBytes(lineage.id()));
     return its.isDue(lineage, mapVersion, now)
-        && !its.delay().mayWait(now, () -> usages(lineage.id()));
+        && !(degraded.isEmpty() && its.delay().mayWait(now, () -> usages(lineage.id())));
+  }
+
+  private void noteRedundancy(VolumeId id) {
+    if (lineages.volumes().known().find(id).filter(KnownLineage::lacksACopy).isPresent()) {
+      degraded.add(id);
+    } else {
+      degraded.remove(id);
+    }
   }
 
   private long usedBytes(VolumeId id) {

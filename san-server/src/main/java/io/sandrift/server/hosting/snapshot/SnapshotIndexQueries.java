@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class SnapshotIndexQueries {
   /** The number of a volume's bytes that one step scans; its ranges fit into one answer. */
   private static final long STEP_BYTES = 256L << 20;
 
+  private static final long FIRST_SEARCH_UNITS = 1024;
   private static final Duration PAGE_TIME = Duration.ofSeconds(2);
   static final int PAGE_RANGES = 40_000;
 
@@ -140,11 +142,27 @@ final class SnapshotIndexQueries {
 
   /** The first stripe unit, starting at this one, that may have changed on any disk, or -1. */
   private long nextToScan(AskChanges ask, long from) {
-    return survey(
-            ask.share(),
-            (store, units) ->
-                ask.since() == null ? store.nextAllocated(from) : store.nextLayered(from))
-        .stream()
+    long unit = nextAllocated(ask.share(), from);
+    // The range doubles. Without an end, a disk would cross all its deleted records in every step.
+    for (long range = FIRST_SEARCH_UNITS; unit >= 0 && ask.since() != null; range *= 2) {
+      long first = unit;
+      long end = first + range;
+      long layered = lowest(ask.share(), store -> store.nextLayered(first, end));
+      if (layered >= 0) {
+        return layered;
+      }
+      unit = nextAllocated(ask.share(), end);
+    }
+    return unit;
+  }
+
+  private long nextAllocated(Share share, long from) {
+    return lowest(share, store -> store.nextAllocated(from));
+  }
+
+  /** The lowest stripe unit that any disk finds, or -1. */
+  private long lowest(Share share, ToLongFunction<LineageStore> search) {
+    return survey(share, (store, units) -> search.applyAsLong(store)).stream()
         .filter(unit -> unit >= 0)
         .min(Long::compare)
         .orElse(-1L);

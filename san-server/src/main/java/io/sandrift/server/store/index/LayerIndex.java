@@ -80,13 +80,13 @@ public final class LayerIndex {
     return found.isEmpty() ? List.of() : found.get(0).decode(grains);
   }
 
-  /** The first unit from this one on that has records, or -1. */
-  public long nextUnit(long from) throws RocksDBException {
+  /** The first unit of a range that has records, or -1. */
+  public long nextUnit(long from, long end) throws RocksDBException {
     // In this order, a record that moves to RocksDB meanwhile is found in at least one place.
-    Long deferred = writer.deferred(volume, from, Long.MAX_VALUE).ceilingKey(from);
-    long end = deferred == null ? Long.MAX_VALUE : deferred;
-    long next = database.read(entries -> nextStored(entries, from, end));
-    return next == Long.MAX_VALUE ? -1 : next;
+    Long deferred = writer.deferred(volume, from, end).ceilingKey(from);
+    long next =
+        database.read(entries -> nextStored(entries, from, deferred == null ? end : deferred));
+    return next == end ? -1 : next;
   }
 
   private long nextStored(RocksDB entries, long from, long end) throws RocksDBException {
