@@ -315,7 +315,7 @@ final class ReplicaSet {
     if (successorWait == null) {
       successorWait = new SuccessorWait(replica);
     }
-    return successorWait.awaitAfterPause(members.values());
+    return successorWait.awaitBeforeRemoval(members.values());
   }
 
   private boolean removesAReader(PartitionState to) {

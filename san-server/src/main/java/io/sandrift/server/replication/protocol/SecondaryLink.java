@@ -55,6 +55,7 @@ final class SecondaryLink {
       if (outstanding.remove(this)) {
         hasFailed |= answer == Answer.Plain.FAILED || answer == Answer.Plain.FULL;
         isSilent |= answer == Answer.Plain.LOST;
+        hasRefusedLink |= answer == Answer.Plain.REFUSED && step == Step.OPENING;
         then.accept(answer);
       }
     }
@@ -82,6 +83,9 @@ final class SecondaryLink {
 
   /** Whether it was lost because it didn't answer, so that this server's link may be at fault. */
   boolean isSilent;
+
+  /** Whether it has refused to accept the link, as it does while it takes over. */
+  boolean hasRefusedLink;
 
   /** The process of the other server that accepted the link. */
   long process;

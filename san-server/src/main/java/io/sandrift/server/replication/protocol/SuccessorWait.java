@@ -2,6 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.StretchLevels;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,9 @@ import java.util.Set;
  * <p>See docs/decisions/0023-overload-slows-down.md.
  */
 final class SuccessorWait {
+  /** Even a starved secondary notices the end of the former process within this time. */
+  private static final long RECENT_START = Duration.ofMinutes(1).toNanos();
+
   private final Replica replica;
 
   /** The members that were offered the primary role, and aren't taking over. */
@@ -28,21 +32,30 @@ final class SuccessorWait {
     this.replica = replica;
   }
 
-  /** Begins or continues to wait, if a member has left its link during a pause of this server. */
-  boolean awaitAfterPause(Collection<SecondaryLink> members) {
+  /**
+   * For a primary that is about to remove members. Begins or continues to wait if one has left its
+   * link during a pause of this server, or has refused a link under lag after its restart.
+   */
+  boolean awaitBeforeRemoval(Collection<SecondaryLink> members) {
     long timeout = Takeover.HEAD_START * replica.stretch();
-    return members.stream().anyMatch(this::hasLeft)
-        && replica.environment().hasPausedWithin(timeout)
+    boolean hasPaused = replica.environment().hasPausedWithin(timeout);
+    boolean hasRestarted =
+        StretchLevels.isLagging(replica.stretch())
+            && replica.now() - replica.host().startedAt() < RECENT_START;
+    return members.stream()
+            .filter(this::hasLeft)
+            .anyMatch(member -> hasPaused || (hasRestarted && member.hasRefusedLink))
         && await(timeout);
   }
 
   /**
-   * Begins or continues to wait, if a member may have lacked the processor time to take over.
-   * Offers the role to one member at a time, since two that took over would refuse each other.
+   * For a former primary that is about to take over. Begins or continues to wait if a member may
+   * have lacked the processor time to take over. Offers the role to one member at a time, since two
+   * that took over would refuse each other.
    *
    * @param since when this server began to take over
    */
-  boolean awaitAfterRestart(List<ServerId> members, long since) {
+  boolean awaitBeforeTakeover(List<ServerId> members, long since) {
     beganAt = since;
     for (ServerId member : members) {
       int stretch = replica.environment().stretch(member);

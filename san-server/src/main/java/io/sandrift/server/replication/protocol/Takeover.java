@@ -245,7 +245,7 @@ final class Takeover {
         replica.offerLead(now);
         return true;
       }
-      return successorWait.awaitAfterRestart(removed, began);
+      return successorWait.awaitBeforeTakeover(removed, began);
     }
     return now - began < HEAD_START
         && (isLinkSlow

@@ -123,6 +123,47 @@ class SlowLinkTest {
 
   @Test
   @Tag("D7")
+  void aPrimaryThatResumesAfterARestartLetsALaggingSecondaryFinishItsTakeover() {
+    OnePartitionFixture scene = withATakeoverThatRefusesAResumedPrimary();
+    long epoch = scene.entry().epoch();
+
+    scene.pass(10_000);
+
+    assertThat(scene.entry().epoch()).isEqualTo(epoch);
+  }
+
+  @Test
+  @Tag("D7")
+  void aResumedPrimaryDoesNotWaitForEverForThatTakeover() {
+    OnePartitionFixture scene = withATakeoverThatRefusesAResumedPrimary();
+    long epoch = scene.entry().epoch();
+
+    scene.pass(30_000);
+
+    assertThat(scene.entry().epoch()).isGreaterThan(epoch);
+    assertThat(scene.leading(scene.a)).isNotNull();
+  }
+
+  /** The secondary knows the resumed entry, and begins to take over before the link opens. */
+  private static OnePartitionFixture withATakeoverThatRefusesAResumedPrimary() {
+    OnePartitionFixture scene = scene(2, 2);
+    scene.pass(10_000); // until the resync marks are cleared
+    scene.world.ignoresChangesOf = scene.b;
+    scene.a.kill();
+    scene.a.linkDelay = 2500 * SimulatedWorld.MILLI;
+    scene.a.start();
+    scene.pass(50);
+    scene.replica(scene.a).resume();
+    scene.pass(200);
+    scene.tellEntry(scene.b);
+    scene.await(scene.replica(scene.b)::isTakingOver);
+    scene.a.linkDelay = 0;
+    scene.b.stretch = 10;
+    return scene;
+  }
+
+  @Test
+  @Tag("D7")
   void aRestartedPrimaryDoesNotWaitForALaggingSecondaryThatHasRestartedToo() {
     OnePartitionFixture scene = scene(3, 2);
     scene.writeAtAllBut(scene.b);
