@@ -65,6 +65,7 @@ class Session:
     def __init__(self, target, server, isid=None):
         self.server, self.lock, self.cmd_sn, self.is_open = server, threading.RLock(), 1, True
         self.waiting = {}  # by task tag, a queue of its PDUs
+        self.window, self.max_cmd_sn, self.admitted = threading.Condition(), 0, 0
         isid = isid or next(isids)
         if not any(self.log_in(target, isid) for _ in range(6)):
             raise ConnectionError("too many redirects")
@@ -105,6 +106,9 @@ class Session:
 
     def receive(self):
         header = self.take(48)
+        with self.window:
+            self.max_cmd_sn = int.from_bytes(header[32:36], "big")
+            self.window.notify_all()
         length = int.from_bytes(header[5:8], "big")
         return header, self.take(length + -length % 4)[:length]
 
@@ -126,15 +130,27 @@ class Session:
                 answers.put((None, None))
 
     def close(self):
-        self.is_open = False
+        with self.window:
+            self.is_open = False
+            self.window.notify_all()
         with contextlib.suppress(OSError):
             self.socket.shutdown(socket.SHUT_RDWR)
+
+    def await_window(self):
+        """A target ignores commands beyond its MaxCmdSN, and a lagging server keeps that window small."""
+        with self.window:
+            has_opened = self.window.wait_for(
+                lambda: self.admitted < self.max_cmd_sn or not self.is_open, PATIENCE
+            )
+            assert has_opened, "the command window stays closed"
+            self.admitted += 1
 
     def run(self, command, before_burst=lambda: None):
         """Gives None or the error, and the data. Repeats the command only after a unit attention."""
         answers, parts = queue.SimpleQueue(), []
         flags = 0x81 | (0x40 if command.bytes_in else 0x20 if command.data else 0)
         length = struct.pack(">I", command.bytes_in or len(command.data))
+        self.await_window()
         with self.lock:
             tag = struct.pack(">I", self.cmd_sn)
             self.waiting[tag] = answers
