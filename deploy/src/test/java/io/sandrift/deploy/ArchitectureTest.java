@@ -22,6 +22,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaField;
@@ -31,7 +32,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
-import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
@@ -40,6 +40,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerVersions;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.time.InstantSource;
 import java.util.List;
@@ -55,7 +56,10 @@ import org.apache.curator.framework.recipes.cache.CuratorCache;
 @AnalyzeClasses(packages = "io.sandrift", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("gate")
 class ArchitectureTest {
-  @ArchTest static final ArchTests serializedNames = ArchTests.in(SerializedNameRules.class);
+  @ArchTest
+  static void everySerializedTypeKeepsItsNames(JavaClasses classes) throws IOException {
+    SerializedNames.assertAllKept(classes);
+  }
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
-import com.tngtech.archunit.junit.ArchTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +18,17 @@ import java.util.Set;
  * serialized-names.txt} lists those that must stay. {@link ArchitectureTest} runs this, since
  * importing all classes is slow.
  */
-class SerializedNameRules {
+final class SerializedNames {
 
   private static final Path LIST = Path.of("src", "test", "resources", "serialized-names.txt");
 
-  @ArchTest
-  static void everySerializedTypeKeepsItsNames(JavaClasses classes) throws IOException {
+  private SerializedNames() {}
+
+  static void assertAllKept(JavaClasses classes) throws IOException {
     List<Set<String>> types =
         classes.stream()
             .filter(type -> type.isRecord() || type.isEnum())
-            .map(SerializedNameRules::fieldNames)
+            .map(SerializedNames::fieldNames)
             .toList();
 
     assertThat(Files.readAllLines(LIST))
