@@ -1,0 +1,12 @@
+/**
+ * The admin API's answers about mirrors, which keep volumes up to date at a second cluster. The
+ * server writes these records, and the commands read them. They are plain values, and their
+ * components are released JSON fields.
+ *
+ * <p>The work itself is in {@code io.sandrift.server.mirroring}. The package {@code
+ * io.sandrift.volume.mirror} is unrelated: it is a server's cache of the catalog.
+ */
+@NullMarked
+package io.sandrift.volume.mirroring;
+
+import org.jspecify.annotations.NullMarked;
