@@ -34,6 +34,7 @@ import io.sandrift.volume.cli.cluster.ServerUndrainCommand;
 import io.sandrift.volume.cli.cluster.StoreCommand;
 import io.sandrift.volume.cli.cluster.SupportBundleCommand;
 import io.sandrift.volume.cli.cluster.TopCommand;
+import io.sandrift.volume.cli.mirroring.MirrorCommand;
 import io.sandrift.volume.cli.notify.NotifyCommand;
 import io.sandrift.volume.cli.repartition.RepartitionCommand;
 import io.sandrift.volume.cli.session.PolicyCommand;
@@ -127,6 +128,7 @@ public final class Sandrift {
             new Subcommand("volume", Sandrift::volume),
             new Subcommand("snapshot", SnapshotCommand::new),
             new Subcommand("backup", BackupCommand::new),
+            new Subcommand("mirror", MirrorCommand::new),
             new Subcommand("trash", TrashCommand::new)),
         new Group(
             "Hosts",

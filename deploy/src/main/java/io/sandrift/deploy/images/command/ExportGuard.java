@@ -95,10 +95,11 @@ final class ExportGuard {
               .formatted(volume.name()));
     }
     if (snapshot == null && applied == null && volume.imports().incomplete().isPresent()) {
-      throw new CommandFailure(
-          ExitCode.CONFLICT,
-          "volume '%1$s' is incomplete: an import or a restore hasn't ended. Finish that, export a snapshot, or see 'sandrift volume show %1$s'"
-              .formatted(volume.name()));
+      String refusal =
+          volume.imports().isMirrorStandby()
+              ? "volume '%1$s' is a mirror's standby, and changes with each recovery point; export one of those, which 'sandrift snapshot list %1$s' shows"
+              : "volume '%1$s' is incomplete: an import or a restore hasn't ended. Finish that, export a snapshot, or see 'sandrift volume show %1$s'";
+      throw new CommandFailure(ExitCode.CONFLICT, refusal.formatted(volume.name()));
     }
     boolean isMarked =
         snapshot == null

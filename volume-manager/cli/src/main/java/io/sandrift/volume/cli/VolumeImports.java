@@ -15,6 +15,9 @@ public final class VolumeImports {
   /** The longest name of a source that a server keeps. */
   public static final int MAX_SOURCE_LENGTH = 1024;
 
+  /** The id of the mark that closes a mirror's volume wherever the mirror isn't active. */
+  public static final String MIRROR_MARK = "mirror";
+
   private final Supplier<AdminClient> server;
   private final String path;
 
@@ -44,6 +47,13 @@ public final class VolumeImports {
   public boolean isStandby() {
     return AdminClient.ifFound(() -> server.get().get(path))
         .filter(mark -> mark.path("id").asText().equals("standby"))
+        .isPresent();
+  }
+
+  /** Whether the volume has the mark because its mirror isn't active at this site. */
+  public boolean isMirrorStandby() {
+    return AdminClient.ifFound(() -> server.get().get(path))
+        .filter(mark -> mark.path("id").asText().equals(MIRROR_MARK))
         .isPresent();
   }
 

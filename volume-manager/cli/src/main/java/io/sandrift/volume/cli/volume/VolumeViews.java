@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeImports;
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.util.Arrays;
@@ -33,16 +34,28 @@ final class VolumeViews {
         volume.path("online").asBoolean() ? "yes" : "no",
         volume.path("sessions").asText(),
         copies(volume.path("redundancy")),
-        volume.has("import") || volume.has("copy")
-            ? "incomplete"
-            : volume.at("/redundancy/state").asText("-")
-                + (volume.has("damaged") ? ",damaged" : ""),
+        listedState(volume),
         volume.path("urls").path(0).asText("-"),
         LabelArguments.shown(volume)
       };
       table.row(Arrays.copyOf(cells, columns));
     }
     return table;
+  }
+
+  private static String listedState(JsonNode volume) {
+    String copies = volume.at("/redundancy/state").asText("-");
+    if (isMirrorStandby(volume)) {
+      return "standby," + copies;
+    }
+    if (volume.has("import") || volume.has("copy")) {
+      return "incomplete";
+    }
+    return copies + (volume.has("damaged") ? ",damaged" : "");
+  }
+
+  private static boolean isMirrorStandby(JsonNode volume) {
+    return volume.at("/import/id").asText().equals(VolumeImports.MIRROR_MARK);
   }
 
   /**
@@ -143,7 +156,9 @@ final class VolumeViews {
   }
 
   private static void incomplete(TextTable pairs, JsonNode volume) {
-    if (volume.has("import")) {
+    if (isMirrorStandby(volume)) {
+      pairs.row("Content", "a mirror's standby, closed to hosts; see 'sandrift mirror status'");
+    } else if (volume.has("import")) {
       pairs
           .row(
               "Content",

@@ -1,0 +1,96 @@
+package io.sandrift.volume.cli.mirroring;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.mirroring.MirrorView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code sandrift mirror create}, which begins to mirror volumes to a paired site. */
+@Command(
+    name = "create",
+    description = {
+      "Mirror volumes to a paired cluster, and wait for the first copy.",
+      "",
+      "The volumes of one mirror are always consistent with each other, and change sites together. Hosts keep using them. The copy continues if this command is ended."
+    },
+    footer = {
+      "  sandrift mirror create shop db log --to west",
+      "  sandrift mirror create vm100 --label proxmox/guest=100 --to west --every 5m"
+    })
+final class MirrorCreateCommand implements Runnable {
+
+  @Parameters(index = "0", paramLabel = "MIRROR", description = "A name for the mirror.")
+  private String name = "";
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Its volumes, up to 64.")
+  private List<VolumeName> volumes = new ArrayList<>();
+
+  @Option(
+      names = {"-l", "--label"},
+      paramLabel = "SELECTOR",
+      description =
+          "Instead of names: all volumes with these labels, also future ones. Write KEY=VALUE, KEY!=VALUE, KEY or !KEY; repeat, or separate by commas.")
+  private List<String> labels = new ArrayList<>();
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "PAIR",
+      description = "Name of the other site.")
+  private String pair = "";
+
+  @Option(
+      names = "--every",
+      paramLabel = "TIME",
+      converter = IntervalConverter.class,
+      description = "How often the changes are copied, from 10s to 24h (default: 30s).")
+  private @Nullable Duration interval;
+
+  @Mixin private WaitOption wait = new WaitOption();
+  @Mixin private MirrorMixin shared = new MirrorMixin();
+
+  @Override
+  public void run() {
+    if (volumes.isEmpty() == labels.isEmpty()) {
+      throw shared.misuse("after the mirror's name, give either its volumes or --label");
+    }
+    MirrorApi api = shared.api();
+    MirrorView created = api.create(request());
+    String begun =
+        "Created mirror '%s' of %s.".formatted(name, MirrorWords.volumes(created));
+    if (!wait.waits() || created.volumes().isEmpty()) {
+      shared.printResult(created, begun, WaitOption.whereToLook(name));
+      return;
+    }
+    shared.note(begun + " Waiting for the first copy, which continues if you press Ctrl-C.");
+    MirrorView copied = shared.watch(api, name).untilCopied();
+    shared.printResult(
+        copied,
+        "%s has a complete copy of mirror '%s', and fetches the changes every %s."
+            .formatted(copied.pair(), name, MirrorWords.interval(copied)),
+        "To try the copy, run at %s: sandrift mirror test %s".formatted(copied.pair(), name));
+  }
+
+  private ObjectNode request() {
+    ObjectNode request = MirrorApi.request().put("name", name).put("pair", pair);
+    if (!labels.isEmpty()) {
+      request.put("label", String.join(",", labels));
+    }
+    if (interval != null) {
+      request.put("intervalSeconds", interval.toSeconds());
+    }
+    return MirrorApi.with(request, "volumes", volumes);
+  }
+}

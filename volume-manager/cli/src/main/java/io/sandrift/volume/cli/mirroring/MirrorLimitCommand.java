@@ -1,0 +1,46 @@
+package io.sandrift.volume.cli.mirroring;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.mirroring.PairView;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code sandrift mirror limit}, which changes a pair's quota and rate limit. */
+@Command(
+    name = "limit",
+    description = {
+      "Limit what this site stores for a paired cluster, and how fast it copies from there.",
+      "",
+      "Each site has its own limits. They apply to the mirrors for which it is the standby."
+    },
+    footer = {
+      "  sandrift mirror limit east --rate 80Mbit/s",
+      "  sandrift mirror limit east --quota 10TiB --rate none"
+    })
+final class MirrorLimitCommand implements Runnable {
+
+  @Parameters(index = "0", paramLabel = "PAIR", description = "Name of the other site.")
+  private String pair = "";
+
+  @Mixin private PairLimitOptions limits = new PairLimitOptions();
+  @Mixin private MirrorMixin shared = new MirrorMixin();
+
+  @Override
+  public void run() {
+    ObjectNode request = limits.addTo(MirrorApi.request());
+    if (request.isEmpty()) {
+      throw shared.misuse("give --quota or --rate; 'sandrift mirror status' shows the limits");
+    }
+    PairView changed = shared.api().limit(pair, request);
+    shared.printResult(
+        changed,
+        "Limits for %s: quota %s, rate %s. Its standby volumes here total %s."
+            .formatted(
+                changed.name(),
+                MirrorWords.quota(changed),
+                MirrorWords.rate(changed),
+                new ByteSize(changed.standbyBytes())));
+  }
+}

@@ -1,0 +1,83 @@
+package io.sandrift.volume.cli.mirroring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.mirroring.PairView;
+import io.sandrift.volume.text.PastedToken;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code sandrift mirror pair}, which links this cluster with a token's cluster. */
+@Command(
+    name = "pair",
+    description = {
+      "Pair this cluster with the one that printed a token.",
+      "",
+      "Either site can then mirror volumes to the other. Pairing again under the same name renews the secrets and addresses, and keeps the mirrors."
+    },
+    footer = {
+      "  sandrift mirror pair east TOKEN --as west",
+      "  sandrift mirror pair east - --as west --quota 10TiB --rate 80Mbit/s < token.txt"
+    })
+final class MirrorPairCommand implements Runnable {
+
+  private static final int MAX_TOKEN_BYTES = 64 << 10;
+
+  @Parameters(index = "0", paramLabel = "PAIR", description = "A name for the other site.")
+  private String pair = "";
+
+  // A token that a terminal has wrapped arrives as several words.
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "TOKEN",
+      hideParamSyntax = true,
+      description = "What 'sandrift mirror token' printed there, or - to read standard input.")
+  private List<String> token = new ArrayList<>();
+
+  @Option(
+      names = "--as",
+      required = true,
+      paramLabel = "NAME",
+      description = "The name by which the other site will know this one.")
+  private String localName = "";
+
+  @Mixin private AddressOption addresses = new AddressOption();
+  @Mixin private PairLimitOptions limits = new PairLimitOptions();
+  @Mixin private MirrorMixin shared = new MirrorMixin();
+
+  @Override
+  public void run() {
+    ObjectNode request =
+        MirrorApi.request()
+            .put("name", pair)
+            .put("token", PastedToken.unwrapped(pastedToken()))
+            .put("as", localName);
+    PairView made = shared.api().pair(limits.addTo(addresses.addTo(request)));
+    shared.printResult(
+        made,
+        "Paired with %s, which knows this site as %s.".formatted(made.name(), made.localName()),
+        made.problem().isEmpty() ? "" : "Warning: " + made.problem(),
+        "To mirror volumes, run at %s: sandrift mirror create NAME VOLUME... --to %s"
+            .formatted(made.name(), made.localName()));
+  }
+
+  private String pastedToken() {
+    if (!token.equals(List.of("-"))) {
+      return String.join("", token);
+    }
+    try {
+      return new String(System.in.readNBytes(MAX_TOKEN_BYTES), UTF_8);
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, "can't read the token: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.sandrift.volume.cli.mirroring;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.mirroring.MirrorView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code sandrift mirror set}, which changes a mirror's interval or its volumes. */
+@Command(
+    name = "set",
+    description = {
+      "Change a mirror's interval, or add and remove volumes. Run this at the active site.",
+      "",
+      "A removed volume stays here. Its standby goes to the other site's trash once no recovery point has it."
+    },
+    footer = {
+      "  sandrift mirror set shop --every 5m",
+      "  sandrift mirror set shop --add uploads --remove log"
+    })
+final class MirrorSetCommand implements Runnable {
+
+  @Mixin private MirrorArgument mirror = new MirrorArgument();
+
+  @Option(
+      names = "--every",
+      paramLabel = "TIME",
+      converter = IntervalConverter.class,
+      description = "How often the changes are copied, from 10s to 24h.")
+  private @Nullable Duration interval;
+
+  @Option(
+      names = "--add",
+      paramLabel = "VOLUME",
+      split = ",",
+      converter = NameConverter.class,
+      description = "Mirror this volume too.")
+  private List<VolumeName> added = new ArrayList<>();
+
+  @Option(
+      names = "--remove",
+      paramLabel = "VOLUME",
+      split = ",",
+      converter = NameConverter.class,
+      description = "Stop mirroring this volume.")
+  private List<VolumeName> removed = new ArrayList<>();
+
+  @Mixin private MirrorMixin shared = new MirrorMixin();
+
+  @Override
+  public void run() {
+    boolean changesVolumes = !added.isEmpty() || !removed.isEmpty();
+    if (interval == null && !changesVolumes) {
+      throw shared.misuse("give --every, --add or --remove");
+    }
+    MirrorApi api = shared.api();
+    ObjectNode properties = MirrorApi.request();
+    if (interval != null) {
+      properties.put("intervalSeconds", interval.toSeconds());
+    }
+    if (changesVolumes) {
+      MirrorApi.with(properties, "volumes", changedVolumes(api.get(mirror.name())));
+    }
+    MirrorView changed = api.set(mirror.name(), properties);
+    shared.printResult(
+        changed,
+        "Mirror '%s' copies %s every %s."
+            .formatted(changed.name(), MirrorWords.volumes(changed), MirrorWords.interval(changed)),
+        added.isEmpty()
+            ? ""
+            : "'sandrift mirror sync %s' waits until %s has the new volumes."
+                .formatted(changed.name(), changed.pair()));
+  }
+
+  private Set<String> changedVolumes(MirrorView current) {
+    Set<String> volumes = new LinkedHashSet<>(current.volumes());
+    for (VolumeName volume : removed) {
+      if (!current.volumes().contains(volume.value())) {
+        throw new CommandFailure(
+            ExitCode.NOT_FOUND,
+            "mirror '%s' has no volume '%s'; it has %s"
+                .formatted(current.name(), volume, MirrorWords.volumes(current)));
+      }
+      volumes.remove(volume.value());
+    }
+    added.forEach(volume -> volumes.add(volume.value()));
+    if (volumes.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "a mirror needs a volume; 'sandrift mirror delete %s' ends it".formatted(current.name()));
+    }
+    return volumes;
+  }
+}

@@ -1,0 +1,110 @@
+package io.sandrift.volume.cli.mirroring;
+
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.mirroring.PairView;
+import java.util.List;
+import java.util.Objects;
+
+/** Formats mirrors and pairs as tables. */
+final class MirrorTables {
+
+  private static final int MAX_NAMED_VOLUMES = 3;
+
+  private MirrorTables() {}
+
+  /**
+   * @param isWide whether to name all volumes
+   */
+  static TextTable mirrors(List<MirrorView> mirrors, boolean isWide) {
+    TextTable table =
+        TextTable.headed(
+                "MIRROR", "HERE", "THERE", "STATE", "LAG", "VOLUMES", "VERIFIED", "PAIR", "EVERY")
+            .onlyIfWide("PAIR", "EVERY");
+    for (MirrorView mirror : mirrors) {
+      table.row(
+          mirror.name(),
+          mirror.role().toString(),
+          peerRole(mirror),
+          mirror.state().toString(),
+          MirrorWords.lag(mirror),
+          names(mirror.volumes(), isWide ? Integer.MAX_VALUE : MAX_NAMED_VOLUMES),
+          MirrorWords.age(mirror.verified()),
+          mirror.pair(),
+          MirrorWords.interval(mirror));
+    }
+    return isWide ? table.wide() : table;
+  }
+
+  private static String names(List<String> volumes, int max) {
+    if (volumes.size() > max) {
+      return String.join(" ", volumes.subList(0, max)) + " +" + (volumes.size() - max);
+    }
+    return volumes.isEmpty() ? "-" : String.join(" ", volumes);
+  }
+
+  private static String peerRole(MirrorView mirror) {
+    return Objects.toString(mirror.peerRole(), "unknown");
+  }
+
+  static TextTable pairs(List<PairView> pairs) {
+    TextTable table =
+        TextTable.headed("PAIR", "LINK", "STANDBY VOLUMES", "QUOTA", "RATE LIMIT", "ADDRESSES")
+            .wrapLastColumn();
+    for (PairView pair : pairs) {
+      table.row(
+          pair.name(),
+          pair.problem().isEmpty() ? "ok" : "failing",
+          new ByteSize(pair.standbyBytes()).toString(),
+          MirrorWords.quota(pair),
+          MirrorWords.rate(pair),
+          String.join(" ", pair.addresses()));
+    }
+    return table;
+  }
+
+  static TextTable one(MirrorView mirror) {
+    TextTable table =
+        TextTable.ofPairs()
+            .wrapLastColumn()
+            .row("Mirror", mirror.name())
+            .row("State", mirror.state().toString());
+    if (!mirror.advice().isEmpty()) {
+      table.row("What to do", mirror.advice());
+    }
+    table
+        .row("Here", mirror.role().toString())
+        .row("There", peerRole(mirror) + " (" + mirror.pair() + ")")
+        .row("Lag", lag(mirror));
+    MirrorWords.activity(mirror).ifPresent(activity -> table.row("In progress", activity));
+    table.row("Volumes", names(mirror.volumes(), Integer.MAX_VALUE));
+    if (!mirror.label().isEmpty()) {
+      table.row("Label", mirror.label());
+    }
+    return table
+        .row("Every", MirrorWords.interval(mirror))
+        .row("Verified", verified(mirror))
+        .row("Epoch", Long.toString(mirror.epoch()));
+  }
+
+  private static String lag(MirrorView mirror) {
+    return mirror.syncedAt() == null
+        ? "the standby has no complete copy yet"
+        : "%s; the standby has every write from before %s"
+            .formatted(MirrorWords.lag(mirror), MirrorWords.time(mirror.syncedAt()));
+  }
+
+  private static String verified(MirrorView mirror) {
+    String age = MirrorWords.age(mirror.verified());
+    return mirror.differingBytes() == 0
+        ? age
+        : age + "; " + new ByteSize(mirror.differingBytes()) + " differed";
+  }
+
+  static TextTable points(MirrorView mirror) {
+    TextTable table = TextTable.headed("RECOVERY POINT", "TAKEN");
+    mirror.points().forEach(point -> table.row(point.name(), MirrorWords.time(point.taken())));
+    return table;
+  }
+}

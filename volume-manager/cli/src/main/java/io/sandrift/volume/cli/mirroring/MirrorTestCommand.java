@@ -1,0 +1,56 @@
+package io.sandrift.volume.cli.mirroring;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.mirroring.MirrorDrill;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code sandrift mirror test}, which clones a recovery point for a failover drill. */
+@Command(
+    name = "test",
+    description = {
+      "Clone a recovery point as new volumes, to test a failover. Run this at the standby.",
+      "",
+      "Hosts may write to the clones. Mirroring continues."
+    },
+    footer = {
+      "  sandrift mirror test shop",
+      "  sandrift mirror test shop --suffix=-old --point mirror-20270104-090012-5f0c1e9a7b3d2c41"
+    })
+final class MirrorTestCommand implements Runnable {
+
+  @Mixin private MirrorArgument mirror = new MirrorArgument();
+
+  @Option(
+      names = "--suffix",
+      paramLabel = "TEXT",
+      description = "What each clone's name adds to its volume's (default: -test).")
+  private @Nullable String suffix;
+
+  @Option(
+      names = "--point",
+      paramLabel = "NAME",
+      description = "This recovery point, not the newest; 'sandrift mirror status MIRROR' lists them.")
+  private @Nullable String point;
+
+  @Mixin private MirrorMixin shared = new MirrorMixin();
+
+  @Override
+  public void run() {
+    ObjectNode request = MirrorApi.request();
+    if (suffix != null) {
+      request.put("suffix", suffix);
+    }
+    if (point != null) {
+      request.put("point", point);
+    }
+    MirrorDrill drill = shared.api().test(mirror.name(), request);
+    shared.printResult(
+        drill,
+        "Created %s from the recovery point of %s."
+            .formatted(String.join(", ", drill.clones()), MirrorWords.time(drill.point().taken())),
+        "Attach a host to try them. Afterwards, remove each with 'sandrift volume delete'.");
+  }
+}
