@@ -68,8 +68,7 @@ final class MirrorCreateCommand implements Runnable {
     }
     MirrorApi api = shared.api();
     MirrorView created = api.create(request());
-    String begun =
-        "Created mirror '%s' of %s.".formatted(name, MirrorWords.volumes(created));
+    String begun = "Created mirror '%s' of %s.".formatted(name, MirrorWords.volumes(created));
     if (!wait.waits() || created.volumes().isEmpty()) {
       shared.printResult(created, begun, WaitOption.whereToLook(name));
       return;

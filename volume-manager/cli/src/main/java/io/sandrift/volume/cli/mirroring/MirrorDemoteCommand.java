@@ -24,7 +24,8 @@ final class MirrorDemoteCommand implements Runnable {
 
   @Option(
       names = "--force",
-      description = "Cut off hosts that still have the volumes. They lose what they haven't written.")
+      description =
+          "Cut off hosts that still have the volumes. They lose what they haven't written.")
   private boolean isForced;
 
   @Mixin private MirrorMixin shared = new MirrorMixin();
@@ -46,7 +47,8 @@ final class MirrorDemoteCommand implements Runnable {
 
   private static String outcome(MirrorView mirror) {
     return mirror.role() == MirrorRole.STANDBY
-        ? "Mirror '%s' is a standby here, and copies from %s.".formatted(mirror.name(), mirror.pair())
+        ? "Mirror '%s' is a standby here, and copies from %s."
+            .formatted(mirror.name(), mirror.pair())
         : "Mirror '%s' is %s here, and closed to hosts: %s."
             .formatted(mirror.name(), mirror.role(), MirrorWords.volumes(mirror));
   }
@@ -55,6 +57,7 @@ final class MirrorDemoteCommand implements Runnable {
     return mirror.role() == MirrorRole.STANDBY || mirror.peerRole() == MirrorRole.ACTIVE
         ? "Writes that %s never got remain as snapshots diverged-*; see 'sandrift snapshot list'."
             .formatted(mirror.pair())
-        : "To switch over, run at %s: sandrift mirror promote %s".formatted(mirror.pair(), argument);
+        : "To switch over, run at %s: sandrift mirror promote %s"
+            .formatted(mirror.pair(), argument);
   }
 }

@@ -36,7 +36,8 @@ final class MirrorPromoteCommand implements Runnable {
 
   @Option(
       names = "--force",
-      description = "Don't wait for the other site. Its writes since the last recovery point are missing here.")
+      description =
+          "Don't wait for the other site. Its writes since the last recovery point are missing here.")
   private boolean isForced;
 
   @Option(
@@ -106,7 +107,8 @@ final class MirrorPromoteCommand implements Runnable {
     try {
       return Optional.of(api.promote(name, isForced, acceptsLoss));
     } catch (CommandFailure e) {
-      if (e.getCause() instanceof AdminClient.Refused refusal && refusal.type().equals(CATCHING_UP)) {
+      if (e.getCause() instanceof AdminClient.Refused refusal
+          && refusal.type().equals(CATCHING_UP)) {
         return Optional.empty();
       }
       throw e;

@@ -27,7 +27,11 @@ final class MirrorSelection {
 
   private static final int MAX_PARALLEL = 4;
 
-  @Parameters(index = "0", arity = "0..1", paramLabel = "MIRROR", description = "Name of the mirror.")
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "MIRROR",
+      description = "Name of the mirror.")
   private @Nullable String name;
 
   @Option(names = "--all", description = "Every mirror that doesn't have this role here yet.")

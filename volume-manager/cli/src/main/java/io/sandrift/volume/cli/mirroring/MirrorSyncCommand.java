@@ -5,7 +5,9 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The command {@code sandrift mirror sync}, which copies a mirror's changes before they are due. */
+/**
+ * The command {@code sandrift mirror sync}, which copies a mirror's changes before they are due.
+ */
 @Command(
     name = "sync",
     description = {

@@ -32,7 +32,8 @@ final class MirrorTestCommand implements Runnable {
   @Option(
       names = "--point",
       paramLabel = "NAME",
-      description = "This recovery point, not the newest; 'sandrift mirror status MIRROR' lists them.")
+      description =
+          "This recovery point, not the newest; 'sandrift mirror status MIRROR' lists them.")
   private @Nullable String point;
 
   @Mixin private MirrorMixin shared = new MirrorMixin();

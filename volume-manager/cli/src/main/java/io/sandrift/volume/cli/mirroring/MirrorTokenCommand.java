@@ -25,7 +25,8 @@ final class MirrorTokenCommand implements Runnable {
     MirrorApi.PairToken made = shared.api().createToken(addresses.addTo(MirrorApi.request()));
     shared.printResult(made, made.token());
     if (shared.isTable()) {
-      shared.note("Valid once, until " + MirrorWords.time(made.expires()) + ". At the other site, run:");
+      shared.note(
+          "Valid once, until " + MirrorWords.time(made.expires()) + ". At the other site, run:");
       shared.note("  sandrift mirror pair NAME-OF-THIS-SITE TOKEN --as NAME-OF-THAT-SITE");
     }
   }

@@ -99,7 +99,8 @@ final class MirrorWatch {
         lastProgress = nanoTime.getAsLong();
       } else if (nanoTime.getAsLong() - lastProgress >= timeout.toNanos()) {
         throw failure(
-            view, "made no progress for " + Words.rounded(timeout) + ", but the servers keep trying");
+            view,
+            "made no progress for " + Words.rounded(timeout) + ", but the servers keep trying");
       }
       pause.accept(POLL_INTERVAL);
     }

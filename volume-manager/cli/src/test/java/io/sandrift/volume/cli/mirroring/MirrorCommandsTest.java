@@ -38,7 +38,8 @@ class MirrorCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\"abc-def\"", "\ufeffabc-def\r\n", "abc\n  -def", "\u201cabc-\u00a0def\u201d"})
+  @ValueSource(
+      strings = {"\"abc-def\"", "\ufeffabc-def\r\n", "abc\n  -def", "\u201cabc-\u00a0def\u201d"})
   void aTokenIsAcceptedAsItWasPasted(String pasted) {
     site.answer("POST /v1/pairs", EAST);
 
@@ -62,7 +63,8 @@ class MirrorCommandsTest {
 
     site.run("limit", "east", "--rate", "none");
 
-    assertThat(site.requests().get("PUT /v1/pairs/east/limits")).hasToString("{\"bytesPerSecond\":0}");
+    assertThat(site.requests().get("PUT /v1/pairs/east/limits"))
+        .hasToString("{\"bytesPerSecond\":0}");
   }
 
   @Test

@@ -113,7 +113,8 @@ final class ScriptedSite implements AutoCloseable {
             .setExecutionExceptionHandler(CommandFailure.handler())
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
-            .execute(Stream.concat(Stream.of(arguments), Stream.of(address())).toArray(String[]::new));
+            .execute(
+                Stream.concat(Stream.of(arguments), Stream.of(address())).toArray(String[]::new));
     return new Result(exitCode, out.toString(), err.toString());
   }
 
