@@ -103,6 +103,8 @@ subtest 'a template has linked clones' => sub {
         'only the template offers clones';
     is $plugin->rename_volume($scfg, 'san', $clone, 122), 'san:base-120-disk-0/vm-122-disk-0',
         'a clone moves to another guest';
+    is_deeply [map { scalar(() = api_of()->list(volumes => { label => "proxmox/guest=$_" })) } 120 .. 122],
+        [1, 0, 1], "each disk is labelled with its present guest";
     is_deeply volids(122), ['san:base-120-disk-0/vm-122-disk-0'], 'the list shows its template';
     is content_of('base-120-disk-0/vm-122-disk-0'), 'golden', "it has the data, not an earlier attempt's";
     allocate(123);

@@ -14,6 +14,7 @@ use PVE::Storage::Custom::Sandrift::Api;
 my $STORAGE = 'proxmox/storage';
 my $NAME = 'proxmox/name';
 my $BASE = 'proxmox/base';
+my $GUEST = 'proxmox/guest';
 my $BLOCK = 512;
 my $MIB = 1 << 20;
 
@@ -79,7 +80,9 @@ sub grow ($self, $disk, $bytes) {
 
 # Renames a disk or a snapshot.
 sub set_name ($self, $item, $name) {
-    $self->{api}->request(PUT => "$item->{path}/labels", body => { labels => { $NAME => $name } });
+    my $is_disk = index($item->{id}, q{:}) < 0;
+    my %labels = ($NAME => $name, $is_disk ? ($GUEST => _guest($name)) : ());
+    $self->{api}->request(PUT => "$item->{path}/labels", body => { labels => \%labels });
     return;
 }
 
@@ -148,9 +151,9 @@ sub roll_back ($self, $snapshot) {
 
 sub _create ($self, $name, $base, %fields) {
     $self->require_free($name);
-    my ($vmid) = $name =~ /-(\d+)-/x;
+    my $vmid = _guest($name);
     my $id = $self->{api}->quota->{prefix} . "$vmid-" . $self->{host}->random_hex(6);
-    my %labels = ($STORAGE => $self->{storeid}, $NAME => $name, $base ? ($BASE => $base) : ());
+    my %labels = ($STORAGE => $self->{storeid}, $NAME => $name, $GUEST => $vmid, $base ? ($BASE => $base) : ());
 
     # Linux and QEMU pass a guest's flushes on.
     $self->{api}->request(
@@ -158,6 +161,12 @@ sub _create ($self, $name, $base, %fields) {
         body => { %fields, cacheMode => 'write-back', name => $id, open => JSON::false, labels => \%labels },
     );
     return;
+}
+
+# The guest's id in a disk's name. As a label, it lets one mirror select all disks of a guest.
+sub _guest ($name) {
+    my ($vmid) = $name =~ /-(\d+)-/x;
+    return $vmid;
 }
 
 sub _select ($self, $selector, %options) {
