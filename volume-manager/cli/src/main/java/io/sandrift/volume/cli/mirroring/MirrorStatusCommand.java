@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code sandrift mirror status}, which shows all mirrors and pairs, or one mirror. */
 @Command(
     name = "status",
-    aliases = {"list", "ls", "show"},
+    aliases = "list",
     description = {
       "Show all mirrors and pairs, or one mirror with its recovery points.",
       "",
