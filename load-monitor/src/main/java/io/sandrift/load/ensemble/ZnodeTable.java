@@ -23,6 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.transaction.CuratorOp;
+import org.apache.curator.framework.api.transaction.TransactionOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
@@ -177,6 +179,62 @@ public final class ZnodeTable<T> implements AutoCloseable {
         .apply(
             "could not change " + path(key) + ": others keep changing it; repeat",
             new KeeperException.BadVersionException(path(key)));
+  }
+
+  /**
+   * Prepares a change as a part of the caller's transaction, which then fails if the value has
+   * changed since it was read here. Call {@link #refresh} after the transaction.
+   *
+   * @param change may throw to refuse; if it returns its argument, the operation is only a check
+   * @return nothing if the key is absent and stays so
+   */
+  public List<CuratorOp> operations(String key, UnaryOperator<Optional<T>> change) {
+    ChildData znode =
+        callZooKeeper("read", key, () -> Optional.ofNullable(fetch(key))).orElse(null);
+    Optional<T> before = callZooKeeper("read", key, () -> decoded(znode));
+    Optional<T> after = change.apply(before);
+    return znode == null && after.isEmpty()
+        ? List.of()
+        : List.of(callZooKeeper("change", key, () -> operation(key, znode, before, after)));
+  }
+
+  private CuratorOp operation(
+      String key, @Nullable ChildData read, Optional<T> before, Optional<T> after)
+      throws Exception {
+    TransactionOp operation = zookeeper.transactionOp();
+    if (read == null) {
+      if (zookeeper.checkExists().forPath(parent) == null) {
+        zookeeper.create().orSetData().creatingParentsIfNeeded().forPath(parent, new byte[0]);
+      }
+      return operation.create().forPath(path(key), format.encoder().apply(after.orElseThrow()));
+    }
+    int version = read.getStat().getVersion();
+    if (after.equals(before)) {
+      return operation.check().withVersion(version).forPath(path(key));
+    }
+    return after.isEmpty()
+        ? operation.delete().withVersion(version).forPath(path(key))
+        : operation
+            .setData()
+            .withVersion(version)
+            .forPath(path(key), format.encoder().apply(after.get()));
+  }
+
+  /** Makes the cached copy show a value that this process has changed in a transaction. */
+  public void refresh(String key) {
+    callZooKeeper(
+        "read",
+        key,
+        () -> {
+          Stat shown = shown(key);
+          ChildData znode = fetch(key);
+          if (znode != null) {
+            wrote(key, znode.getStat(), znode.getData());
+          } else if (shown != null) {
+            forgetCreatedWith(key, shown);
+          }
+          return true;
+        });
   }
 
   /** Adds a value; false if the key has a znode already. */

@@ -28,6 +28,8 @@ public enum ZnodeTree {
   BACKUP_SCHEDULES("backup-schedules", Recovery.SAVES),
   BACKUP_STATUSES("backup-statuses", Recovery.SAVES),
   BACKUP_STANDBYS("backup-standbys", Recovery.SAVES),
+  PAIRS("pairs", Recovery.SAVES),
+  MIRRORS("mirrors", Recovery.SAVES),
   WRITERS("writers", Recovery.SAVES),
   USERS("users", Recovery.SAVES),
   CHANNELS("channels", Recovery.SAVES),
@@ -50,6 +52,7 @@ public enum ZnodeTree {
   REPARTITION("repartition", Recovery.DROPS),
   /** A saved copy would bring used tokens back. */
   HOST_TOKENS("host-tokens", Recovery.DROPS),
+  PAIR_TOKENS("pair-tokens", Recovery.DROPS),
 
   CLUSTER("cluster", Recovery.OWNS),
   COUNTERS("counters", Recovery.OWNS),

@@ -6,6 +6,7 @@ import io.sandrift.load.task.CheckedClock;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.hosting.standby.StandbyVolumes;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -38,6 +39,7 @@ public record BackupContext(
     CatalogMirror mirror,
     Snapshots snapshots,
     InternalDisks disks,
+    StandbyVolumes standbys,
     AccessLists access,
     ImportMarks imports,
     Consumer<Volume> roomCheck,

@@ -1,9 +1,12 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.backup.target.TargetException;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.lineage.Lineages;
@@ -129,7 +132,7 @@ public final class Backups implements AutoCloseable {
     long losses = host.losses(volume).count();
     String id = volume.id().toString();
     Lineages lineages = host.snapshots().lineages();
-    IncompleteVolumeGuard.requireComplete(volume.name(), host.imports().read(volume.id()));
+    MarkRules.require(volume.name(), host.imports().read(volume.id()), MarkRules.Action.COPY);
     boolean isDamaged = lineages.isDamaged(volume);
     List<BackupTarget> waiting =
         targets.all().stream()

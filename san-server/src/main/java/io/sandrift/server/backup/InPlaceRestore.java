@@ -2,6 +2,7 @@ package io.sandrift.server.backup;
 
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Volume;
@@ -33,7 +34,7 @@ import java.util.stream.IntStream;
  */
 public final class InPlaceRestore {
   /** The prefix of the mark of a restore that has written nothing yet. */
-  public static final String CLOSING = "closing-";
+  private static final String CLOSING = ImportMark.Kind.CLOSING.prefix();
 
   private static final String UNDONE = RestoreTask.RESTORE_MARK + "undone";
 
@@ -99,11 +100,13 @@ public final class InPlaceRestore {
       throw refusal("is being rolled back; if that has failed, repeat it");
     }
     if (!Restores.isRestore(earlier)) {
-      throw refusal(
-          Restores.obstacle(earlier)
-              .orElse(
-                  "is closed for an import; if none runs, end it with 'sandrift volume import %s --give-up'"
-                      .formatted(volume.name())));
+      throw MarkRules.refusal(volume.name(), earlier, MarkRules.Action.OVERWRITE)
+          .map(BackupException::conflict)
+          .orElseGet(
+              () ->
+                  refusal(
+                      "is closed for an import; if none runs, end it with 'sandrift volume import %s --give-up'"
+                          .formatted(volume.name())));
     }
     replace(Optional.of(earlier), mark(RestoreTask.RESTORE_MARK, earlier.lineageNumber()));
     return lineage()

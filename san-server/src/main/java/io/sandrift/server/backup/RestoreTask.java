@@ -1,6 +1,6 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.server.hosting.snapshot.ChangedRanges;
+import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class RestoreTask implements BackupJobTask {
 
   /** The id of a standby volume's import mark. */
-  static final String STANDBY_MARK = "standby";
+  static final String STANDBY_MARK = ImportMark.Kind.BACKUP_STANDBY.prefix();
 
   /** The prefix of the id of a restored volume's import mark. */
-  static final String RESTORE_MARK = "restore-";
+  static final String RESTORE_MARK = ImportMark.Kind.RESTORE.prefix();
 
   private final BackupContext host;
   private final BackupTables tables;
@@ -197,26 +197,16 @@ final class RestoreTask implements BackupJobTask {
     return new BackupJob.Checkpoint(0, losses.count(), isIncremental, null, 0, PieceRanges.NONE);
   }
 
-  /** All jobs of a volume share one name, so that each fences those before it. */
   private VolumePieces login(Volume volume) {
-    return new VolumePieces(host.disks().open(volume, null, "restore"), volume, true);
+    return new VolumePieces(host.standbys().openForWriting(volume), volume, true);
   }
 
   /** Whether the volume still equals the backup that it got last, or is empty if it got none. */
   private boolean isUnchanged(Volume volume, Standby.@Nullable Applied applied) {
-    if (applied != null && host.snapshot(volume, applied.snapshot()).isEmpty()) {
-      return false;
-    }
-    SnapshotName since =
-        applied == null ? null : new SnapshotName(volume.name(), applied.snapshot());
-    for (long offset = 0; offset >= 0; ) {
-      ChangedRanges page = host.snapshots().changesUntilNow(since, volume, offset);
-      if (!page.ranges().isEmpty()) {
-        return false;
-      }
-      offset = page.next();
-    }
-    return true;
+    return applied == null
+        ? host.standbys().isUnchanged(volume, null)
+        : host.snapshot(volume, applied.snapshot()).isPresent()
+            && host.standbys().isUnchanged(volume, applied.snapshot());
   }
 
   private void requireClosed(BackupJob job, BackupJob.Part part) {

@@ -7,13 +7,15 @@ import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
 import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.Precondition;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import java.time.Duration;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,31 +63,12 @@ public final class Restores {
     this.snapshots = snapshots;
   }
 
-  /** Whether an import mark is that of a standby volume. */
-  public static boolean isStandby(ImportMark mark) {
-    return mark.id().equals(RestoreTask.STANDBY_MARK);
-  }
-
-  /**
-   * Why nothing else may write or roll back the volume with this mark; empty for a user's import. A
-   * job resumes from its checkpoint, and wouldn't notice that the data before it have changed.
-   */
-  public static Optional<String> obstacle(ImportMark mark) {
-    if (isStandby(mark)) {
-      return Optional.of("is a standby; run 'sandrift backup promote' first");
-    }
-    return Optional.of(mark)
-        .filter(Restores::isRestore)
-        .map(
-            its ->
-                "is being restored from a backup; finish the restore, or "
-                    + (its.lineageNumber() > 0
-                        ? "roll back to a snapshot from before it"
-                        : "delete the volume"));
+  private static boolean isStandby(ImportMark mark) {
+    return mark.kind() == ImportMark.Kind.BACKUP_STANDBY;
   }
 
   static boolean isRestore(ImportMark mark) {
-    return mark.id().startsWith(RestoreTask.RESTORE_MARK);
+    return mark.kind() == ImportMark.Kind.RESTORE;
   }
 
   public List<Standby> standbys() {
@@ -295,13 +279,10 @@ public final class Restores {
   }
 
   private void create(VolumeId id, VolumeSpec spec) {
-    try (ZooKeeperVolumeCatalog catalog =
-        new ZooKeeperVolumeCatalog(host.zookeeper(), host.clock(), () -> id)) {
-      if (!catalog.create(spec).volume().id().equals(id)) {
-        host.imports().update(id, mark -> Optional.empty());
-        host.access().remove(id);
-        throw exists(spec.name());
-      }
+    if (!host.standbys().create(id, spec, CompanionZnodes.NONE).volume().id().equals(id)) {
+      host.imports().update(id, mark -> Optional.empty());
+      host.access().remove(id);
+      throw exists(spec.name());
     }
   }
 
@@ -490,23 +471,21 @@ public final class Restores {
     Standby.Applied agreed = agree(group(last));
     Standby.Applied taken = host.snapshot(volume, agreed.snapshot()).isPresent() ? agreed : newest;
     List<String> warnings = new ArrayList<>(group(last).mismatch(taken).stream().toList());
-    SnapshotName applied = new SnapshotName(volume.name(), newest.snapshot());
     if (isClosed(volume)) {
-      // The rollback removes a half-applied backup, and fences every job that could still write.
-      SnapshotPoint before = host.snapshots().rollBack(applied, true).orElseThrow();
-      if (isClosed(volume)) {
-        snapshots.delete(new SnapshotName(volume.name(), before.name()));
-      }
-      if (!taken.equals(newest) && isClosed(volume)) {
+      Precondition isStillClosed = () -> requireClosed(volume);
+      // Even an unchanged volume is rolled back, since a job may have marked it as damaged.
+      host.standbys().rollBack(volume, newest.snapshot(), isStillClosed);
+      if (!taken.equals(newest)) {
         SnapshotPoint newer =
             host.snapshots()
-                .rollBack(new SnapshotName(volume.name(), taken.snapshot()), true)
+                .rollBackIf(isStillClosed, volume, taken.snapshot(), true)
                 .orElseThrow();
         warnings.add(
             "the rest of its group lacks the newer backup %s; to use that all the same, run 'sandrift snapshot rollback %s'"
                 .formatted(newest.backup(), new SnapshotName(volume.name(), newer.name())));
       }
       host.imports().update(volume.id(), mark -> mark.filter(its -> !isStandby(its)));
+      host.standbys().announceOpening();
     }
     tables.standbys().delete(id);
     last.held().forEach(its -> snapshots.delete(new SnapshotName(volume.name(), its.snapshot())));
@@ -533,6 +512,20 @@ public final class Restores {
               .orElse(moment);
     }
     return moment;
+  }
+
+  private List<CuratorOp> requireClosed(Volume volume) {
+    return host.imports()
+        .operations(
+            volume.id(),
+            mark -> {
+              if (mark.filter(Restores::isStandby).isEmpty()) {
+                throw new LineageException(
+                    LineageException.Reason.REFUSED,
+                    "another command has just promoted volume '" + volume.name() + "'");
+              }
+              return mark;
+            });
   }
 
   private boolean isClosed(Volume volume) {

@@ -60,6 +60,9 @@ public final class Disconnects {
   private static final Topic<Drop, Boolean> DROP =
       Topic.json("attachments.drop", Drop.class, Boolean.class);
 
+  private static final Topic<VolumeId, Boolean> DROP_ALL =
+      Topic.json("volume.drop-sessions", VolumeId.class, Boolean.class);
+
   private final VolumeTargets targets;
   private final PeerRpc peers;
   private final Supplier<Set<ServerId>> servers;
@@ -115,6 +118,14 @@ public final class Disconnects {
                         .map(
                             session ->
                                 session.dropWithNotice("the volume's attachments have changed"))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(dropped -> true));
+    peers.serve(
+        DROP_ALL,
+        (from, volume) ->
+            CompletableFuture.allOf(
+                    targets.sessionsOfVolumeAlone(volume).stream()
+                        .map(session -> session.dropWithNotice("the volume has become a standby"))
                         .toArray(CompletableFuture<?>[]::new))
                 .thenApply(dropped -> true));
   }
@@ -209,6 +220,25 @@ public final class Disconnects {
       silent.addAll(drop(volume, initiator));
     }
     return end(volume, List.of(), List.copyOf(silent), () -> {});
+  }
+
+  /**
+   * Fences all logins to a volume that has just got an import mark, or whose writer has changed.
+   * Sessions to its snapshots stay.
+   *
+   * @return the servers at which one of their writes may still land
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public SortedSet<ServerId> fenceAll(Volume volume) {
+    if (!revocations.hasLogins(volume.lineage())) {
+      return new TreeSet<>();
+    }
+    revocations.revokeAll(volume.lineage(), NexusScope.of(volume.lineage(), volume.id()));
+    CompletableFuture<?> dropped =
+        peers.askAll(servers.get(), DROP_ALL, volume.id(), CATCH_UP_TIMEOUT);
+    SortedSet<ServerId> missing = revocations.fenceAtPrimaries(volume.lineage());
+    dropped.join();
+    return missing;
   }
 
   /** Closes an initiator's sessions at all servers, and returns those that haven't confirmed it. */

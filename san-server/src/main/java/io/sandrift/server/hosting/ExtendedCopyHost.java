@@ -12,7 +12,10 @@ import io.sandrift.server.scsi.reservation.Access;
 import io.sandrift.server.scsi.sbc.BlockUnit;
 import io.sandrift.server.scsi.task.NexusId;
 import io.sandrift.server.scsi.task.NexusListener;
+import io.sandrift.volume.catalog.UnavailableException;
+import io.sandrift.volume.catalog.VolumeId;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A host that sends EXTENDED COPY commands which refer to other volumes. Checks the host's access
@@ -21,13 +24,15 @@ import java.util.concurrent.CompletableFuture;
  * @param mayWrite false if the host's session is read-only
  * @param session the host's login to the volume that receives the commands
  * @param loop the session's event loop
+ * @param confirmation whether a volume's import mark lets the host write, as ZooKeeper has it
  */
 record ExtendedCopyHost(
     Host host,
     boolean mayWrite,
     ExtendedCopyLogins.Login session,
     EventLoop loop,
-    ExtendedCopyLogins copies) {
+    ExtendedCopyLogins copies,
+    Function<VolumeId, CompletableFuture<Boolean>> confirmation) {
 
   boolean mayUse(LunSpec disk) {
     return host.rights().test(disk.targetName());
@@ -69,6 +74,13 @@ record ExtendedCopyHost(
     its.way().settled().thenRun(() -> copies.remove(tie)).exceptionally(FaultHandler::endOfChain);
     return copies
         .add(tie)
+        .thenCompose(added -> confirmation.apply(open.volume().id()))
+        .thenAccept(
+            isWritable -> {
+              if (!isWritable) {
+                throw new UnavailableException("the volume is a standby");
+              }
+            })
         .whenComplete(
             (added, failure) -> {
               if (failure != null) {

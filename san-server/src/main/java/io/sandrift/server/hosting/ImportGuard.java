@@ -1,11 +1,11 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.TargetGuard;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -15,9 +15,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses logins to a volume whose import is incomplete, except those of the importing command and
- * of administrators' copy commands. The volume's published snapshots stay accessible. It wraps
- * another guard, and never admits an initiator that the other refuses.
+ * Refuses the logins that a volume's {@link ImportMark} keeps out. The volume's published snapshots
+ * stay accessible. It wraps another guard, and never admits an initiator that the other refuses.
+ *
+ * <p>It reads a copy in memory, to give hosts a clear refusal. The fence is {@link
+ * AccessLists#confirmAgainstMark}.
  */
 public final class ImportGuard implements TargetGuard {
 
@@ -56,8 +58,8 @@ public final class ImportGuard implements TargetGuard {
     return mark != null
         // A snapshot has a colon in the last part of its name, and so is no volume's target.
         && VolumeName.ofTarget(target.name()).isPresent()
-        && !IscsiName.normalised(initiator).equals(mark.initiator())
-        && !lists.isPass(volume, initiator);
+        && MarkRules.access(mark, initiator, lists.isPass(volume, initiator))
+            == MarkRules.Access.NONE;
   }
 
   @Override

@@ -281,8 +281,7 @@ public final class VolumeTargets implements LunPresenter {
       CompletableFuture<OpenLun.NexusDevice> opening =
           opened.open(nexus.name(), new SessionLease(host.lease()), trace, loop, onFenced);
       CompletableFuture<Boolean> mayWrite =
-          opening.thenCompose(
-              its -> access.confirmLogin(opened.volume().id(), nexus.initiatorName()));
+          opening.thenCompose(its -> confirmLogin(opened.disk(), nexus.initiatorName()));
       return afterBoth(
               CompletableFuture.allOf(fenced, mayWrite)
                   .thenCompose(both -> copies.endOrphans(lineage)),
@@ -298,13 +297,23 @@ public final class VolumeTargets implements LunPresenter {
                             mayWrite.join(),
                             ExtendedCopyLogins.Login.of(lineage, its.way().login()),
                             loop,
-                            copies));
+                            copies,
+                            volume -> access.confirmAgainstMark(volume, nexus.initiatorName())));
                 StripedDevice device = mayWrite.join() ? its.device() : its.device().readOnly();
                 return new OpenedNexus(
                     disk.by(device, others, attentions(opened, isAfterLoss), its.release()),
                     its.release());
               });
     };
+  }
+
+  /** Completes with whether the initiator may write, and fails if it may not log in. */
+  private CompletableFuture<Boolean> confirmLogin(LunSpec disk, String initiator) {
+    VolumeId volume = disk.volume().id();
+    CompletableFuture<Boolean> byList = access.confirmLogin(volume, initiator);
+    return disk.isSnapshot()
+        ? byList
+        : byList.thenCombine(access.confirmAgainstMark(volume, initiator), Boolean::logicalAnd);
   }
 
   /**
@@ -464,6 +473,14 @@ public final class VolumeTargets implements LunPresenter {
   /** The sessions at this server to a volume and to its published snapshots. */
   List<Session> sessionsOf(VolumeId volume) {
     return disksOf(volume).stream()
+        .flatMap(disk -> server.sessionsOf(disk.targetName()).stream())
+        .toList();
+  }
+
+  /** The sessions at this server to a volume, without those to its snapshots. */
+  List<Session> sessionsOfVolumeAlone(VolumeId volume) {
+    return disksOf(volume).stream()
+        .filter(disk -> !disk.isSnapshot())
         .flatMap(disk -> server.sessionsOf(disk.targetName()).stream())
         .toList();
   }

@@ -19,6 +19,10 @@ import io.sandrift.server.admin.cluster.ServersResource;
 import io.sandrift.server.admin.cluster.UsersResource;
 import io.sandrift.server.admin.cluster.ZonesResource;
 import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.mirrors.LinkResource;
+import io.sandrift.server.admin.mirrors.MirrorsResource;
+import io.sandrift.server.admin.mirrors.PairsResource;
 import io.sandrift.server.admin.monitoring.AlertsResource;
 import io.sandrift.server.admin.monitoring.AuditResource;
 import io.sandrift.server.admin.monitoring.CapacityResource;
@@ -54,6 +58,7 @@ import io.sandrift.server.admin.volumes.AttachmentsResource;
 import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.DeletionRequests;
+import io.sandrift.server.admin.volumes.Growth;
 import io.sandrift.server.admin.volumes.HostTokensResource;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
@@ -94,6 +99,7 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.DamageMarks;
@@ -229,7 +235,8 @@ final class AdminResources {
             volumes.upkeep().snapshots().holds(),
             volumes.hosting(),
             volumes.access().lists(),
-            detachments);
+            detachments,
+            volumes.access().imports()::requireManageable);
     return List.of(
         access,
         imports,
@@ -247,10 +254,16 @@ final class AdminResources {
                     cacheMode, settings.get(ServerSettings.VOLUME_LOCALITY))),
             admission,
             lineageLookup,
-            quotas,
+            new Growth(quotas, volumes.access().imports()::requireManageable),
             new DeletionRequests(usageQuery, lineageLookup, mounts::requireNone, quotas, deletions),
             link),
-        new VolumeStatusResource(catalog, transitions, detachments, views::settledView, link),
+        new VolumeStatusResource(
+            catalog,
+            transitions,
+            detachments,
+            volumes.access().imports()::requireManageable,
+            views::settledView,
+            link),
         new TrashResource(
             volumes.upkeep().trash(),
             transitions,
@@ -328,7 +341,10 @@ final class AdminResources {
             consumers,
             link),
         new SchedulesResource(catalog, volumes.upkeep().schedules(), link, clock),
-        new BackupsResource(jobs.backups(), catalog, link, consumers, clock));
+        new BackupsResource(jobs.backups(), catalog, link, consumers, clock),
+        new MirrorsResource(jobs.mirroring(), lineageLookup, consumers, link),
+        new PairsResource(jobs.mirroring(), new HostTokenMaker(settings, status)::endpoint, link),
+        new LinkResource(jobs.mirroring()));
   }
 
   private List<AdminResource> sessions() {
@@ -347,7 +363,11 @@ final class AdminResources {
     return List.of(
         tokens,
         new AttachmentsResource(
-            catalog,
+            exchange -> {
+              link.require();
+              return VolumesResource.find(exchange, catalog);
+            },
+            this::requireAttachable,
             volumes.access().lists(),
             new AttachedHosts(
                 volumes.access().targets(), cluster.peers().calls(), cluster::servers),
@@ -355,12 +375,19 @@ final class AdminResources {
             new AttachmentsResource.Portals(
                 groupPortals, status, cluster.portals().networks()::areOutOfReach),
             tokens,
-            link,
             clock),
         new SessionsResource(
             distribution, moves, catalog, status, new SessionZones(cluster.zones(), mirror)),
         new DisconnectResource(distribution, ending),
         new PoliciesResource(distribution, cluster.portals().targets()));
+  }
+
+  private void requireAttachable(Volume volume) {
+    volumes.access().imports().requireManageable(volume);
+    Optional<String> refusal = jobs.mirroring().views().attachmentRefusal(volume);
+    if (refusal.isPresent()) {
+      throw new Problem(409, "mirror-refused", refusal.get());
+    }
   }
 
   private List<AdminResource> limits() {

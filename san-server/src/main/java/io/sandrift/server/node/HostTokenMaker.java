@@ -1,8 +1,10 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.Member;
+import io.sandrift.server.admin.mirrors.PairsResource;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.volumes.HostTokensResource;
+import io.sandrift.server.mirroring.link.Endpoint;
 import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.node.member.JoinToken;
 import io.sandrift.server.node.member.Secrets;
@@ -33,21 +35,30 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
   @Override
   public HostTokensResource.Made make(String volume, boolean isExclusive, boolean isReadOnly)
       throws IOException {
-    String certificate = settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE);
-    List<String> servers =
-        adminUrls(settings, Stream.concat(Stream.of(status.self()), status.members().stream()));
-    String authority =
-        certificate.isEmpty()
-            ? ""
-            : authority(Path.of(certificate), settings.get(ServerSettings.PEER_TLS_AUTHORITY));
     HostToken token =
         new HostToken(
             volume,
             isExclusive,
             isReadOnly,
-            new HostToken.Cluster(servers, authority),
+            new HostToken.Cluster(servers(), authority()),
             Secrets.random(JoinToken.SECRET_BYTES));
     return new HostTokensResource.Made(token.text(), token.bearer());
+  }
+
+  /** The same for a paired site; see {@link PairsResource.OwnEndpoint}. */
+  Endpoint endpoint(List<String> addresses) throws IOException {
+    return new Endpoint(addresses.isEmpty() ? servers() : addresses, authority());
+  }
+
+  private List<String> servers() {
+    return adminUrls(settings, Stream.concat(Stream.of(status.self()), status.members().stream()));
+  }
+
+  private String authority() throws IOException {
+    String certificate = settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE);
+    return certificate.isEmpty()
+        ? ""
+        : authority(Path.of(certificate), settings.get(ServerSettings.PEER_TLS_AUTHORITY));
   }
 
   /** The shared addresses come first, since they outlast the servers. */

@@ -7,17 +7,19 @@ import io.sandrift.server.backup.Backups;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.SnapshotSweeper;
+import io.sandrift.server.mirroring.Mirroring;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import java.time.Clock;
+import java.util.stream.Stream;
 
 /**
  * The fifth stage of server startup: starts the background jobs. They scrub the disks, keep trends
- * and alerts, watch the ZooKeeper ensemble, make backups, send notifications, and copy the data of
- * independent clones.
+ * and alerts, watch the ZooKeeper ensemble, make backups, keep mirrors, send notifications, and
+ * copy the data of independent clones.
  */
 record JobsStage(
     NodeQueries queries,
@@ -25,6 +27,7 @@ record JobsStage(
     AuditLog audit,
     NodeMonitoring history,
     Backups backups,
+    Mirroring mirroring,
     NodeReporting reporting,
     AlertReporter rounds) {
 
@@ -72,6 +75,8 @@ record JobsStage(
             queries.snapshotRoom(),
             queries.admission(),
             parts);
+    Mirroring mirroring =
+        NodeMirroring.start(settings, storage, cluster, volumes, queries.admission(), parts);
     NodeReporting reporting =
         NodeReporting.open(
             settings, storage, cluster, history.alerts(), backups.targets(), clock, parts);
@@ -82,7 +87,11 @@ record JobsStage(
             storage,
             volumes,
             queries,
-            backups.health(),
+            () ->
+                Stream.concat(
+                        NodeBackups.findings(backups.health()).stream(),
+                        NodeMirroring.findings(mirroring.views()).stream())
+                    .toList(),
             machine,
             balancing.data().balancer(),
             clock);
@@ -111,7 +120,7 @@ record JobsStage(
                 storage.runtime()))
         .start();
 
-    return new JobsStage(queries, scrub, audit, history, backups, reporting, rounds);
+    return new JobsStage(queries, scrub, audit, history, backups, mirroring, reporting, rounds);
   }
 
   private static JsonNode replaced(ServerId self, String words, Clock clock) {

@@ -9,7 +9,6 @@ import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.backup.BackupContext;
 import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.backup.Backups;
-import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.metrics.Measurements;
@@ -55,10 +54,8 @@ final class NodeBackups {
                     volumes.catalog(),
                     volumes.mirror(),
                     volumes.upkeep().snapshots(),
-                    new InternalDisks(
-                        volumes.hosting(),
-                        volumes.data().online(),
-                        () -> cluster.portals().server().eventLoops().next()),
+                    volumes.internalDisks(cluster),
+                    volumes.standbys(storage, cluster),
                     volumes.access().lists(),
                     volumes.access().imports(),
                     room::require,

@@ -4,7 +4,6 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.TokenFindings;
 import io.sandrift.server.admin.query.ZoneQuery;
-import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.disks.DiskFindings;
 import io.sandrift.server.monitoring.alert.AlertType;
@@ -21,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Runs the health checks of this server and the cluster, and collects the problems that they find,
@@ -42,7 +42,7 @@ final class NodeFindings {
   private final VolumeFindings volumeFindings;
   private final ChecksumFindings checksums = new ChecksumFindings();
   private final FaultFindings faults;
-  private final BackupHealth backups;
+  private final Supplier<List<Finding>> ofBackupsAndMirrors;
   private final EnsembleMaintenance machine;
   private final DataBalancer balancer;
   private List<Finding> lastOfServer = List.of();
@@ -52,7 +52,7 @@ final class NodeFindings {
       StorageStage storage,
       VolumeStage volumes,
       NodeQueries queries,
-      BackupHealth backups,
+      Supplier<List<Finding>> ofBackupsAndMirrors,
       EnsembleMaintenance machine,
       DataBalancer balancer,
       Clock clock) {
@@ -71,7 +71,7 @@ final class NodeFindings {
             queries.redundancies()::isRemoved,
             queries.redundancies().rebuildAfter());
     this.faults = new FaultFindings(storage.self());
-    this.backups = backups;
+    this.ofBackupsAndMirrors = ofBackupsAndMirrors;
     this.machine = machine;
     this.balancer = balancer;
   }
@@ -200,7 +200,7 @@ final class NodeFindings {
     LoadFindings.ofCluster(volumes.data().load().get()).ifPresent(findings::add);
     history.capacity().overcommit(0).ifPresent(findings::add);
     history.writable().shortage().ifPresent(findings::add);
-    findings.addAll(NodeBackups.findings(backups));
+    findings.addAll(ofBackupsAndMirrors.get());
     findings.addAll(machine.clusterFindings());
     zones.finding().ifPresent(findings::add);
     Instant now = clock.instant();

@@ -5,9 +5,11 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
-import io.sandrift.server.backup.IncompleteVolumeGuard;
 import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.schedule.ScheduleRunner;
 import io.sandrift.volume.schedule.Schedules;
@@ -64,12 +66,17 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
         List.of(name),
         schedule,
         room::require,
-        volume -> IncompleteVolumeGuard.requireSnapshotAllowed(name, imports.read(volume.id())));
+        volume -> MarkRules.requireSnapshotAllowed(name, imports.read(volume.id())));
   }
 
   @Override
   public void delete(SnapshotName name) {
     snapshots.delete(name);
+  }
+
+  @Override
+  public boolean isPaused(VolumeId volume) {
+    return imports.cached(volume).filter(mark -> mark.kind() == ImportMark.Kind.MIRROR).isPresent();
   }
 
   /**

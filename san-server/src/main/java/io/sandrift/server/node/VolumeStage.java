@@ -4,11 +4,13 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.DeletionSweep;
 import io.sandrift.server.hosting.Disconnects;
 import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.TargetSearch;
 import io.sandrift.server.hosting.VolumeOpener;
 import io.sandrift.server.hosting.VolumePlacer;
 import io.sandrift.server.hosting.idle.IdleVolumes;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
+import io.sandrift.server.hosting.standby.StandbyVolumes;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
@@ -118,6 +120,20 @@ record VolumeStage(
     disconnects.start(access.lists(), cluster.longWork());
     return new VolumeStage(
         catalog, mirror, access, data, hosting, placer, idle, upkeep, disconnects);
+  }
+
+  InternalDisks internalDisks(ClusterStage cluster) {
+    return new InternalDisks(
+        hosting, data.online(), () -> cluster.portals().server().eventLoops().next());
+  }
+
+  StandbyVolumes standbys(StorageStage storage, ClusterStage cluster) {
+    return new StandbyVolumes(
+        storage.zookeeper(),
+        upkeep.snapshots(),
+        internalDisks(cluster),
+        disconnects,
+        upkeep.clock());
   }
 
   private static VolumePlacer placer(

@@ -280,7 +280,7 @@ final class ClusterScenario implements Scenario {
     } else if (choice == 0) {
       attempt("deletion of " + name, its -> its.delete(snapshot));
     } else {
-      attempt("rollback to " + name, its -> its.rollBack(snapshot, false));
+      attempt("rollback to " + name, its -> its.rollBack(snapshot, false, volume -> {}));
     }
     Lineage after = lineage();
     if (branch(after) != branch) {

@@ -64,7 +64,7 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
   }
 
   /** A substitute for this name where it is taken: {@code db.1a2b3c4d}. */
-  VolumeName substituteFor(VolumeId id) {
+  public VolumeName substituteFor(VolumeId id) {
     return new VolumeName(
         value.substring(0, Math.min(value.length(), KEPT_BEFORE_SUFFIX)).replace('~', '.')
             + "."

@@ -147,8 +147,15 @@ public final class Lineages {
    * @return their lineages
    */
   public List<Lineage> finish(PendingSnapshots taking, List<SnapshotName> names, Labels given) {
+    return finish(taking, names, given, Precondition.NONE);
+  }
+
+  /** Completes a cut only while a condition holds. */
+  public List<Lineage> finish(
+      PendingSnapshots taking, List<SnapshotName> names, Labels given, Precondition condition) {
     return znodes.change(
         transaction -> {
+          condition.checks().forEach(transaction::add);
           List<Lineage> finished = endCut(transaction, taking, LineageRules::finish);
           for (SnapshotName name : given.isEmpty() ? List.<SnapshotName>of() : names) {
             label(transaction, name, given.json());
@@ -257,10 +264,20 @@ public final class Lineages {
    * @param guard throws to refuse it; runs again if the lineage changes before the commit
    */
   public Lineage rollback(SnapshotName name, Consumer<Volume> guard) {
+    Consumer<Volume> unprotected = volume -> volume.requireUnprotected("rolled back");
+    return rollbackStandby(name, unprotected.andThen(guard), Precondition.NONE);
+  }
+
+  /**
+   * Rolls a volume back only while a condition holds, even if it is protected. Protection guards
+   * the writes of hosts, and a standby has none.
+   */
+  public Lineage rollbackStandby(
+      SnapshotName name, Consumer<Volume> guard, Precondition condition) {
     return znodes.change(
         transaction -> {
+          condition.checks().forEach(transaction::add);
           Volume volume = volumeOf(name).requireLive();
-          volume.requireUnprotected("rolled back");
           Lineage lineage = transaction.get(volume.lineage());
           guard.accept(volume);
           transaction.add(

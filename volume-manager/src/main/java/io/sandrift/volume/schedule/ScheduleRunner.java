@@ -31,11 +31,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class ScheduleRunner {
 
-  /** The server's operations that the runner uses; both block. */
+  /** The server's operations that the runner uses; they may block. */
   public interface Actions {
     void take(SnapshotName name, String schedule);
 
     void delete(SnapshotName name);
+
+    /** Whether the volume's schedules take and delete nothing for now, as at a mirror's standby. */
+    default boolean isPaused(VolumeId volume) {
+      return false;
+    }
   }
 
   private static final Logger log = LoggerFactory.getLogger(ScheduleRunner.class);
@@ -98,7 +103,10 @@ public final class ScheduleRunner {
     }
     for (Schedule schedule : schedules.of(volume).schedules()) {
       if (schedule.isDue(clock.instant())) {
-        Schedule outcome = run(volume, schedule);
+        Schedule outcome =
+            actions.isPaused(volume.id())
+                ? schedule.succeeded(clock.instant())
+                : run(volume, schedule);
         schedules.change(volume, timetable -> timetable.after(outcome));
       }
     }

@@ -38,6 +38,7 @@ public final class AdminRoutes {
    * @param path with its variables in braces
    * @param described whether the OpenAPI document has it; pages for people aren't described
    * @param mostBodyBytes the largest body that is read from an authorized caller
+   * @param changes whether its requests are audited, and may have an idempotency key
    */
   record Route(
       String method,
@@ -45,18 +46,15 @@ public final class AdminRoutes {
       RouteRule rule,
       Endpoint endpoint,
       boolean described,
-      int mostBodyBytes) {
+      int mostBodyBytes,
+      boolean changes) {
 
     Route(String method, String path, RouteRule rule, Endpoint endpoint, boolean described) {
-      this(method, path, rule, endpoint, described, MAX_BODY_BYTES);
+      this(method, path, rule, endpoint, described, MAX_BODY_BYTES, !method.equals("GET"));
     }
 
     Role role() {
       return rule.role();
-    }
-
-    boolean changes() {
-      return !method.equals("GET");
     }
   }
 
@@ -76,7 +74,12 @@ public final class AdminRoutes {
 
   /** As {@link #post}, with a body of up to 16 MiB. */
   public AdminRoutes postLong(String path, RouteRule rule, Endpoint endpoint) {
-    return add(new Route("POST", path, rule, endpoint, true, MAX_LONG_BODY_BYTES));
+    return add(new Route("POST", path, rule, endpoint, true, MAX_LONG_BODY_BYTES, true));
+  }
+
+  /** A POST of the protocol between two clusters; not in the OpenAPI document. */
+  public AdminRoutes internal(String path, RouteRule rule, boolean isAudited, Endpoint endpoint) {
+    return add(new Route("POST", path, rule, endpoint, false, MAX_BODY_BYTES, isAudited));
   }
 
   /** Sets something; asking twice is like asking once. */
@@ -155,7 +158,7 @@ public final class AdminRoutes {
   public Optional<JsonNode> read(Exchange outer, String request) throws Exception {
     String[] parts = request.split("\\?", 2);
     for (Route route : routes) {
-      if (!route.changes()
+      if (route.method().equals("GET")
           && route.path().equals(parts[0])
           && outer.caller().role().covers(route.role())) {
         return Optional.ofNullable(outer.include(route, parts.length < 2 ? "" : parts[1]));

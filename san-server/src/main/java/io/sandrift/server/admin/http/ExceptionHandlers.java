@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.MethodNotAllowedResponse;
 import io.sandrift.load.fault.FaultHandler;
+import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
@@ -36,6 +37,8 @@ final class ExceptionHandlers {
         LineageException.class, (refusal, context) -> answer(context, Problem.of(refusal)));
     routes.exception(
         VolumeRefusedException.class, (refusal, context) -> answer(context, Problem.of(refusal)));
+    routes.exception(
+        MirrorException.class, (refusal, context) -> answer(context, Problem.of(refusal)));
     routes.exception(HttpResponseException.class, ExceptionHandlers::refused);
     routes.exception(
         Exception.class,

@@ -437,7 +437,7 @@ public final class Exchange {
    *
    * @throws Problem 413 if it is longer than the route allows
    */
-  byte[] bytes() {
+  public byte[] bytes() {
     byte[] read = bytes;
     if (read == null) {
       int most = route.mostBodyBytes();

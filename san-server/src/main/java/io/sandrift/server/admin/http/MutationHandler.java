@@ -1,8 +1,10 @@
 package io.sandrift.server.admin.http;
 
 import io.sandrift.server.distribution.BoundedMaps;
+import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.text.Hashes;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +82,10 @@ final class MutationHandler {
       throw problem;
     } catch (Exception e) {
       if (e instanceof LineageException refusal) {
+        status = Problem.of(refusal).status();
+      } else if (e instanceof VolumeRefusedException refusal) {
+        status = Problem.of(refusal).status();
+      } else if (e instanceof MirrorException refusal) {
         status = Problem.of(refusal).status();
       } else if (e instanceof CatalogException failure) {
         status = Problem.of(failure).status();

@@ -3,6 +3,7 @@ package io.sandrift.server.admin.http;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.HttpStatus;
+import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
@@ -94,6 +95,17 @@ public final class Problem extends RuntimeException {
       case INCOMPLETE -> new Problem(409, "volume-incomplete", detail);
       case PROTECTED -> new Problem(409, "volume-protected", detail);
       case NAME_TAKEN -> new Problem(409, "volume-exists", detail);
+    };
+  }
+
+  static Problem of(MirrorException refusal) {
+    String detail = String.valueOf(refusal.getMessage());
+    return switch (refusal.reason()) {
+      case NOT_FOUND -> new Problem(404, "mirror-not-found", detail);
+      case INVALID -> new Problem(422, "mirror-invalid", detail);
+      case REFUSED -> new Problem(409, "mirror-refused", detail);
+      case CATCHING_UP -> new Problem(409, "mirror-catching-up", detail);
+      case UNAVAILABLE, SUPERSEDED -> new Problem(503, "mirror-unavailable", detail);
     };
   }
 

@@ -117,7 +117,9 @@ public final class RequestAuthenticator {
     if (caller == null) {
       boolean isOfHost = token.get().startsWith(Tokens.HOST_PREFIX);
       Optional<String> host =
-          isOfHost ? rule.hosts().identify(context.pathParamMap(), token.get()) : Optional.empty();
+          token.get().startsWith(rule.hosts().prefix())
+              ? rule.hosts().identify(context.pathParamMap(), token.get())
+              : Optional.empty();
       if (host.isPresent()) {
         return new Caller(host.get(), Role.ANYONE, address);
       }

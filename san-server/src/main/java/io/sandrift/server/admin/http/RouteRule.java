@@ -11,10 +11,7 @@ import java.util.Optional;
  */
 public interface RouteRule {
 
-  /**
-   * Authenticates hosts, which have no user account, by tokens that begin with {@link
-   * Tokens#HOST_PREFIX}.
-   */
+  /** Authenticates callers that have no user account: hosts, and paired sites. */
   @FunctionalInterface
   interface Hosts {
     /**
@@ -22,6 +19,11 @@ public interface RouteRule {
      * @return the name for the audit log; empty if the token gives no right to this request
      */
     Optional<String> identify(Map<String, String> path, String token);
+
+    /** Only tokens that begin with this are passed to {@link #identify}. */
+    default String prefix() {
+      return Tokens.HOST_PREFIX;
+    }
   }
 
   /** A rule that also admits users with a prefix, or hosts. */

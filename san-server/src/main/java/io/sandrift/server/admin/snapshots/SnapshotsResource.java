@@ -13,11 +13,9 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.sessions.Detachments;
-import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.backup.InPlaceRestore;
-import io.sandrift.server.backup.IncompleteVolumeGuard;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.hosting.snapshot.Hold;
@@ -25,6 +23,7 @@ import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
@@ -156,7 +155,7 @@ public final class SnapshotsResource implements AdminResource {
                 .filter(name -> name.volume().equals(volume.name()))
                 .forEach(
                     name ->
-                        IncompleteVolumeGuard.requireSnapshotAllowed(
+                        MarkRules.requireSnapshotAllowed(
                             name, consumers.imports().read(volume.id()))));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     names.stream().map(this::brief).forEach(answer.putArray("snapshots")::add);
@@ -268,8 +267,10 @@ public final class SnapshotsResource implements AdminResource {
       throw DamageMarks.refusal(to);
     }
     Optional<ImportMark> seen = consumers.imports().read(snapshot.volume().id());
-    ImportResource.requireNoRestore(
-        snapshot.volume(), seen.filter(mark -> !InPlaceRestore.isUndoneBy(mark, snapshot.point())));
+    MarkRules.require(
+        to.volume(),
+        seen.filter(mark -> !InPlaceRestore.isUndoneBy(mark, snapshot.point())),
+        MarkRules.Action.OVERWRITE);
     boolean isForced = exchange.flag("force");
     consumers.vacate(snapshot.volume(), isForced);
     boolean isHalfRestored =
@@ -277,7 +278,7 @@ public final class SnapshotsResource implements AdminResource {
     if (seen.isPresent()
         && keeps
         && !isHalfRestored
-        && !seen.get().id().startsWith(InPlaceRestore.CLOSING)) {
+        && seen.get().kind() != ImportMark.Kind.CLOSING) {
       // The snapshot of the state before will have half of an import.
       snapshots.lineages().setDamaged(snapshot.volume(), true);
     }

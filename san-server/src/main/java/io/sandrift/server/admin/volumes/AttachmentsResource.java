@@ -10,7 +10,6 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.sessions.SessionTerminator;
@@ -22,13 +21,14 @@ import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.AttachmentConflict;
 import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.text.Words;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -53,27 +53,32 @@ public final class AttachmentsResource implements AdminResource {
     }
   }
 
-  private final VolumeCatalog catalog;
+  private final Function<Exchange, Volume> volumes;
   private final AccessLists lists;
   private final AttachedHosts hosts;
 
   private final SessionTerminator ending;
   private final Detachments detachments;
   private final Portals portals;
+  private final Consumer<Volume> requireAttachable;
   private final HostTokensResource tokens;
-  private final ZooKeeperStatus coordination;
+
   private final InstantSource clock;
 
+  /**
+   * @param requireAttachable throws if a volume must get no new host
+   */
   public AttachmentsResource(
-      VolumeCatalog catalog,
+      Function<Exchange, Volume> volumes,
+      Consumer<Volume> requireAttachable,
       AccessLists lists,
       AttachedHosts hosts,
       SessionTerminator ending,
       Portals portals,
       HostTokensResource tokens,
-      ZooKeeperStatus coordination,
       InstantSource clock) {
-    this.catalog = catalog;
+    this.volumes = volumes;
+    this.requireAttachable = requireAttachable;
     this.lists = lists;
     this.hosts = hosts;
 
@@ -81,7 +86,7 @@ public final class AttachmentsResource implements AdminResource {
     this.detachments = new Detachments(lists, ending::fence);
     this.portals = portals;
     this.tokens = tokens;
-    this.coordination = coordination;
+
     this.clock = clock;
   }
 
@@ -96,7 +101,7 @@ public final class AttachmentsResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    Volume volume = volume(exchange);
+    Volume volume = volumes.apply(exchange);
     lists.catchUp();
     List<Attachment> all =
         lists.of(volume.id()).attachments().all().stream()
@@ -113,8 +118,11 @@ public final class AttachmentsResource implements AdminResource {
   }
 
   private void attach(Exchange exchange) {
-    Volume volume = volume(exchange);
+    Volume volume = volumes.apply(exchange);
     RequestBody body = exchange.body("exclusive", "readOnly", "secret");
+    if (lists.of(volume.id()).attachments().ofHost(host(exchange)).isEmpty()) {
+      requireAttachable.accept(volume);
+    }
     requireNoOtherHosts(volume);
     try {
       Attachment wanted =
@@ -175,7 +183,7 @@ public final class AttachmentsResource implements AdminResource {
   private void detach(Exchange exchange) {
     String host = host(exchange);
     Optional<String> initiator = exchange.parameter("initiator");
-    Volume volume = volume(exchange);
+    Volume volume = volumes.apply(exchange);
     detachments.detach(
         volume,
         each ->
@@ -298,10 +306,5 @@ public final class AttachmentsResource implements AdminResource {
 
   private static String host(Exchange exchange) {
     return exchange.path("host").toLowerCase(Locale.ROOT);
-  }
-
-  private Volume volume(Exchange exchange) {
-    coordination.require();
-    return VolumesResource.find(exchange, catalog);
   }
 }

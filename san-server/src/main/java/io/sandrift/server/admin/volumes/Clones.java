@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Views;
-import io.sandrift.server.backup.IncompleteVolumeGuard;
 import io.sandrift.server.hosting.CloneCopier;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
@@ -66,7 +66,8 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     SnapshotPoint snapshot = from.snapshot();
     VolumeName parent = from.volume().name();
     Consumer<Volume> guard =
-        volume -> IncompleteVolumeGuard.requireComplete(volume.name(), imports.read(volume.id()));
+        volume ->
+            MarkRules.require(volume.name(), imports.read(volume.id()), MarkRules.Action.COPY);
     if (snapshot == null) {
       guard.accept(from.volume());
     }

@@ -62,13 +62,11 @@ public final class DeletionGuard {
   }
 
   /**
-   * Whether any snapshot is still needed. The base snapshot of a backup doesn't count, but the
+   * Whether any snapshot is still needed. The snapshots of backups and mirrors don't count, but the
    * helper snapshot of a clone does.
    */
   static boolean wouldBeMissed(List<Snapshot> snapshots) {
-    return !snapshots.stream()
-        .map(Snapshot::point)
-        .allMatch(point -> point.schedule().equals(Holds.BACKUP));
+    return !snapshots.stream().map(Snapshot::point).allMatch(Holds::isOfBackupOrMirror);
   }
 
   private void requireUnmounted(Volume volume) {

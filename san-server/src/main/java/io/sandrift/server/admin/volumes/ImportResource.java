@@ -10,11 +10,11 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.backup.Restores;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -91,7 +91,7 @@ public final class ImportResource implements AdminResource {
   private List<String> warnings() {
     List<String> names =
         marks.cached().keySet().stream()
-            .filter(id -> marks.cached(id).filter(Restores::isStandby).isEmpty())
+            .filter(id -> marks.cached(id).filter(ImportMark::isOfStandby).isEmpty())
             .flatMap(id -> known.apply(id).stream())
             .filter(volume -> !volume.isDeleted())
             .map(volume -> volume.name().value())
@@ -119,7 +119,7 @@ public final class ImportResource implements AdminResource {
     Volume volume = volume(exchange);
     RequestBody body = exchange.body("source", "initiator", "damaged");
     String source = body.text("source");
-    requireNoRestore(volume, marks.read(volume.id()));
+    requireOverwritable(volume, marks.read(volume.id()));
     requireNoExclusiveHost(volume);
     if (source.length() > MAX_SOURCE_LENGTH) {
       throw new Problem(422, "source has more than " + MAX_SOURCE_LENGTH + " characters");
@@ -135,7 +135,7 @@ public final class ImportResource implements AdminResource {
     marks.update(
         volume.id(),
         earlier -> {
-          requireNoRestore(volume, earlier);
+          requireOverwritable(volume, earlier);
           return Optional.of(earlier.map(mark::after).orElse(mark));
         });
     if (body.bool("damaged", false)) {
@@ -164,7 +164,7 @@ public final class ImportResource implements AdminResource {
             .update(
                 volume.id(),
                 mark -> {
-                  requireNoRestore(volume, mark);
+                  requireOverwritable(volume, mark);
                   return mark.map(its -> its.withInitiator(initiator));
                 })
             .map(ImportResource::view)
@@ -176,11 +176,14 @@ public final class ImportResource implements AdminResource {
   private void end(Exchange exchange) {
     Volume volume = volume(exchange);
     Optional<String> id = exchange.parameter("id");
-    // A restore may be abandoned to salvage its data. Only a promotion completes a standby.
-    requireNoRestore(volume, marks.read(volume.id()).filter(Restores::isStandby));
+
     Optional<ImportMark> left =
         marks.update(
-            volume.id(), mark -> mark.filter(its -> id.isPresent() && !its.id().equals(id.get())));
+            volume.id(),
+            mark -> {
+              MarkRules.require(volume.name(), mark, MarkRules.Action.ABANDON);
+              return mark.filter(its -> id.isPresent() && !its.id().equals(id.get()));
+            });
     if (left.isPresent()) {
       throw new Problem(
           409,
@@ -191,15 +194,8 @@ public final class ImportResource implements AdminResource {
     exchange.done();
   }
 
-  /**
-   * @throws Problem 409 if the volume's mark is that of a standby or of a backup's restore
-   */
-  public static void requireNoRestore(Volume volume, Optional<ImportMark> mark) {
-    Optional<String> obstacle = mark.flatMap(Restores::obstacle);
-    if (obstacle.isPresent()) {
-      throw new Problem(
-          409, "volume-incomplete", "volume '" + volume.name() + "' " + obstacle.get());
-    }
+  private static void requireOverwritable(Volume volume, Optional<ImportMark> mark) {
+    MarkRules.require(volume.name(), mark, MarkRules.Action.OVERWRITE);
   }
 
   private static String initiator(RequestBody body) {

@@ -9,6 +9,7 @@ import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Deletes a volume, into the trash or permanently, and removes its attachments. Calls block until
@@ -22,9 +23,16 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
   private final ServedVolumes served;
   private final AccessLists access;
   private final Detachments detachments;
+  private final Consumer<Volume> requireManageable;
 
   public VolumeDeletions(
-      Trash trash, Holds holds, ServedVolumes served, AccessLists access, Detachments detachments) {
+      Trash trash,
+      Holds holds,
+      ServedVolumes served,
+      AccessLists access,
+      Detachments detachments,
+      Consumer<Volume> requireManageable) {
+    this.requireManageable = requireManageable;
     this.access = access;
     this.detachments = detachments;
     this.trash = trash;
@@ -35,6 +43,7 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
   @Override
   public void delete(
       Volume volume, boolean isFinal, boolean keepsSnapshots, boolean mayDisconnect) {
+    requireManageable.accept(volume);
     if (!mayDisconnect) {
       detachments.requireNone(
           volume, "detach it first, or repeat with --disconnect (disconnect=true in a request)");

@@ -12,6 +12,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeTransitions;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -24,6 +25,7 @@ public final class VolumeStatusResource implements AdminResource {
   private final VolumeCatalog catalog;
   private final VolumeTransitions transitions;
   private final Detachments detachments;
+  private final Consumer<Volume> requireManageable;
   private final Function<Volume, ObjectNode> views;
   private final ZooKeeperStatus coordination;
 
@@ -34,11 +36,13 @@ public final class VolumeStatusResource implements AdminResource {
       VolumeCatalog catalog,
       VolumeTransitions transitions,
       Detachments detachments,
+      Consumer<Volume> requireManageable,
       Function<Volume, ObjectNode> views,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.transitions = transitions;
     this.detachments = detachments;
+    this.requireManageable = requireManageable;
     this.views = views;
     this.coordination = coordination;
   }
@@ -55,6 +59,7 @@ public final class VolumeStatusResource implements AdminResource {
     coordination.require();
     VolumeName name = VolumesResource.newName(exchange.body("name").text("name"));
     Volume before = VolumesResource.find(exchange, catalog);
+    requireManageable.accept(before);
     // A platform would ask for its fence under the old name, and take the 404 for success.
     detachments.requireNone(before, "its platform knows it by this name, so detach it first");
     exchange.context().header("Location", "/v1/volumes/" + name);

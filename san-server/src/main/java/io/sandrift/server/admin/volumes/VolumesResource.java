@@ -35,7 +35,7 @@ public final class VolumesResource implements AdminResource {
   private final VolumeCreation creations;
   private final ReplicaAdmission admission;
   private final LineageLookup lineageLookup;
-  private final Quotas quotas;
+  private final Growth growth;
   private final DeletionRequests deletions;
   private final ZooKeeperStatus coordination;
 
@@ -45,7 +45,7 @@ public final class VolumesResource implements AdminResource {
       VolumeCreation creations,
       ReplicaAdmission admission,
       LineageLookup lineageLookup,
-      Quotas quotas,
+      Growth growth,
       DeletionRequests deletions,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
@@ -53,7 +53,7 @@ public final class VolumesResource implements AdminResource {
     this.creations = creations;
     this.admission = admission;
     this.lineageLookup = lineageLookup;
-    this.quotas = quotas;
+    this.growth = growth;
     this.deletions = deletions;
     this.coordination = coordination;
   }
@@ -168,7 +168,7 @@ public final class VolumesResource implements AdminResource {
           () -> catalog.change(before, body.object()).orElseThrow(() -> missing(name));
       volume =
           after.sizeBytes() > before.sizeBytes()
-              ? quotas.within(exchange.caller(), name, after.sizeBytes(), change)
+              ? growth.within(exchange.caller(), before, after.sizeBytes(), change)
               : change.get();
       exchange.changed(
           VolumeProperties.write(before.spec()), VolumeProperties.write(volume.spec()));

@@ -115,6 +115,15 @@ public final class Revocations {
    * @param silent servers that are known not to answer; there may be more
    */
   public void revokeUnlisted(VolumeId lineage, Set<NexusScope> disks, Collection<ServerId> silent) {
+    revokeAt(lineage, disks, silent::contains);
+  }
+
+  /** Revokes all logins to a disk, of hosts and of jobs. Only the servers' own routes stay. */
+  public void revokeAll(VolumeId lineage, NexusScope disk) {
+    revokeAt(lineage, Set.of(disk), any -> true);
+  }
+
+  private void revokeAt(VolumeId lineage, Set<NexusScope> disks, Predicate<ServerId> silent) {
     Predicate<String> isOfDisk = name -> disks.contains(NexusScope.ofName(name));
     Map<LoginRecord, CompletableFuture<Boolean>> areLost = new HashMap<>();
     List<CompletableFuture<Void>> revoked = new ArrayList<>();
@@ -175,8 +184,8 @@ public final class Revocations {
     return missing;
   }
 
-  private CompletableFuture<Boolean> isLost(LoginRecord place, Collection<ServerId> silent) {
-    return silent.contains(place.server())
+  private CompletableFuture<Boolean> isLost(LoginRecord place, Predicate<ServerId> silent) {
+    return silent.test(place.server())
         ? completedFuture(true)
         : lost.isLost(place).exceptionally(unanswered -> true);
   }

@@ -4,10 +4,10 @@ import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotName;
 
 /**
- * A reason to keep a snapshot: a clone, a standby volume, a job or a backup target that still needs
- * it.
+ * A reason to keep a snapshot: a clone, a standby volume, a mirror, a job or a backup target that
+ * still needs it.
  *
- * @param holder the name of a volume, an operation or a backup target
+ * @param holder the name of a volume, a mirror, an operation or a backup target
  */
 public record Hold(Kind kind, String holder) {
 
@@ -16,7 +16,11 @@ public record Hold(Kind kind, String holder) {
     STANDBY("standby '%s', whose last complete backup it is", "promote or delete the standby"),
     JOB("the running job %s", "wait, or end it with 'sandrift backup cancel'"),
     /** Saves only time, so a user may still delete the snapshot. */
-    BASE("the next backup to '%s', which reads the whole volume without it", "");
+    BASE("the next backup to '%s', which reads the whole volume without it", ""),
+    MIRROR("mirror '%s', whose recovery point it is", "the mirror deletes it by itself"),
+
+    /** Saves only time, too. */
+    MIRROR_BASE("mirror '%s', which compares the whole volume without it", "");
 
     private final String words;
     private final String remedy;
@@ -28,7 +32,7 @@ public record Hold(Kind kind, String holder) {
   }
 
   public boolean refusesDeletion() {
-    return kind != Kind.BASE;
+    return kind != Kind.BASE && kind != Kind.MIRROR_BASE;
   }
 
   /** Completes "it is held by". */

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Finds out what still needs a snapshot (its {@link Hold}s), and deletes snapshots only if nothing
@@ -32,6 +33,9 @@ public final class Holds {
 
   /** What the snapshots of backups and standbys have in place of a schedule's name. */
   public static final String BACKUP = "backup";
+
+  /** What the recovery points of mirrors have in place of a schedule's name. */
+  public static final String MIRROR = "mirror";
 
   /** A volume's id is a UUID of version 8, which common tools don't make. */
   private static final Pattern CLONE_HELPER =
@@ -75,7 +79,16 @@ public final class Holds {
    * hold ends.
    */
   public static boolean isHelper(SnapshotPoint snapshot) {
-    return snapshot.schedule().equals(BACKUP) || isHelperName(snapshot.name(), snapshot.volume());
+    return isOfBackupOrMirror(snapshot) || isHelperName(snapshot.name(), snapshot.volume());
+  }
+
+  public static boolean isOfBackupOrMirror(SnapshotPoint snapshot) {
+    return snapshot.schedule().equals(BACKUP) || snapshot.schedule().equals(MIRROR);
+  }
+
+  /** A mirror replaces its snapshots twice a minute, which would flood the log. */
+  static Level logLevel(String schedule) {
+    return schedule.equals(MIRROR) ? Level.DEBUG : Level.INFO;
   }
 
   /** Whether a snapshot of the volume is named after another volume, as that for a clone is. */
@@ -148,7 +161,8 @@ public final class Holds {
                 }
                 requireNone(now, snapshot, any -> true);
               });
-          log.info("Snapshot '{}:{}' is deleted: nothing holds it", volume.name(), seen.name());
+          log.atLevel(logLevel(seen.schedule()))
+              .log("Snapshot '{}:{}' is deleted: nothing holds it", volume.name(), seen.name());
         } catch (LineageException e) {
           log.debug("Snapshot '{}:{}' stays: {}", volume.name(), seen.name(), e.getMessage());
         }

@@ -8,6 +8,7 @@ import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.store.ViewUsage;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -20,6 +21,7 @@ import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.NewClone;
 import io.sandrift.volume.lineage.PendingSnapshots;
+import io.sandrift.volume.lineage.Precondition;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.partition.PartitionMap;
@@ -249,7 +251,38 @@ public final class Snapshots implements AutoCloseable {
     List<Volume> volumes = names.stream().map(this::volume).toList();
     volumes.forEach(spaceCheck);
     return purgingTrashIfNeeded(
-        volumes, () -> takeWithoutSpaceCheck(names, volumes, schedule, labels, guard));
+        volumes,
+        () -> takeWithoutSpaceCheck(names, volumes, schedule, labels, guard, Precondition.NONE));
+  }
+
+  /**
+   * Takes snapshots of one name, all at the same instant, and only while a condition holds. It
+   * doesn't check the free space.
+   *
+   * @param guard see {@link #take}
+   */
+  public List<SnapshotPoint> takeIf(
+      Precondition condition,
+      List<Volume> volumes,
+      String name,
+      String schedule,
+      Consumer<Volume> guard) {
+    List<SnapshotName> names =
+        volumes.stream().map(volume -> new SnapshotName(volume.name(), name)).toList();
+    Consumer<Volume> checked = requireAmong(volumes).andThen(guard);
+    return purgingTrashIfNeeded(
+        volumes,
+        () -> takeWithoutSpaceCheck(names, volumes, schedule, Labels.NONE, checked, condition));
+  }
+
+  /** Snapshots are named after their volume, whose name another volume may have taken. */
+  private static Consumer<Volume> requireAmong(List<Volume> meant) {
+    return found -> {
+      if (meant.stream().map(Volume::id).noneMatch(found.id()::equals)) {
+        throw new LineageException(
+            LineageException.Reason.NOT_FOUND, "volume '" + found.name() + "' was just renamed");
+      }
+    };
   }
 
   /**
@@ -273,10 +306,16 @@ public final class Snapshots implements AutoCloseable {
       List<Volume> volumes,
       String schedule,
       Labels labels,
-      Consumer<Volume> guard) {
+      Consumer<Volume> guard,
+      Precondition condition) {
     List<Lineage> finished =
-        cut(names, volumes, schedule, guard, taking -> lineages.finish(taking, names, labels));
-    LOG.info("Snapshots {} are taken", names);
+        cut(
+            names,
+            volumes,
+            schedule,
+            guard,
+            taking -> lineages.finish(taking, names, labels, condition));
+    LOG.atLevel(Holds.logLevel(schedule)).log("Snapshots {} are taken", names);
     return IntStream.range(0, names.size())
         .mapToObj(i -> pointAmong(finished, volumes.get(i), names.get(i)))
         .toList();
@@ -320,7 +359,9 @@ public final class Snapshots implements AutoCloseable {
       LOG.debug("A cut for {} has failed: {}", names, retryable.getMessage());
       lineages.abandon(taking);
       throw retryable;
-    } catch (LineageException | VolumeRefusedException refused) {
+    } catch (CatalogException unanswered) {
+      throw unanswered;
+    } catch (RuntimeException refused) {
       lineages.abandon(taking);
       throw refused;
     } finally {
@@ -419,9 +460,24 @@ public final class Snapshots implements AutoCloseable {
         taking -> lineages.finishAsClone(taking, passing, wanted));
   }
 
-  /** Rolls back a volume that the caller has closed to everything else. */
-  public Optional<SnapshotPoint> rollBack(SnapshotName name, boolean keepsStateBefore) {
-    return rollBack(name, keepsStateBefore, volume -> {});
+  /**
+   * Rolls back a standby volume, which is closed to hosts, only while a condition holds.
+   *
+   * @see #rollBack
+   */
+  public Optional<SnapshotPoint> rollBackIf(
+      Precondition condition, Volume volume, String snapshot, boolean keepsStateBefore) {
+    SnapshotName name = new SnapshotName(volume.name(), snapshot);
+    Consumer<Volume> guard = requireAmong(List.of(volume));
+    return purgingTrashIfNeeded(
+        List.of(volume),
+        () ->
+            rollBack(
+                volume,
+                name,
+                keepsStateBefore,
+                guard,
+                () -> lineages.rollbackStandby(name, guard, condition)));
   }
 
   /**
@@ -437,11 +493,17 @@ public final class Snapshots implements AutoCloseable {
     Volume volume = volume(name).requireLive();
     volume.requireUnprotected("rolled back");
     return purgingTrashIfNeeded(
-        List.of(volume), () -> rollBack(volume, name, keepsStateBefore, guard));
+        List.of(volume),
+        () ->
+            rollBack(volume, name, keepsStateBefore, guard, () -> lineages.rollback(name, guard)));
   }
 
   private Optional<SnapshotPoint> rollBack(
-      Volume volume, SnapshotName name, boolean keepsStateBefore, Consumer<Volume> guard) {
+      Volume volume,
+      SnapshotName name,
+      boolean keepsStateBefore,
+      Consumer<Volume> guard,
+      Supplier<Lineage> commit) {
     Lineage lineage = lineage(volume);
     foldIfAtBranchLimit(lineage, point(lineage, volume, name).number());
     SnapshotName kept =
@@ -449,17 +511,15 @@ public final class Snapshots implements AutoCloseable {
     Optional<SnapshotPoint> before =
         keepsStateBefore
             ? Optional.of(
-                takeWithoutSpaceCheck(List.of(kept), List.of(volume), "", Labels.NONE, guard)
+                takeWithoutSpaceCheck(
+                        List.of(kept), List.of(volume), "", Labels.NONE, guard, Precondition.NONE)
                     .get(0))
             : Optional.empty();
     Lineage restored;
     try {
       restored =
           RetryableSnapshotException.retry(
-              runtime,
-              RETRY_TIMEOUT,
-              "the volume wasn't rolled back",
-              () -> unlessBusy(() -> lineages.rollback(name, guard)));
+              runtime, RETRY_TIMEOUT, "the volume wasn't rolled back", () -> unlessBusy(commit));
     } catch (LineageException | VolumeRefusedException refused) {
       before.ifPresent(point -> delete(kept));
       throw refused;

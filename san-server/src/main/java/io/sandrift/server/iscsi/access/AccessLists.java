@@ -341,6 +341,24 @@ public final class AccessLists implements AutoCloseable {
         .thenApply(read -> mayWrite(volume, listIn(read), initiator));
   }
 
+  /**
+   * Asks ZooKeeper itself whether the volume has an {@link ImportMark} that keeps this initiator
+   * out. It is called like {@link #confirmLogin}, and so makes a mark a fence: the copy in memory
+   * may be behind. Logins to snapshots don't ask.
+   */
+  public CompletableFuture<Boolean> confirmAgainstMark(VolumeId volume, String initiator) {
+    return ImportMarks.fetch(zookeeper, volume)
+        .thenApply(
+            mark -> mark.map(its -> MarkRules.access(its, initiator, isPass(volume, initiator))))
+        .thenApply(
+            access ->
+                switch (access.orElse(MarkRules.Access.WRITE)) {
+                  case NONE -> throw new UnavailableException("the volume is closed to hosts");
+                  case READ -> false;
+                  case WRITE -> true;
+                });
+  }
+
   private static AccessList listIn(CuratorEvent read) {
     try {
       return code(read) == Code.NONODE ? AccessList.OPEN : AccessListJson.decode(read.getData());

@@ -1,21 +1,27 @@
 package io.sandrift.server.iscsi.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.zookeeper.KeeperException.Code;
 
 /**
  * Stores which volumes have an unfinished import, so that hosts can be kept away from their
@@ -71,9 +77,40 @@ public final class ImportMarks implements AutoCloseable {
     return table.update(volume.toString(), change);
   }
 
+  /**
+   * @throws VolumeRefusedException if its mark refuses to attach, grow, rename or delete it
+   */
+  public void requireManageable(Volume volume) {
+    MarkRules.require(volume.name(), read(volume.id()), MarkRules.Action.MANAGE);
+  }
+
+  /** See {@link ZnodeTable#operations}. */
+  public List<CuratorOp> operations(VolumeId volume, UnaryOperator<Optional<ImportMark>> change) {
+    return table.operations(volume.toString(), change);
+  }
+
+  /** See {@link ZnodeTable#refresh}. */
+  public void refresh(VolumeId volume) {
+    table.refresh(volume.toString());
+  }
+
+  /** Reads a volume's mark from ZooKeeper without blocking. */
+  static CompletableFuture<Optional<ImportMark>> fetch(
+      CuratorFramework zookeeper, VolumeId volume) {
+    return ZnodeRequests.send(zookeeper::getData, ROOT + "/" + volume)
+        .thenApply(ZnodeRequests.expecting(Code.OK, Code.NONODE))
+        .thenApply(
+            read ->
+                ZnodeRequests.code(read) == Code.NONODE
+                    ? Optional.empty()
+                    : Optional.of(decode(new ChildData(ROOT, read.getStat(), read.getData()))));
+  }
+
   /** Removes an import's mark if its volume was rolled back to a snapshot from before it. */
   public void rolledBack(VolumeId volume, long snapshotNumber) {
-    update(volume, mark -> mark.filter(its -> its.lineageNumber() < snapshotNumber));
+    update(
+        volume,
+        mark -> mark.filter(its -> its.isOfStandby() || its.lineageNumber() < snapshotNumber));
   }
 
   private static byte[] encode(ImportMark mark) {

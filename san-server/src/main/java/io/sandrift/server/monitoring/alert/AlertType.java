@@ -60,6 +60,8 @@ public enum AlertType {
   BACKUP_VERIFICATION_FAILED("BackupVerificationFailed", "critical", Duration.ZERO),
   BACKUP_AFTER_LOSS("BackupAfterLoss", "critical", Duration.ZERO),
   STANDBY_BEHIND("StandbyBehind", "warning", Duration.ZERO),
+  MIRROR_BEHIND("MirrorBehind", "warning", Duration.ofSeconds(30)),
+  MIRROR_SPLIT("MirrorSplit", "critical", Duration.ofSeconds(10)),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ofSeconds(10));
 
   /**

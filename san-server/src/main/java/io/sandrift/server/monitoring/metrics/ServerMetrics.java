@@ -404,6 +404,42 @@ public final class ServerMetrics {
           "",
           null,
           "Schedules of snapshots in the cluster whose last run failed, or that are overdue.");
+  public static final Metric MIRROR_LAG =
+      gauge(
+          "sandrift_mirror_lag_seconds",
+          "seconds",
+          null,
+          "The longest lag among the cluster's mirrors.");
+  public static final Metric MIRRORS_BEHIND =
+      gauge(
+          "sandrift_mirrors_behind",
+          "",
+          null,
+          "Mirrors in the cluster that have fallen behind, or wait for an administrator.");
+  public static final Metric MIRRORS_SPLIT =
+      gauge(
+          "sandrift_mirrors_split",
+          "",
+          null,
+          "Mirrors in the cluster that are active at both sites.");
+  public static final Metric MIRROR_RECEIVED =
+      counter(
+          "sandrift_mirror_received_bytes",
+          "bytes",
+          null,
+          "Bytes that this server has received from paired sites, after compression.");
+  public static final Metric MIRROR_SENT =
+      counter(
+          "sandrift_mirror_sent_bytes",
+          "bytes",
+          null,
+          "Bytes that this server has sent to paired sites, after compression.");
+  public static final Metric MIRROR_COPIED =
+      counter(
+          "sandrift_mirror_copied_bytes",
+          "bytes",
+          null,
+          "Bytes of volumes that this server has fetched from paired sites, before compression.");
   public static final Metric BACKUP_READ =
       counter(
           "sandrift_backup_read_bytes",

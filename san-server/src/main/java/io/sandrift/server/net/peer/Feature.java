@@ -22,7 +22,10 @@ public enum Feature {
   COMBINED_CHECKSUMS(8),
 
   /** A server tells others its memory use, its settings or its log, each by itself. */
-  SERVER_REPORTS(8);
+  SERVER_REPORTS(8),
+
+  /** A server confirms import marks at each login, and takes part in mirrors. */
+  MIRRORS(8);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.text.PastedToken;
+import io.sandrift.volume.text.TokenText;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
@@ -49,7 +50,7 @@ public record HostToken(
    * @throws IllegalArgumentException if it is damaged; the message doesn't quote it
    */
   public static HostToken parse(String typed) {
-    byte[] bytes = JoinToken.decoded(PastedToken.unwrapped(typed).substring(PREFIX.length()), 0);
+    byte[] bytes = TokenText.decode(PastedToken.unwrapped(typed).substring(PREFIX.length()), 1);
     String[] parts = new String(bytes, ISO_8859_1).split("\n", 2);
     List<String> words = List.of(parts[0].split(" "));
     if (parts.length < 2 || words.size() < 4) {
@@ -72,10 +73,11 @@ public record HostToken(
             .getBytes(ISO_8859_1);
     byte[] certificate = Base64.getDecoder().decode(cluster.authority());
     return PREFIX
-        + JoinToken.encoded(
-            ByteBuffer.allocate(head.length + certificate.length + Integer.BYTES)
+        + TokenText.encode(
+            ByteBuffer.allocate(head.length + certificate.length)
                 .put(head)
-                .put(certificate));
+                .put(certificate)
+                .array());
   }
 
   /** The bearer token for the admin API. */

@@ -1,13 +1,11 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.volume.text.PastedToken;
+import io.sandrift.volume.text.TokenText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.CRC32;
 
 /**
  * The token with which a new machine joins the cluster: the addresses to contact, the fingerprint
@@ -27,17 +25,9 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
 
   public String text() {
     byte[] places = String.join(",", addresses).getBytes(StandardCharsets.US_ASCII);
-    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + places.length + Integer.BYTES);
+    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + places.length);
     bytes.put(HexFormat.of().parseHex(fingerprint + secret)).put(places);
-    return PREFIX + encoded(bytes);
-  }
-
-  /** Appends a checksum, for which the buffer must have space left, and encodes the result. */
-  static String encoded(ByteBuffer bytes) {
-    byte[] all = new byte[bytes.capacity()];
-    bytes.get(0, all);
-    ByteBuffer.wrap(all).putInt(bytes.position(), checksum(all));
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
+    return PREFIX + TokenText.encode(bytes.array());
   }
 
   /**
@@ -51,7 +41,7 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
               + PREFIX
               + ", and 'sandrift cluster token' prints it");
     }
-    byte[] bytes = decoded(text.substring(PREFIX.length()), HEAD_BYTES);
+    byte[] bytes = TokenText.decode(text.substring(PREFIX.length()), HEAD_BYTES + 1);
     int end = bytes.length;
     return new JoinToken(
         List.of(
@@ -60,34 +50,9 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
         HexFormat.of().formatHex(bytes, FINGERPRINT_BYTES, HEAD_BYTES));
   }
 
-  /**
-   * Decodes a token, verifies its checksum, and returns the bytes before that. There must be more
-   * than {@code headBytes}.
-   */
-  static byte[] decoded(String encoded, int headBytes) {
-    byte[] bytes;
-    try {
-      bytes = Base64.getUrlDecoder().decode(encoded);
-    } catch (IllegalArgumentException e) {
-      bytes = new byte[0];
-    }
-    int end = bytes.length - Integer.BYTES;
-    if (end <= headBytes || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes)) {
-      throw new IllegalArgumentException(
-          "the token is mistyped or cut short; copy all of it again");
-    }
-    return Arrays.copyOf(bytes, end);
-  }
-
   /** What the cluster stores in place of the secret. */
   public static String hash(String secret) {
     return Secrets.sha256(secret.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static int checksum(byte[] bytes) {
-    CRC32 sum = new CRC32();
-    sum.update(bytes, 0, bytes.length - Integer.BYTES);
-    return (int) sum.getValue();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.DeletionRequests;
+import io.sandrift.server.admin.volumes.Growth;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.Quotas;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
@@ -596,7 +597,7 @@ class AdminServerTest {
                 new VolumeCreation.Defaults(new DefaultCacheMode(CacheMode.WRITE_THROUGH), "auto")),
             admission,
             lineages,
-            quotas,
+            new Growth(quotas, volume -> {}),
             new DeletionRequests(
                 usageQuery,
                 lineages,

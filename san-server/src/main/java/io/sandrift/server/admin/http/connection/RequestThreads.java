@@ -15,17 +15,21 @@ import org.eclipse.jetty.util.Callback;
  *
  * <p>Health probes are answered even when all workers are blocked. Liveness probes run on Jetty's
  * own threads, which never block. Readiness probes wait for ZooKeeper and the other servers, so
- * they have a separate pool.
+ * they have a separate pool. So have the requests of paired sites, whose transfers must not block
+ * users.
  */
 final class RequestThreads extends Handler.Wrapper {
 
   private static final int THREADS = 16;
   private static final int PROBE_THREADS = 8;
+  private static final int LINK_THREADS = 24;
+  private static final String LINK = "/v1/mirror-link/";
   private static final String HEALTH = "/health";
   private static final String READY = HEALTH + "/ready";
 
   private final ThreadPoolExecutor threads;
   private final ThreadPoolExecutor probeThreads;
+  private final ThreadPoolExecutor linkThreads;
   private final ResponseBuffers buffers;
 
   /**
@@ -36,6 +40,7 @@ final class RequestThreads extends Handler.Wrapper {
     this.buffers = buffers;
     this.threads = Daemons.pool("admin", THREADS, waiting);
     this.probeThreads = Daemons.pool("admin-ready", PROBE_THREADS, waiting);
+    this.linkThreads = Daemons.pool("admin-link", LINK_THREADS, waiting);
   }
 
   @Override
@@ -46,7 +51,8 @@ final class RequestThreads extends Handler.Wrapper {
       return super.handle(request, response, callback);
     }
     try {
-      (isReadiness ? probeThreads : threads).execute(() -> answer(request, response, callback));
+      ThreadPoolExecutor pool = path.startsWith(LINK) ? linkThreads : threads;
+      (isReadiness ? probeThreads : pool).execute(() -> answer(request, response, callback));
     } catch (RejectedExecutionException e) {
       Response.writeError(
           request, response, callback, HttpStatus.TOO_MANY_REQUESTS_429, "too many requests wait");
@@ -71,6 +77,8 @@ final class RequestThreads extends Handler.Wrapper {
   protected void doStop() throws Exception {
     threads.shutdownNow();
     probeThreads.shutdownNow();
+    // Not interrupted, since they may be reading the store's files.
+    linkThreads.shutdown();
     super.doStop();
   }
 }

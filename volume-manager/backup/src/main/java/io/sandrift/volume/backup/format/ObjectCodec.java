@@ -2,8 +2,6 @@ package io.sandrift.volume.backup.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.airlift.compress.zstd.ZstdCompressor;
-import io.airlift.compress.zstd.ZstdDecompressor;
 import io.sandrift.volume.text.Hashes;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -21,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObjectCodec {
 
-  private static final byte PLAIN = 0;
-  private static final byte ZSTD = 1;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
 
@@ -54,16 +50,8 @@ final class ObjectCodec {
   }
 
   byte[] encode(String name, byte[] content) {
-    ZstdCompressor compressor = new ZstdCompressor();
-    byte[] body = new byte[1 + compressor.maxCompressedLength(content.length)];
-    int length = compressor.compress(content, 0, content.length, body, 1, body.length - 1);
-    body[0] = ZSTD;
-    if (length >= content.length) {
-      body[0] = PLAIN;
-      length = content.length;
-      System.arraycopy(content, 0, body, 1, length);
-    }
-    return cipherKey == null ? Arrays.copyOf(body, 1 + length) : encrypt(name, body, 1 + length);
+    byte[] body = Zstd.pack(content);
+    return cipherKey == null ? body : encrypt(name, body, body.length);
   }
 
   /**
@@ -71,21 +59,8 @@ final class ObjectCodec {
    *     length
    */
   byte[] decode(String name, byte[] stored, int mostBytes) {
-    byte[] body = cipherKey == null ? stored : decrypt(name, stored);
-    if (body.length == 0 || (body[0] != PLAIN && body[0] != ZSTD)) {
-      throw new BackupDamageException(name, "is damaged");
-    }
-    if (body[0] == PLAIN) {
-      return Arrays.copyOfRange(body, 1, body.length);
-    }
-    try {
-      byte[] content = new byte[mostBytes];
-      int length =
-          new ZstdDecompressor().decompress(body, 1, body.length - 1, content, 0, mostBytes);
-      return length == mostBytes ? content : Arrays.copyOf(content, length);
-    } catch (RuntimeException e) {
-      throw new BackupDamageException(name, "is damaged");
-    }
+    return Zstd.unpack(cipherKey == null ? stored : decrypt(name, stored), mostBytes)
+        .orElseThrow(() -> new BackupDamageException(name, "is damaged"));
   }
 
   private byte[] encrypt(String name, byte[] body, int length) {

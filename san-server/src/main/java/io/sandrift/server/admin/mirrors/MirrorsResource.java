@@ -1,0 +1,174 @@
+package io.sandrift.server.admin.mirrors;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.snapshots.SnapshotsResource;
+import io.sandrift.server.admin.volumes.LineageLookup;
+import io.sandrift.server.mirroring.Mirroring;
+import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorSettings;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.mirroring.MirrorDrill;
+import io.sandrift.volume.mirroring.MirrorView;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * Serves {@code /v1/mirrors}: creates, shows, tests and deletes mirrors, and changes their roles.
+ */
+public final class MirrorsResource implements AdminResource {
+
+  private static final String ALL = "/v1/mirrors";
+  private static final String ONE = ALL + "/{mirror}";
+
+  private final Mirroring mirroring;
+  private final LineageLookup volumes;
+  private final SnapshotsResource.Consumers consumers;
+  private final ZooKeeperStatus coordination;
+
+  public MirrorsResource(
+      Mirroring mirroring,
+      LineageLookup volumes,
+      SnapshotsResource.Consumers consumers,
+      ZooKeeperStatus coordination) {
+    this.mirroring = mirroring;
+    this.volumes = volumes;
+    this.consumers = consumers;
+    this.coordination = coordination;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("mirrors", ALL)
+        .get(
+            ALL,
+            Role.VIEWER,
+            exchange -> exchange.answer(Json.MAPPER.valueToTree(mirroring.views().list())))
+        .post(ALL, Role.ADMIN, this::create)
+        .get(ONE, Role.VIEWER, this::show)
+        .delete(ONE, Role.ADMIN, this::delete)
+        .put(ONE + "/properties", Role.ADMIN, this::set)
+        .post(ONE + "/demote", Role.ADMIN, this::demote)
+        .post(ONE + "/promote", Role.ADMIN, this::promote)
+        .post(
+            ONE + "/adopt",
+            Role.ADMIN,
+            withoutFields(
+                name ->
+                    mirroring.commands().adopt(name, volume -> consumers.vacate(volume, false))))
+        .post(ONE + "/sync", Role.OPERATOR, withoutFields(mirroring.commands()::sync))
+        .post(ONE + "/verify", Role.OPERATOR, withoutFields(mirroring.commands()::verify))
+        .post(ONE + "/test", Role.OPERATOR, this::test);
+  }
+
+  private void create(Exchange exchange) {
+    coordination.require();
+    RequestBody body = exchange.body("name", "pair", "volumes", "label", "intervalSeconds");
+    MirrorSettings settings =
+        new MirrorSettings(
+            body.integer("intervalSeconds", MirrorSettings.DEFAULT_INTERVAL.toSeconds()),
+            body.text("label", ""));
+    Mirror mirror =
+        mirroring.commands().create(body.text("name"), body.text("pair"), volumes(body), settings);
+    exchange.created(ALL + "/" + mirror.name(), view(exchange, mirror));
+  }
+
+  private void show(Exchange exchange) {
+    exchange.answer(
+        Json.MAPPER.valueToTree(mirroring.views().named(name(exchange), exchange.flag("refresh"))));
+  }
+
+  private void set(Exchange exchange) {
+    RequestBody body = exchange.body("intervalSeconds", "volumes");
+    if (!body.has("intervalSeconds") && !body.has("volumes")) {
+      throw new Problem(422, "say what to change: intervalSeconds, volumes");
+    }
+    Mirror mirror =
+        mirroring
+            .commands()
+            .set(
+                name(exchange),
+                body.has("intervalSeconds")
+                    ? OptionalLong.of(body.integer("intervalSeconds"))
+                    : OptionalLong.empty(),
+                body.has("volumes") ? Optional.of(volumes(body)) : Optional.empty());
+    exchange.answer(view(exchange, mirror));
+  }
+
+  private void delete(Exchange exchange) {
+    mirroring.commands().delete(name(exchange), exchange.flag("force"));
+    exchange.done();
+  }
+
+  private void demote(Exchange exchange) {
+    boolean isForced = optionalBody(exchange, "force").bool("force", false);
+    exchange.answer(
+        view(
+            exchange,
+            mirroring
+                .roles()
+                .demote(name(exchange), volume -> consumers.vacate(volume, isForced))));
+  }
+
+  private void promote(Exchange exchange) {
+    RequestBody body = optionalBody(exchange, "force", "acceptLoss");
+    Mirror mirror =
+        body.bool("force", false)
+            ? mirroring.roles().force(name(exchange), body.bool("acceptLoss", false))
+            : mirroring.roles().promote(name(exchange));
+    exchange.answer(view(exchange, mirror));
+  }
+
+  private void test(Exchange exchange) {
+    RequestBody body = optionalBody(exchange, "suffix", "point");
+    MirrorDrill drill =
+        mirroring
+            .commands()
+            .test(name(exchange), body.text("point", ""), body.text("suffix", "-test"));
+    drill.clones().forEach(exchange::concerns);
+    exchange.answer(201, Json.MAPPER.valueToTree(drill));
+  }
+
+  private AdminRoutes.Endpoint withoutFields(Function<String, Mirror> action) {
+    return exchange -> {
+      exchange.expectNoFields();
+      exchange.answer(view(exchange, action.apply(name(exchange))));
+    };
+  }
+
+  private static RequestBody optionalBody(Exchange exchange, String... fields) {
+    return exchange.hasBody()
+        ? exchange.body(fields)
+        : RequestBody.of(Json.MAPPER.createObjectNode());
+  }
+
+  private List<Volume> volumes(RequestBody body) {
+    return body.texts("volumes").stream()
+        .distinct()
+        .limit(Mirror.MAX_VOLUMES + 1)
+        .map(volumes::volume)
+        .toList();
+  }
+
+  private String name(Exchange exchange) {
+    coordination.require();
+    return exchange.path("mirror");
+  }
+
+  /** Also lets the audit log find the request under the mirror's volumes. */
+  private JsonNode view(Exchange exchange, Mirror mirror) {
+    MirrorView view = mirroring.views().of(mirror);
+    view.volumes().forEach(exchange::concerns);
+    return Json.MAPPER.valueToTree(view);
+  }
+}

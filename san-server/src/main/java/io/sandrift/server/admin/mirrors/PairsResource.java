@@ -1,0 +1,106 @@
+package io.sandrift.server.admin.mirrors;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.mirroring.Mirroring;
+import io.sandrift.server.mirroring.link.Endpoint;
+import io.sandrift.server.mirroring.link.Pair;
+import io.sandrift.server.mirroring.link.Pairs;
+import java.io.IOException;
+import java.util.List;
+
+/** Serves {@code /v1/pairs} and {@code /v1/pair-tokens}: pairs this cluster with another one. */
+public final class PairsResource implements AdminResource {
+
+  private static final String ALL = "/v1/pairs";
+  private static final String ONE = ALL + "/{pair}";
+
+  /** Knows how another site reaches and recognises this cluster. */
+  @FunctionalInterface
+  public interface OwnEndpoint {
+    /**
+     * @param addresses replace the servers' own, unless the list is empty
+     */
+    Endpoint at(List<String> addresses) throws IOException;
+  }
+
+  private final Mirroring mirroring;
+  private final OwnEndpoint own;
+  private final ZooKeeperStatus coordination;
+
+  public PairsResource(Mirroring mirroring, OwnEndpoint own, ZooKeeperStatus coordination) {
+    this.mirroring = mirroring;
+    this.own = own;
+    this.coordination = coordination;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .post("/v1/pair-tokens", Role.ADMIN, this::invite)
+        .post(ALL, Role.ADMIN, this::pair)
+        .put(ONE + "/limits", Role.ADMIN, this::limit)
+        .delete(ONE, Role.ADMIN, this::unpair);
+  }
+
+  private void invite(Exchange exchange) throws IOException {
+    coordination.require();
+    mirroring.requireUpgraded();
+    List<String> addresses =
+        exchange.hasBody() ? exchange.body("addresses").texts("addresses") : List.of();
+    Pairs.Issued token = mirroring.pairs().invite(own.at(addresses), exchange.caller().name());
+    exchange.secret();
+    exchange.answer(Json.MAPPER.valueToTree(token));
+  }
+
+  private void pair(Exchange exchange) throws IOException {
+    coordination.require();
+    mirroring.requireUpgraded();
+    RequestBody body =
+        exchange.body("name", "token", "as", "addresses", "quotaBytes", "bytesPerSecond");
+    // An invalid limit must not use the token up.
+    limits(body, Pair.Limits.NONE);
+    Pair pair =
+        mirroring
+            .pairs()
+            .join(
+                body.text("name"),
+                body.text("token"),
+                body.text("as"),
+                own.at(body.texts("addresses")));
+    exchange.answer(201, limited(pair, body));
+  }
+
+  private void limit(Exchange exchange) {
+    coordination.require();
+    RequestBody body = exchange.body("quotaBytes", "bytesPerSecond");
+    if (!body.has("quotaBytes") && !body.has("bytesPerSecond")) {
+      throw new Problem(422, "say what to change: quotaBytes, bytesPerSecond");
+    }
+    exchange.answer(limited(mirroring.pairs().named(exchange.path("pair")), body));
+  }
+
+  private JsonNode limited(Pair pair, RequestBody body) {
+    return Json.MAPPER.valueToTree(
+        mirroring.views().of(mirroring.pairs().limit(pair, before -> limits(body, before))));
+  }
+
+  private static Pair.Limits limits(RequestBody body, Pair.Limits before) {
+    return new Pair.Limits(
+        body.amount("quotaBytes", before.quotaBytes()),
+        body.amount("bytesPerSecond", before.bytesPerSecond()));
+  }
+
+  private void unpair(Exchange exchange) {
+    coordination.require();
+    mirroring.commands().unpair(exchange.path("pair"));
+    exchange.done();
+  }
+}

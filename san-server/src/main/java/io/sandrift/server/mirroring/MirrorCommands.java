@@ -1,0 +1,341 @@
+package io.sandrift.server.mirroring;
+
+import io.sandrift.server.iscsi.access.MarkRules;
+import io.sandrift.server.mirroring.link.LinkCall;
+import io.sandrift.server.mirroring.link.Messages;
+import io.sandrift.server.mirroring.link.Offer;
+import io.sandrift.server.mirroring.link.Pair;
+import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.MirrorRecords;
+import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.site.SourceVolumes;
+import io.sandrift.server.mirroring.site.StandbyGuard;
+import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.server.mirroring.state.MirrorReport;
+import io.sandrift.server.mirroring.state.MirrorSettings;
+import io.sandrift.server.mirroring.state.MirroredVolume;
+import io.sandrift.server.mirroring.state.Names;
+import io.sandrift.server.mirroring.state.PointRules;
+import io.sandrift.server.mirroring.state.RecoveryPoint;
+import io.sandrift.server.mirroring.state.SiteRole;
+import io.sandrift.server.mirroring.transfer.Round;
+import io.sandrift.server.mirroring.transfer.Verifier;
+import io.sandrift.volume.catalog.CompanionZnodes;
+import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.lineage.NewClone;
+import io.sandrift.volume.lineage.SnapshotPoint;
+import io.sandrift.volume.mirroring.MirrorDrill;
+import io.sandrift.volume.mirroring.MirrorRole;
+import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Carries out an administrator's requests about mirrors, other than changes of role. Safe for all
+ * threads; blocks.
+ */
+public final class MirrorCommands {
+
+  private final Site site;
+  private final MirrorRecords records;
+  private final Pairs pairs;
+  private final RoleChanges roles;
+  private final Round round;
+  private final PeerWatch peer;
+  private final SourceVolumes source;
+
+  MirrorCommands(Site site, MirrorRecords records, Pairs pairs, RoleChanges roles, Round round) {
+    this.site = site;
+    this.records = records;
+    this.pairs = pairs;
+    this.roles = roles;
+    this.round = round;
+    this.peer = new PeerWatch(site, records, pairs);
+    this.source = new SourceVolumes(site, records);
+  }
+
+  /**
+   * Creates an active mirror, or returns the one that the same request has made.
+   *
+   * @param volumes empty if the settings have a label
+   */
+  public Mirror create(String name, String pair, List<Volume> volumes, MirrorSettings settings) {
+    site.requireUpgraded();
+    Names.requireName("mirror name", name);
+    if (volumes.isEmpty() == settings.label().isEmpty()) {
+      throw MirrorException.invalid(
+          "name the mirror's volumes, or select them by a label, but not both");
+    }
+    volumes.stream().map(Volume::requireLive).forEach(source::requireComplete);
+    Messages.State other = pairs.link(pair).call(LinkCall.STATE, new Messages.StateRequest(null));
+    site.catchUp();
+    Mirror empty =
+        Mirror.create(Names.newMirrorId(), name, pair, settings, SiteRole.FIRST, site.now());
+    Mirror wanted = source.withCurrentVolumes(source.withVolumes(empty, volumes));
+    Optional<Mirror> same =
+        records.cachedOfPair(pair).stream()
+            .filter(its -> its.name().equals(name) && its.settings().equals(settings))
+            .filter(its -> volumes.isEmpty() || its.volumes().equals(wanted.volumes()))
+            .findAny();
+    if (same.isEmpty() && other.mirrors().stream().anyMatch(report -> report.name().equals(name))) {
+      throw MirrorException.refused(
+          "site '%s' has a mirror '%s' already; delete it there, or choose another name",
+          pair, name);
+    }
+    return same.orElseGet(() -> records.create(wanted));
+  }
+
+  /** Changes the interval, the named volumes, or both. */
+  public Mirror set(String name, OptionalLong intervalSeconds, Optional<List<Volume>> volumes) {
+    Mirror seen = require(records.named(name), MirrorRole.ACTIVE, "changed");
+    if (volumes.isPresent() && !seen.settings().label().isEmpty()) {
+      throw MirrorException.invalid(
+          "mirror '%s' has the volumes with the label %s; change their labels instead",
+          name, seen.settings().label());
+    }
+    if (volumes.filter(List::isEmpty).isPresent()) {
+      throw MirrorException.invalid(
+          "a mirror needs a volume; to end it, run 'sandrift mirror delete %s'", name);
+    }
+    for (Volume volume : volumes.orElse(List.of())) {
+      MarkRules.require(
+          volume.requireLive().name(), site.imports().read(volume.id()), MarkRules.Action.COPY);
+    }
+    MirrorSettings settings =
+        new MirrorSettings(
+            intervalSeconds.orElse(seen.settings().intervalSeconds()), seen.settings().label());
+    return records.change(
+        seen,
+        now -> {
+          Mirror changed = now.requireGenerationOf(seen).change(draft -> draft.settings = settings);
+          return volumes.map(wanted -> source.withVolumes(changed, wanted)).orElse(changed);
+        });
+  }
+
+  /**
+   * Ends a mirror at this site, and erases no volume. A standby's volumes open at their last point.
+   *
+   * @param isForced whether the other site needn't confirm that it has ended the mirror
+   */
+  public void delete(String name, boolean isForced) {
+    Mirror mirror = records.named(name);
+    if (!mirror.is(MirrorRole.ACTIVE)) {
+      Optional<Mirror> refreshed = peer.tryRefresh(mirror);
+      mirror = refreshed.orElse(mirror);
+      MirrorReport report = mirror.peer();
+      if (refreshed.isEmpty() && !isForced) {
+        throw MirrorException.refused(
+            "site '%s' can't confirm that it has ended the mirror; if that site is gone, repeat with --force",
+            mirror.pair());
+      }
+      if (refreshed.isPresent()
+          && report != null
+          && (!report.site().is(MirrorRole.STANDBY) || mirror.site().hasHandedOver())) {
+        throw MirrorException.refused(
+            "site '%s' still has mirror '%s'; delete it at the active site first",
+            mirror.pair(), name);
+      }
+      boolean hasNothingToOpen = mirror.is(MirrorRole.STANDBY) && mirror.points().isEmpty();
+      mirror =
+          hasNothingToOpen
+              ? new StandbyGuard(site, records).saveUsersData(mirror)
+              : roles.finish(roles.force(mirror, true));
+    }
+    records.delete(mirror);
+    site.findAll(mirror.inactive()).forEach(site.standbys()::fence);
+  }
+
+  public void unpair(String name) {
+    Pair pair = pairs.named(name);
+    site.catchUp();
+    List<String> mirrors =
+        records.readAll().stream()
+            .filter(its -> its.pair().equals(name))
+            .map(Mirror::name)
+            .sorted()
+            .toList();
+    if (!mirrors.isEmpty()) {
+      throw MirrorException.refused(
+          "site '%s' still has the mirrors %s here; run 'sandrift mirror delete' first",
+          name, Words.listed(mirrors));
+    }
+    pairs.remove(pair);
+  }
+
+  /** Begins a round now, instead of at the end of the interval. */
+  public Mirror sync(String name) {
+    return records.edit(records.named(name), draft -> draft.syncRequests++);
+  }
+
+  public Mirror verify(String name) {
+    Mirror mirror = require(records.named(name), MirrorRole.STANDBY, "verified");
+    newestPoint(mirror);
+    return records.edit(
+        mirror,
+        draft ->
+            draft.verification =
+                Objects.requireNonNullElse(draft.verification, Verifier.begin(mirror)));
+  }
+
+  /**
+   * Makes the existing volumes that have the names of the mirror's volumes its standbys.
+   *
+   * @param vacate throws if hosts have a volume
+   */
+  public Mirror adopt(String name, Consumer<Volume> vacate) {
+    site.requireUpgraded();
+    Mirror mirror = require(records.named(name), MirrorRole.STANDBY, "given volumes");
+    String snapshot = Names.stamped("before-mirror", site.now());
+    List<MirroredVolume> adopted = new ArrayList<>();
+    for (Offer.Part part : round.ask(mirror, false).parts()) {
+      Volume volume = site.catalog().find(part.name()).orElse(null);
+      if (volume != null
+          && mirror.volume(part.key()).flatMap(member -> site.find(member.id())).isEmpty()
+          && !mirror.closedVolumes().contains(volume.id())) {
+        requireAdoptable(volume, part);
+        vacate.accept(volume);
+        adopted.add(new MirroredVolume(part.key(), volume.id(), snapshot));
+      }
+    }
+    Mirror closed =
+        records.edit(
+            mirror,
+            draft -> {
+              adopted.forEach(draft::addInactive);
+              draft.health = draft.health.succeeded();
+              draft.syncRequests++;
+            });
+    return new StandbyGuard(site, records).saveUsersData(closed);
+  }
+
+  private static void requireAdoptable(Volume volume, Offer.Part part) {
+    volume.requireLive().requireUnprotected("overwritten");
+    int blockBytes = part.spec().fixed().blockBytes();
+    if (volume.fixed().blockBytes() != blockBytes) {
+      throw MirrorException.refused(
+          "volume '%s' has blocks of %d bytes, and its source of %d; rename it, and the mirror makes a new one",
+          volume.name(), volume.fixed().blockBytes(), blockBytes);
+    }
+  }
+
+  /**
+   * Clones all volumes of a point, for a drill.
+   *
+   * @param pointName empty for the newest
+   */
+  public MirrorDrill test(String name, String pointName, String suffix) {
+    Mirror seen = require(records.named(name), MirrorRole.STANDBY, "tested");
+    AtomicReference<MirrorView.Point> chosen = new AtomicReference<>();
+    // It is kept first, since the next round would delete it between two clones.
+    Mirror mirror =
+        records.change(
+            seen,
+            now -> {
+              String wanted = pointName.isEmpty() ? newestPoint(now).name() : pointName;
+              chosen.set(
+                  MirrorViews.points(now).stream()
+                      .filter(point -> point.name().equals(wanted))
+                      .findAny()
+                      .orElseThrow(
+                          () ->
+                              new MirrorException(
+                                  MirrorException.Reason.NOT_FOUND,
+                                  "mirror '%1$s' has no such recovery point here; 'sandrift mirror status %1$s' shows all"
+                                      .formatted(name))));
+              return now.change(
+                  draft ->
+                      draft.kept =
+                          PointRules.keeping(now.kept(), new MirrorView.Point(wanted, site.now())));
+            });
+    MirrorView.Point point = Objects.requireNonNull(chosen.get());
+    site.catchUp();
+    Map<Volume, VolumeSpec> clones = new LinkedHashMap<>();
+    for (Volume volume : site.findAll(mirror.allVolumes().toList())) {
+      site.snapshot(volume, point.name())
+          .ifPresent(snapshot -> clones.put(volume, cloneSpec(volume, snapshot, suffix)));
+    }
+    clones.forEach((volume, spec) -> cloneVolume(volume, point.name(), spec));
+    site.catchUp();
+    site.standbys().announceOpening();
+    return new MirrorDrill(
+        name, point, clones.values().stream().map(spec -> spec.name().value()).toList());
+  }
+
+  /** A clone gets no labels, by which a mirror or a platform would take it for the volume. */
+  private VolumeSpec cloneSpec(Volume volume, SnapshotPoint snapshot, String suffix) {
+    VolumeName name;
+    try {
+      name = new VolumeName(volume.name() + suffix).requireUnreserved();
+    } catch (IllegalArgumentException e) {
+      throw new MirrorException(
+          MirrorException.Reason.INVALID, e.getMessage() + "; choose another suffix", e);
+    }
+    if (site.catalog().find(name).isPresent()) {
+      throw nameTaken(name);
+    }
+    return VolumeProperties.read(
+        name,
+        VolumeProperties.write(volume.spec())
+            .put("sizeBytes", snapshot.sizeBytes())
+            .without(Labels.FIELD));
+  }
+
+  private void cloneVolume(Volume volume, String point, VolumeSpec spec) {
+    Function<CompanionZnodes, VolumeCatalog.Creation> creation =
+        list ->
+            site.snapshots()
+                .clone(
+                    volume.name(),
+                    point,
+                    new NewClone(spec, VolumeId.randomOfSecondKind(), list),
+                    any -> {});
+    VolumeCatalog.Creation made =
+        site.access().of(volume.id()).isGuarded()
+            ? site.access().createWithList(false, creation)
+            : creation.apply(CompanionZnodes.NONE);
+    if (!made.created()) {
+      throw nameTaken(spec.name());
+    }
+  }
+
+  private static MirrorException nameTaken(VolumeName name) {
+    return MirrorException.refused(
+        "there is a volume '%s' already; delete the clones of the last test, or choose another suffix",
+        name);
+  }
+
+  private static RecoveryPoint newestPoint(Mirror mirror) {
+    return mirror
+        .newestPoint()
+        .orElseThrow(
+            () ->
+                MirrorException.refused(
+                    "mirror '%s' has no complete recovery point here yet; wait for its first copy",
+                    mirror.name()));
+  }
+
+  private static Mirror require(Mirror mirror, MirrorRole role, String action) {
+    if (!mirror.is(role)) {
+      throw MirrorException.refused(
+          "mirror '%s' is %s here, and can be %s only at the %s site",
+          mirror.name(), mirror.site().role(), action, role);
+    }
+    return mirror;
+  }
+}

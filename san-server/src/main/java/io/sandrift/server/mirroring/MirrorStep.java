@@ -1,0 +1,231 @@
+package io.sandrift.server.mirroring;
+
+import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.MirrorRecords;
+import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.site.StandbyGuard;
+import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.server.mirroring.state.MirrorReport;
+import io.sandrift.server.mirroring.state.PointRules;
+import io.sandrift.server.mirroring.state.Verification;
+import io.sandrift.server.mirroring.transfer.Round;
+import io.sandrift.server.mirroring.transfer.Verifier;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeRefusedException;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.mirroring.MirrorRole;
+import io.sandrift.volume.space.Fullness;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Does the work that one mirror needs next, at its leader, and remembers when more is due. The
+ * scheduler runs one step of a mirror at a time.
+ */
+final class MirrorStep {
+
+  private static final Logger log = LoggerFactory.getLogger(MirrorStep.class);
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+  private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(10);
+
+  /** The command that began a change of role usually finishes it within this time. */
+  private static final Duration ROLE_CHANGE_GRACE = Duration.ofSeconds(5);
+
+  private static final Duration UPKEEP_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration VERIFICATION_INTERVAL = Duration.ofDays(30);
+
+  /** On a nearly full site, a mirror that has made no progress for so long loses its points. */
+  private static final Duration MAX_STANDSTILL = Duration.ofHours(1);
+
+  /** What a leader needs for its steps. */
+  record Tools(
+      Site site,
+      MirrorRecords records,
+      Pairs pairs,
+      RoleChanges roles,
+      Round round,
+      Verifier verifier) {}
+
+  private final Tools tools;
+  private final Site site;
+  private final AtomicBoolean isRunning = new AtomicBoolean();
+
+  // Written by the thread that has set isRunning.
+  private List<Object> lastTriggers = List.of();
+  private long dueAtNanos;
+  private boolean hasFailed;
+
+  MirrorStep(Tools tools) {
+    this.tools = tools;
+    this.site = tools.site();
+  }
+
+  /** Returns true if work is due, in which case the caller must {@link #run} it. Doesn't block. */
+  boolean claimIfDue(Mirror mirror) {
+    if (!isRunning.compareAndSet(false, true)) {
+      return false;
+    }
+    long now = site.runtime().nanoTime();
+    List<Object> triggers = triggers(mirror);
+    if (!triggers.equals(lastTriggers)) {
+      lastTriggers = triggers;
+      dueAtNanos = now + (mirror.is(MirrorRole.STANDBY) ? 0 : ROLE_CHANGE_GRACE.toNanos());
+    }
+    boolean isDue =
+        now - dueAtNanos >= 0 || (!hasFailed && mirror.verification() != null && canFollow(mirror));
+    isRunning.set(isDue);
+    return isDue;
+  }
+
+  /** A change of any of these ends the wait for the interval. */
+  private static List<Object> triggers(Mirror mirror) {
+    MirrorReport peer = mirror.peer();
+    return mirror.is(MirrorRole.STANDBY) && peer != null
+        ? List.of(
+            mirror.generation(),
+            mirror.syncRequests(),
+            mirror.settings(),
+            peer.site(),
+            peer.syncRequests())
+        : List.of(mirror.generation());
+  }
+
+  private static boolean canFollow(Mirror mirror) {
+    MirrorReport peer = mirror.peer();
+    return mirror.is(MirrorRole.STANDBY)
+        && peer != null
+        && peer.site().offersPoints()
+        && peer.site().epoch() == mirror.site().epoch();
+  }
+
+  /**
+   * @param shouldYield whether other mirrors are waiting for this thread, or the server is stopping
+   */
+  void run(Mirror seen, BooleanSupplier shouldYield) {
+    Mirror mirror = seen;
+    try {
+      mirror = tools.records().current(seen);
+      work(mirror, shouldYield);
+      hasFailed = false;
+    } catch (MirrorException e) {
+      boolean isLasting =
+          e.reason() == MirrorException.Reason.REFUSED
+              || e.reason() == MirrorException.Reason.INVALID;
+      fail(mirror, e, isLasting, e.reason() != MirrorException.Reason.SUPERSEDED);
+    } catch (LineageException e) {
+      fail(mirror, e, e.reason() == LineageException.Reason.REFUSED, true);
+    } catch (VolumeRefusedException | CatalogException e) {
+      fail(mirror, e, e instanceof VolumeRefusedException, true);
+    } catch (RuntimeException bug) {
+      fail(mirror, bug, true, true);
+      throw bug;
+    } finally {
+      isRunning.set(false);
+    }
+  }
+
+  private void work(Mirror mirror, BooleanSupplier shouldYield) {
+    long began = site.runtime().nanoTime();
+    Verification verification = mirror.verification();
+    if (canFollow(mirror)
+        && began - dueAtNanos < 0
+        && verification != null
+        && mirror.transfer() == null) {
+      tools.verifier().run(mirror, verification);
+    } else if (canFollow(mirror)) {
+      boolean isCurrent = tools.round().run(mirror, shouldYield) == Round.Outcome.CURRENT;
+      dueAtNanos = began + (isCurrent ? mirror.settings().interval().toNanos() : 0);
+      if (isCurrent && verification == null && isVerificationDue(mirror)) {
+        tools.records().edit(mirror, draft -> draft.verification = Verifier.begin(mirror));
+      }
+    } else {
+      dueAtNanos = began + UPKEEP_INTERVAL.toNanos();
+      if (mirror.is(MirrorRole.STANDBY)) {
+        new StandbyGuard(site, tools.records()).saveUsersData(mirror);
+      } else if (mirror.is(MirrorRole.ACTIVE)) {
+        freeSpace(mirror);
+      } else {
+        tools.roles().finish(mirror);
+      }
+    }
+  }
+
+  private boolean isVerificationDue(Mirror mirror) {
+    Instant verified = mirror.health().verified();
+    return !mirror.points().isEmpty()
+        && hasPassed(verified == null ? mirror.since() : verified, VERIFICATION_INTERVAL);
+  }
+
+  /** Lets the points go that an active site no longer needs, or can't afford. */
+  private void freeSpace(Mirror mirror) {
+    MirrorReport peer = mirror.peer();
+    boolean isCopying =
+        peer != null
+            && peer.transfer() != null
+            && peer.health().failure().isEmpty()
+            && tools.pairs().named(mirror.pair()).failure().isEmpty();
+    boolean mustDrop =
+        !isCopying
+            && mirror
+                .newestPoint()
+                .filter(
+                    point ->
+                        hasPassed(point.asOf(), MAX_STANDSTILL.plus(mirror.settings().interval())))
+                .isPresent()
+            && site.findAll(mirror.volumes()).stream()
+                .anyMatch(
+                    volume -> site.serverAbove(Fullness.Level.NEARLY_FULL, volume).isPresent());
+    if (mustDrop) {
+      log.warn(
+          "Mirror '{}' deletes its recovery points here, since space is short; its volumes will be compared",
+          mirror.name());
+    }
+    Mirror rest =
+        tools
+            .records()
+            .edit(
+                mirror,
+                draft -> {
+                  if (mustDrop) {
+                    draft.points =
+                        draft.points.stream()
+                            .filter(point -> !mirror.points().contains(point))
+                            .toList();
+                  }
+                  if (hasPassed(mirror.since(), PointRules.KEPT_AFTER_PROMOTION)) {
+                    draft.kept = List.of();
+                  }
+                  draft.health = draft.health.succeeded();
+                });
+    new StandbyGuard(site, tools.records()).removeUnneeded(rest);
+  }
+
+  private boolean hasPassed(Instant start, Duration time) {
+    return site.clock().earliest().isAfter(start.plus(time));
+  }
+
+  private void fail(Mirror mirror, RuntimeException failure, boolean isLasting, boolean isShown) {
+    hasFailed = true;
+    dueAtNanos = site.runtime().nanoTime() + (isLasting ? REFUSAL_PAUSE : RETRY_PAUSE).toNanos();
+    String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    if (!isShown || mirror.health().equals(mirror.health().failed(reason, isLasting))) {
+      return;
+    }
+    log.atLevel(isLasting ? Level.WARN : Level.INFO)
+        .log("Mirror '{}' waits: {}", mirror.name(), reason);
+    try {
+      tools.records().edit(mirror, draft -> draft.health = draft.health.failed(reason, isLasting));
+    } catch (MirrorException | CatalogException e) {
+      log.debug("The failure of mirror '{}' isn't recorded: {}", mirror.name(), e.getMessage());
+    }
+  }
+}

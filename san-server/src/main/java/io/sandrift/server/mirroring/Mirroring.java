@@ -1,0 +1,108 @@
+package io.sandrift.server.mirroring;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.MirrorRecords;
+import io.sandrift.server.mirroring.site.PointHolds;
+import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.transfer.Fetcher;
+import io.sandrift.server.mirroring.transfer.PointSource;
+import io.sandrift.server.mirroring.transfer.Round;
+import io.sandrift.server.mirroring.transfer.Verifier;
+import java.util.List;
+import org.apache.curator.framework.CuratorFramework;
+
+/** Creates and starts the parts of mirroring, and offers them to the admin API. */
+public final class Mirroring implements AutoCloseable {
+
+  private final Site site;
+  private final MirrorRecords records;
+  private final Pairs pairs;
+  private final Fetcher fetcher;
+  private final PointSource source;
+  private final RoleChanges roles;
+  private final MirrorCommands commands;
+  private final MirrorViews views;
+  private final LinkServer link;
+  private final MirrorScheduler scheduler;
+
+  /**
+   * Must be called before any snapshot is swept, since it registers the holds on recovery points.
+   */
+  public Mirroring(Site site, CuratorFramework zookeeper, byte[] clusterSecret) {
+    this.site = site;
+    this.records = new MirrorRecords(zookeeper, site);
+    this.pairs = new Pairs(zookeeper, clusterSecret, site.clock());
+    this.fetcher = new Fetcher(pairs, this::fetchingServers, site.runtime());
+    this.source = new PointSource(site, records);
+    this.roles = new RoleChanges(site, records, pairs);
+    Round round = new Round(site, records, pairs, fetcher);
+    this.commands = new MirrorCommands(site, records, pairs, roles, round);
+    this.views = new MirrorViews(site, records, pairs);
+    this.link = new LinkServer(site, records, pairs, source, roles);
+    this.scheduler =
+        new MirrorScheduler(
+            new MirrorStep.Tools(
+                site, records, pairs, roles, round, new Verifier(site, records, fetcher)));
+    site.snapshots().holds().add(new PointHolds(records));
+  }
+
+  /**
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public void start() {
+    records.start();
+    pairs.start(scheduler::wake);
+  }
+
+  private int fetchingServers(String pair) {
+    List<Member> members = site.membership().members();
+    return (int)
+        records.cachedOfPair(pair).stream()
+            .filter(mirror -> mirror.transfer() != null || mirror.verification() != null)
+            .map(mirror -> MirrorScheduler.leader(mirror, members))
+            .distinct()
+            .count();
+  }
+
+  /**
+   * @throws MirrorException while a server of an earlier release runs
+   */
+  public void requireUpgraded() {
+    site.requireUpgraded();
+  }
+
+  public Pairs pairs() {
+    return pairs;
+  }
+
+  public RoleChanges roles() {
+    return roles;
+  }
+
+  public MirrorCommands commands() {
+    return commands;
+  }
+
+  public MirrorViews views() {
+    return views;
+  }
+
+  public LinkServer link() {
+    return link;
+  }
+
+  /** See {@link Fetcher#copiedBytes}. */
+  public long copiedBytes() {
+    return fetcher.copiedBytes();
+  }
+
+  @Override
+  public void close() {
+    scheduler.close();
+    fetcher.close();
+    source.close();
+    pairs.close();
+    records.close();
+  }
+}

@@ -1,0 +1,333 @@
+package io.sandrift.server.mirroring;
+
+import io.sandrift.server.mirroring.link.LinkCall;
+import io.sandrift.server.mirroring.link.Messages;
+import io.sandrift.server.mirroring.link.Pair;
+import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.MirrorRecords;
+import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.site.SourceVolumes;
+import io.sandrift.server.mirroring.site.StandbyGuard;
+import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.server.mirroring.state.MirrorReport;
+import io.sandrift.server.mirroring.state.MirrorRules;
+import io.sandrift.server.mirroring.state.RecoveryPoint;
+import io.sandrift.server.mirroring.state.SiteRole;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.DamageMarks;
+import io.sandrift.volume.lineage.Precondition;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.SnapshotPoint;
+import io.sandrift.volume.mirroring.MirrorRole;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Demotes and promotes this site. {@link MirrorRules} decides each change; this class does the work
+ * of the roles closing and opening. If its server dies meanwhile, the mirror's leader finishes it.
+ * Safe for all threads; blocks.
+ */
+public final class RoleChanges {
+
+  private static final Logger log = LoggerFactory.getLogger(RoleChanges.class);
+
+  /** Shorter than clients wait for an answer. */
+  private static final Duration FINAL_POINT_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration FINAL_POINT_PAUSE = Duration.ofMillis(100);
+
+  private final Site site;
+  private final MirrorRecords records;
+  private final Pairs pairs;
+  private final PeerWatch peer;
+
+  RoleChanges(Site site, MirrorRecords records, Pairs pairs) {
+    this.site = site;
+    this.records = records;
+    this.pairs = pairs;
+    this.peer = new PeerWatch(site, records, pairs);
+  }
+
+  /**
+   * Closes the volumes to hosts, and takes the final point.
+   *
+   * @param vacate throws if hosts have a volume, or detaches them
+   */
+  public Mirror demote(String name, Consumer<Volume> vacate) {
+    site.requireUpgraded();
+    Mirror seen = records.named(name);
+    Mirror mirror = seen.is(MirrorRole.OPENING) ? finish(seen) : seen;
+    if (mirror.is(MirrorRole.ACTIVE)) {
+      SourceVolumes source = new SourceVolumes(site, records);
+      List<Volume> volumes = site.findAll(source.withCurrentVolumes(mirror).volumes());
+      volumes.forEach(source::requireComplete);
+      volumes.forEach(vacate);
+      mirror =
+          apply(
+              mirror,
+              now -> source.withCurrentVolumes(now).in(MirrorRules.demote(now.site()), site.now()));
+    }
+    Mirror closed = mirror.is(MirrorRole.CLOSING) ? finish(mirror) : mirror;
+    Mirror refreshed = peer.tryRefresh(closed).orElse(closed);
+    return refreshed.is(MirrorRole.STANDBY)
+        ? new StandbyGuard(site, records).saveUsersData(refreshed)
+        : refreshed;
+  }
+
+  /** Makes this site active without losing a write. The other site must be demoted. */
+  public Mirror promote(String name) {
+    site.requireUpgraded();
+    Mirror mirror = records.named(name);
+    if (mirror.is(MirrorRole.DEMOTED)) {
+      // The other site may have been forced meanwhile.
+      mirror = peer.tryRefresh(mirror).orElse(mirror);
+    }
+    return requireActive(
+        finish(
+            mirror.is(MirrorRole.STANDBY)
+                ? takeOver(mirror)
+                : apply(mirror, now -> now.in(MirrorRules.resume(now.site()), site.now()))));
+  }
+
+  private Mirror takeOver(Mirror seen) {
+    long deadline = site.runtime().nanoTime() + FINAL_POINT_TIMEOUT.toNanos();
+    Mirror mirror = refreshOrRefuse(seen);
+    while (mirror.is(MirrorRole.STANDBY)) {
+      SiteRole other = requireDemotedPeer(mirror);
+      if (mirror.transfer() == null
+          && mirror.point(other.finalPoint()).isPresent()
+          && mirror.newestPointName().equals(other.finalPoint())
+          && site.isIntact(mirror, mirror.newestPoint().orElseThrow())) {
+        Messages.HandOver request =
+            new Messages.HandOver(mirror.id(), other.epoch(), other.finalPoint());
+        mirror = peer.apply(mirror, pairs.link(mirror.pair()).call(LinkCall.HAND_OVER, request));
+      } else {
+        mirror = awaitNewPoint(mirror, deadline);
+      }
+      if (mirror.is(MirrorRole.STANDBY) && site.runtime().nanoTime() - deadline > 0) {
+        throw new MirrorException(
+            MirrorException.Reason.CATCHING_UP,
+            "this site is still copying the final point of mirror '%s'; repeat"
+                .formatted(mirror.name()));
+      }
+    }
+    return mirror;
+  }
+
+  private Mirror refreshOrRefuse(Mirror mirror) {
+    try {
+      return peer.refresh(mirror);
+    } catch (MirrorException e) {
+      throw new MirrorException(
+          MirrorException.Reason.REFUSED,
+          "%s; if that site is lost, 'sandrift mirror promote %s --force' opens the last recovery point"
+              .formatted(e.getMessage(), mirror.name()),
+          e);
+    }
+  }
+
+  private static SiteRole requireDemotedPeer(Mirror mirror) {
+    MirrorReport report = mirror.peer();
+    if (report == null
+        || report.site().is(MirrorRole.STANDBY)
+        || report.site().epoch() != mirror.site().epoch()) {
+      throw MirrorException.refused(
+          "site '%s' can't hand mirror '%s' over; see 'sandrift mirror status', or open the last recovery point with --force",
+          mirror.pair(), mirror.name());
+    }
+    if (!report.site().is(MirrorRole.DEMOTED)) {
+      throw MirrorException.refused(
+          "site '%s' is %s; run 'sandrift mirror demote %s' there first",
+          mirror.pair(), report.site().role(), mirror.name());
+    }
+    return report.site();
+  }
+
+  /** Asks the mirror's leader for a round, and waits for its end. */
+  private Mirror awaitNewPoint(Mirror before, long deadline) {
+    Mirror asked =
+        records.change(
+            before,
+            now ->
+                now.change(
+                    draft -> {
+                      draft.syncRequests++;
+                      draft.health = now.health().succeeded();
+                    }));
+    Mirror mirror = asked;
+    while (mirror.generation() == before.generation()
+        && mirror.points().equals(before.points())
+        && site.runtime().nanoTime() - deadline < 0) {
+      if (mirror.health().needsAction()) {
+        throw MirrorException.refused(
+            "the final point can't be copied: %s", mirror.health().failure());
+      }
+      LockSupport.parkNanos(FINAL_POINT_PAUSE.toNanos());
+      mirror = records.read(asked.id()).orElseThrow(() -> MirrorException.superseded(asked.name()));
+    }
+    return refreshOrRefuse(records.current(mirror));
+  }
+
+  /**
+   * Makes this site active, whatever the other does. A standby opens its newest point.
+   *
+   * @param acceptsLoss whether that point may be marked as damaged
+   */
+  public Mirror force(String name, boolean acceptsLoss) {
+    site.requireUpgraded();
+    Mirror seen = records.named(name);
+    boolean isLinkDown = !pairs.cached(seen.pair()).map(Pair::failure).orElse("").isEmpty();
+    // A demoted site stays as it is: it would become a standby by asking.
+    Mirror mirror =
+        isLinkDown || seen.is(MirrorRole.DEMOTED) ? seen : peer.tryRefresh(seen).orElse(seen);
+    return requireActive(finish(force(mirror, acceptsLoss)));
+  }
+
+  /** Returns the record in the role opening, or active. */
+  Mirror force(Mirror mirror, boolean acceptsLoss) {
+    return apply(
+        mirror,
+        now -> {
+          if (now.is(MirrorRole.STANDBY)) {
+            requireUsablePoint(now, acceptsLoss);
+          }
+          MirrorReport report = now.peer();
+          SiteRole next = MirrorRules.force(now.site(), report == null ? 0 : report.site().epoch());
+          // The last report would show a split brain with a site that is gone.
+          return now.is(next.role())
+              ? now.in(next, site.now())
+              : now.in(next, site.now()).change(draft -> draft.peer = null);
+        });
+  }
+
+  /** A mere count of losses doesn't refuse it, since any power cut may raise that. */
+  private void requireUsablePoint(Mirror mirror, boolean acceptsLoss) {
+    site.catchUp();
+    RecoveryPoint point =
+        mirror
+            .newestPoint()
+            .orElseThrow(
+                () ->
+                    MirrorException.refused(
+                        "mirror '%s' has no complete recovery point here yet, so there is nothing to open",
+                        mirror.name()));
+    for (Volume volume : volumesOf(mirror, point)) {
+      SnapshotName name = new SnapshotName(volume.name(), point.name());
+      SnapshotPoint snapshot =
+          site.snapshot(volume, point.name())
+              .orElseThrow(
+                  () ->
+                      MirrorException.refused(
+                          "snapshot '%s' is missing; clone another one of 'sandrift snapshot list'",
+                          name));
+      if (!acceptsLoss && site.isDamaged(volume, snapshot)) {
+        throw DamageMarks.refusal(name);
+      }
+    }
+  }
+
+  private List<Volume> volumesOf(Mirror mirror, RecoveryPoint point) {
+    return site.findAll(point.keys().stream().flatMap(key -> mirror.volume(key).stream()).toList());
+  }
+
+  /** Answers the other site's request for the active role. */
+  MirrorReport handOver(Pair pair, Messages.HandOver request) {
+    Mirror seen = records.ofPair(pair.name(), request.mirror());
+    Mirror after =
+        records.change(
+            seen,
+            now ->
+                now.in(
+                    MirrorRules.handOver(now.site(), request.epoch(), request.point()),
+                    site.now()));
+    logChange(seen, after);
+    return after.report();
+  }
+
+  /** Does the work of a mirror that is closing or opening, and returns its record afterwards. */
+  Mirror finish(Mirror mirror) {
+    try {
+      Mirror after =
+          mirror.is(MirrorRole.CLOSING)
+              ? close(mirror)
+              : mirror.is(MirrorRole.OPENING) ? open(mirror) : mirror;
+      logChange(mirror, after);
+      return after;
+    } catch (MirrorException e) {
+      Mirror now = records.current(mirror);
+      if (e.reason() == MirrorException.Reason.SUPERSEDED
+          && now.generation() != mirror.generation()) {
+        return now;
+      }
+      throw e;
+    }
+  }
+
+  private Mirror close(Mirror mirror) {
+    site.catchUp();
+    site.findAll(mirror.volumes()).forEach(site.standbys()::fence);
+    return new SourceVolumes(site, records).takePoint(mirror);
+  }
+
+  private Mirror open(Mirror seen) {
+    site.catchUp();
+    Mirror mirror = new StandbyGuard(site, records).saveUsersData(seen);
+    Optional<RecoveryPoint> point = mirror.newestPoint().filter(any -> mirror.site().wasStandby());
+    point.ifPresent(its -> discardHalfCopiedPoint(mirror, its));
+    Mirror opened =
+        records.change(
+            mirror,
+            now ->
+                now.requireGenerationOf(mirror)
+                    .in(MirrorRules.opened(now.site()), site.now())
+                    .change(
+                        draft ->
+                            point.ifPresent(
+                                its -> {
+                                  draft.settleOn(its.currentAt(site.now()));
+                                  draft.syncedAt = null;
+                                })));
+    site.standbys().announceOpening();
+    return opened;
+  }
+
+  private void discardHalfCopiedPoint(Mirror mirror, RecoveryPoint point) {
+    if (mirror.transfer() != null) {
+      site.findAll(mirror.allVolumes().toList()).forEach(site.standbys()::fence);
+    }
+    Precondition isOpening = records.whileTrue(mirror, any -> true);
+    for (Volume volume : volumesOf(mirror, point)) {
+      site.standbys().discardSince(volume, point.name(), isOpening);
+    }
+  }
+
+  private static Mirror requireActive(Mirror mirror) {
+    if (!mirror.is(MirrorRole.ACTIVE)) {
+      throw MirrorException.superseded(mirror.name());
+    }
+    return mirror;
+  }
+
+  private Mirror apply(Mirror seen, UnaryOperator<Mirror> rule) {
+    Mirror after = records.change(seen, now -> rule.apply(now.requireGenerationOf(seen)));
+    logChange(seen, after);
+    return after;
+  }
+
+  static void logChange(Mirror before, Mirror after) {
+    if (!before.is(after.site().role()) || before.site().epoch() != after.site().epoch()) {
+      log.info(
+          "Mirror '{}' is {} here, in epoch {}",
+          after.name(),
+          after.site().role(),
+          after.site().epoch());
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package io.sandrift.server.mirroring.link;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.volume.text.ControlCharacters;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import javax.net.ssl.SSLException;
+
+/**
+ * Calls another site. It stays with one of that site's addresses until that fails. All failures are
+ * {@link MirrorException}s that name the site.
+ */
+public final class LinkClient {
+
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+  /** An answer that brings less within each timeout counts as stalled. */
+  private static final int MIN_PROGRESS_BYTES = 4096;
+
+  private final String site;
+  private final Endpoint endpoint;
+  private final String secret;
+  private final LongConsumer onReceived;
+  private final HttpClient http;
+  private final AtomicInteger preferred = new AtomicInteger();
+  private final AtomicLong roundTripNanos = new AtomicLong(Duration.ofSeconds(1).toNanos());
+
+  LinkClient(String site, Endpoint endpoint, String secret, LongConsumer onReceived) {
+    this.site = site;
+    this.endpoint = endpoint;
+    this.secret = secret;
+    this.onReceived = onReceived;
+    this.http =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .connectTimeout(CONNECT_TIMEOUT)
+            .sslContext(endpoint.tls())
+            .build();
+  }
+
+  boolean leadsTo(Endpoint other, String otherSecret) {
+    return endpoint.equals(other) && secret.equals(otherSecret);
+  }
+
+  /** The time of the quickest call so far. */
+  public Duration roundTrip() {
+    return Duration.ofNanos(roundTripNanos.get());
+  }
+
+  public <Q, A> A call(LinkCall<Q, A> call, Q request) {
+    return call(call, request, bytes -> {});
+  }
+
+  /**
+   * Tries further addresses only within the call's timeout. The next call begins with the address
+   * after the last one that failed.
+   *
+   * @param onAnswer gets the answer's size on the link
+   */
+  public <Q, A> A call(LinkCall<Q, A> call, Q request, LongConsumer onAnswer) {
+    byte[] body = Json.bytes(request);
+    long deadline = System.nanoTime() + call.timeout().toNanos();
+    int count = endpoint.addresses().size();
+    for (int attempt = 1; ; attempt++) {
+      int index = preferred.get();
+      try {
+        HttpResponse<byte[]> response = send(endpoint.addresses().get(index), call, body);
+        onReceived.accept(response.body().length);
+        onAnswer.accept(response.body().length);
+        return decode(call, body, response);
+      } catch (IOException e) {
+        preferred.compareAndSet(index, (index + 1) % count);
+        if (attempt >= count || System.nanoTime() - deadline > 0) {
+          throw new MirrorException(
+              MirrorException.Reason.UNAVAILABLE,
+              "site '%s' can't be reached at %s (%s)"
+                  .formatted(site, Words.listed(endpoint.addresses()), describe(e)),
+              e);
+        }
+      }
+    }
+  }
+
+  /** The failure for an answer that doesn't fit its request. */
+  public MirrorException malformed(String reason) {
+    return MirrorException.unavailable(
+        "site '%s' has sent a malformed answer (%s), and none of it was used", site, reason);
+  }
+
+  private HttpResponse<byte[]> send(String address, LinkCall<?, ?> call, byte[] body)
+      throws IOException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(address + call.path()))
+            .header("Authorization", "Bearer " + secret)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+            .build();
+    AnswerBody answer = new AnswerBody();
+    long began = System.nanoTime();
+    CompletableFuture<HttpResponse<byte[]>> sent = http.sendAsync(request, headers -> answer);
+    try {
+      HttpResponse<byte[]> response = await(sent, answer, call.timeout());
+      roundTripNanos.accumulateAndGet(System.nanoTime() - began, Math::min);
+      return response;
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MirrorException(MirrorException.Reason.UNAVAILABLE, "this server is stopping", e);
+    } finally {
+      sent.cancel(true);
+      answer.cancel();
+    }
+  }
+
+  private static <T> T await(CompletableFuture<T> sent, AnswerBody answer, Duration timeout)
+      throws IOException, ExecutionException, InterruptedException {
+    while (true) {
+      int before = answer.received();
+      try {
+        return sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        if (answer.received() - before < MIN_PROGRESS_BYTES) {
+          throw new IOException("no answer in time", e);
+        }
+      }
+    }
+  }
+
+  private <A> A decode(LinkCall<?, A> call, byte[] request, HttpResponse<byte[]> response)
+      throws IOException {
+    if (response.statusCode() != 200) {
+      throw refusal(call, response);
+    }
+    if (!response
+        .headers()
+        .allValues(LinkCodec.CHECKSUM_HEADER)
+        .contains(LinkCodec.checksum(request, response.body()))) {
+      throw malformed("its checksum is wrong");
+    }
+    try {
+      return LinkCodec.decodeAnswer(call, response.body());
+    } catch (IOException e) {
+      throw malformed("it isn't a valid '" + call.name() + "' answer");
+    }
+  }
+
+  /**
+   * @throws IOException if another of the site's servers may answer
+   */
+  private MirrorException refusal(LinkCall<?, ?> call, HttpResponse<byte[]> response)
+      throws IOException {
+    JsonNode problem = problem(response.body());
+    String detail =
+        ControlCharacters.escapeLine(Words.shortened(problem.path("detail").asText(), 400));
+    int status = response.statusCode();
+    if (problem.path("type").asText().contains(":mirror-")) {
+      return new MirrorException(
+          status == 503 ? MirrorException.Reason.UNAVAILABLE : MirrorException.Reason.REFUSED,
+          "at site '%s', %s".formatted(site, detail));
+    }
+    if (status == 401) {
+      return call.equals(LinkCall.PAIR)
+          ? MirrorException.refused(
+              "the token has been used, or has expired; run 'sandrift mirror token' at site '%s' again",
+              site)
+          : MirrorException.refused(
+              "site '%s' refuses this site's secret; run 'sandrift mirror token' there, and 'sandrift mirror pair' here",
+              site);
+    }
+    throw new IOException(detail.isEmpty() ? "HTTP " + status : detail);
+  }
+
+  private static JsonNode problem(byte[] body) {
+    try {
+      return Json.read(body, JsonNode.class);
+    } catch (IOException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private static String describe(IOException failure) {
+    if (failure instanceof ConnectException) {
+      return "no connection";
+    }
+    String reason =
+        ControlCharacters.escapeLine(Words.shortened(String.valueOf(failure.getMessage()), 300));
+    return failure instanceof SSLException ? "TLS has failed: " + reason : reason;
+  }
+}

@@ -1,0 +1,66 @@
+package io.sandrift.server.mirroring.link;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.Names;
+import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeProperty;
+import io.sandrift.volume.catalog.VolumeSpec;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The point that a standby is to copy next. It is the base itself if nothing has changed.
+ *
+ * @param base the newest point that both sites have; empty if there is none
+ * @param isCurrent whether the point has every write from before the request
+ */
+public record Offer(String point, String base, boolean isCurrent, List<Part> parts) {
+
+  /** The properties that are the same at both sites. The others belong to each site. */
+  private static final List<String> SHARED =
+      Stream.concat(
+              Stream.of("sizeBytes", "blockBytes", Labels.FIELD),
+              VolumeProperties.LIMITS.stream().map(VolumeProperty::field))
+          .toList();
+
+  /**
+   * One volume.
+   *
+   * @param properties as {@link VolumeProperties} writes them, with the snapshot's size
+   * @param hasBase whether its snapshot in the base is intact
+   * @param isGuarded whether its access list keeps anybody out
+   */
+  public record Part(
+      VolumeId key, VolumeName name, ObjectNode properties, boolean hasBase, boolean isGuarded) {
+
+    public Part {
+      Objects.requireNonNull(key, "key");
+      properties = properties.deepCopy().retain(SHARED);
+      VolumeProperties.read(name.requireUnreserved(), properties);
+    }
+
+    public VolumeSpec spec() {
+      return VolumeProperties.read(name, properties);
+    }
+
+    public long sizeBytes() {
+      return spec().live().sizeBytes();
+    }
+  }
+
+  public Offer {
+    parts = List.copyOf(parts);
+    Objects.requireNonNull(base, "base");
+    if (Names.mirrorOfPoint(point).isEmpty()
+        || parts.size() > Mirror.MAX_VOLUMES
+        || parts.stream().map(Part::key).distinct().count() < parts.size()
+        || parts.stream().map(Part::name).distinct().count() < parts.size()) {
+      throw new IllegalArgumentException("the point has an invalid name, or invalid volumes");
+    }
+  }
+}

@@ -1,0 +1,267 @@
+package io.sandrift.server.mirroring.link;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.server.iscsi.access.SecretCipher;
+import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.server.mirroring.state.Names;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.text.Words;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.UnaryOperator;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * Pairs this cluster with others, and stores the pairs at {@code /sandrift/pairs/<name>}. Pairing
+ * again under the same name replaces the addresses and secrets, and keeps the mirrors.
+ */
+public final class Pairs implements AutoCloseable {
+
+  private static final int FORMAT = 1;
+  private static final int MAX_PAIRS = 16;
+  private static final int MAX_TOKENS = 100;
+  private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
+
+  /** A token that was just made. */
+  public record Issued(String token, Instant expires) {}
+
+  /** An unused token, stored under its secret's hash. */
+  private record Invitation(String user, Instant expires) {}
+
+  private final ZnodeTable<Pair> pairs;
+  private final ZnodeTable<Invitation> invitations;
+  private final SecretCipher cipher;
+  private final InstantSource clock;
+  private final Map<String, LinkClient> links = new ConcurrentHashMap<>();
+  private final LongAdder receivedBytes = new LongAdder();
+
+  public Pairs(CuratorFramework zookeeper, byte[] clusterSecret, InstantSource clock) {
+    this.pairs =
+        ZnodeTable.beneath(
+            zookeeper,
+            ZnodeTree.PAIRS.path(),
+            ZnodeTable.Format.json(FORMAT, Pair.class, CatalogException::ofTable));
+    this.invitations =
+        ZnodeTable.beneath(
+            zookeeper,
+            ZnodeTree.PAIR_TOKENS.path(),
+            ZnodeTable.Format.json(FORMAT, Invitation.class, CatalogException::ofTable));
+    this.cipher = new SecretCipher(clusterSecret);
+    this.clock = clock;
+  }
+
+  /**
+   * @param onChange must not block
+   */
+  public void start(Runnable onChange) {
+    pairs.onChange(name -> onChange.run());
+    pairs.start();
+    invitations.start();
+    pairs.awaitLoaded(LOAD_TIMEOUT);
+  }
+
+  /** Sorted by name. Doesn't block. */
+  public List<Pair> cached() {
+    return List.copyOf(pairs.cached().values());
+  }
+
+  /** Doesn't block. */
+  public Optional<Pair> cached(String name) {
+    return pairs.cached(name);
+  }
+
+  public Pair named(String name) {
+    return Optional.of(name)
+        .filter(Names::isName)
+        .flatMap(valid -> pairs.cached(valid).or(() -> pairs.read(valid)))
+        .orElseThrow(
+            () ->
+                new MirrorException(
+                    MirrorException.Reason.NOT_FOUND,
+                    "this cluster isn't paired with a site '%s'; see 'sandrift mirror pair --help'"
+                        .formatted(Words.shortened(name, 80))));
+  }
+
+  /** The pair that sends this secret. Doesn't block. */
+  public Optional<Pair> ofSecret(String secret) {
+    byte[] hash = Pair.hash(secret).getBytes(StandardCharsets.US_ASCII);
+    return cached().stream()
+        .filter(
+            pair ->
+                MessageDigest.isEqual(
+                    hash, pair.incomingHash().getBytes(StandardCharsets.US_ASCII)))
+        .findAny();
+  }
+
+  /** The user who made the unused token with this secret. Doesn't block. */
+  public Optional<String> inviter(String secret) {
+    return invitations.cached(Pair.hash(secret)).filter(this::isValid).map(Invitation::user);
+  }
+
+  private boolean isValid(Invitation invitation) {
+    return invitation.expires().isAfter(clock.instant());
+  }
+
+  /** Makes a token that works once, within an hour. */
+  public Issued invite(Endpoint own, String user) {
+    Map.copyOf(invitations.cached())
+        .forEach(
+            (hash, invitation) -> {
+              if (!isValid(invitation)) {
+                invitations.delete(hash);
+              }
+            });
+    if (invitations.cached().size() >= MAX_TOKENS) {
+      throw MirrorException.refused(
+          "%d pairing tokens are unused; use one, or let them expire", MAX_TOKENS);
+    }
+    PairingToken token = new PairingToken(own, Pair.newSecret());
+    Instant expires = clock.instant().plus(TOKEN_LIFETIME).truncatedTo(ChronoUnit.SECONDS);
+    invitations.put(Pair.hash(token.secret()), new Invitation(user, expires));
+    return new Issued(token.text(), expires);
+  }
+
+  /** Pairs with the site that has made a token. Nothing changes here unless that site agrees. */
+  public Pair join(String name, String typedToken, String localName, Endpoint own) {
+    Messages.Pairing request =
+        new Messages.Pairing(
+            Names.requireName("site name", localName),
+            Names.requireName("site name", name),
+            own,
+            Pair.newSecret(),
+            Pair.newSecret());
+    PairingToken token = PairingToken.parse(typedToken);
+    if (invitations.read(Pair.hash(token.secret())).isPresent()) {
+      throw MirrorException.invalid(
+          "this cluster has made the token itself; run 'sandrift mirror pair' at the other site");
+    }
+    requireSpaceFor(name);
+    new LinkClient(name, token.endpoint(), token.secret(), receivedBytes::add)
+        .call(LinkCall.PAIR, request);
+    return store(
+        name, localName, token.endpoint(), request.receiversSecret(), request.sendersSecret());
+  }
+
+  /** Spends a token on the site that brings it. */
+  public void accept(String secret, Messages.Pairing request) {
+    requireSpaceFor(request.sender());
+    request.endpoint().tls();
+    if (!invitations.delete(Pair.hash(secret))) {
+      throw MirrorException.refused(
+          "the token has been used; make a new one with 'sandrift mirror token'");
+    }
+    store(
+        request.sender(),
+        request.receiver(),
+        request.endpoint(),
+        request.sendersSecret(),
+        request.receiversSecret());
+  }
+
+  private void requireSpaceFor(String name) {
+    if (pairs.cached(name).isEmpty() && pairs.cached().size() >= MAX_PAIRS) {
+      throw MirrorException.refused("a cluster can have %d pairs; unpair one first", MAX_PAIRS);
+    }
+  }
+
+  private Pair store(
+      String name, String localName, Endpoint endpoint, String incoming, String outgoing) {
+    String sealed = cipher.seal(outgoing, purpose(name));
+    return pairs
+        .update(
+            name,
+            former ->
+                Optional.of(
+                    new Pair(
+                        name,
+                        localName,
+                        endpoint,
+                        Pair.hash(incoming),
+                        sealed,
+                        former.map(Pair::limits).orElse(Pair.Limits.NONE),
+                        "",
+                        "")))
+        .orElseThrow();
+  }
+
+  public Pair limit(Pair pair, UnaryOperator<Pair.Limits> change) {
+    return pairs
+        .update(
+            pair.name(),
+            found ->
+                found.map(
+                    its -> its.with(change.apply(its.limits()), its.failure(), its.refusal())))
+        .orElse(pair);
+  }
+
+  /**
+   * @param failure empty after a success
+   */
+  public void noteFailure(Pair pair, String failure) {
+    if (!pair.failure().equals(failure)) {
+      pairs.update(
+          pair.name(), found -> found.map(its -> its.with(its.limits(), failure, its.refusal())));
+    }
+  }
+
+  /** See {@link Pair#refusal}. */
+  public void noteRefusal(Pair pair, String refusal) {
+    if (!pair.refusal().equals(refusal)) {
+      pairs.update(
+          pair.name(), found -> found.map(its -> its.with(its.limits(), its.failure(), refusal)));
+    }
+  }
+
+  public void remove(Pair pair) {
+    pairs.delete(pair.name());
+    links.remove(pair.name());
+  }
+
+  /** The client for a pair, which keeps its connections open. */
+  public LinkClient link(String name) {
+    Pair pair = named(name);
+    String secret;
+    try {
+      secret = cipher.open(pair.sealedSecret(), purpose(name));
+    } catch (GeneralSecurityException e) {
+      throw new MirrorException(
+          MirrorException.Reason.REFUSED,
+          "the secret for site '%s' can't be read, since the cluster's secret has changed; pair again"
+              .formatted(name),
+          e);
+    }
+    return links.compute(
+        name,
+        (same, known) ->
+            known != null && known.leadsTo(pair.endpoint(), secret)
+                ? known
+                : new LinkClient(name, pair.endpoint(), secret, receivedBytes::add));
+  }
+
+  /** What this server has received from other sites, as it crossed the link. */
+  public long receivedBytes() {
+    return receivedBytes.sum();
+  }
+
+  private static String purpose(String name) {
+    return "pair/" + name;
+  }
+
+  @Override
+  public void close() {
+    pairs.close();
+    invitations.close();
+  }
+}

@@ -1,0 +1,130 @@
+package io.sandrift.server.mirroring.site;
+
+import io.sandrift.server.hosting.snapshot.Holds;
+import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.server.mirroring.state.MirroredVolume;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeRefusedException;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.Precondition;
+import io.sandrift.volume.lineage.SnapshotPoint;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a standby from destroying what users wrote. It saves such data as snapshots before they are
+ * overwritten, and lets a volume that has left its mirror go only when no point needs it.
+ */
+public record StandbyGuard(Site site, MirrorRecords records) {
+
+  private static final Logger log = LoggerFactory.getLogger(StandbyGuard.class);
+
+  /**
+   * Takes the snapshots that {@link MirroredVolume#saveAs} asks for, and returns the new record.
+   */
+  public Mirror saveUsersData(Mirror mirror) {
+    Map<String, List<MirroredVolume>> byName =
+        mirror
+            .allVolumes()
+            .filter(volume -> !volume.saveAs().isEmpty())
+            .collect(Collectors.groupingBy(MirroredVolume::saveAs));
+    if (byName.isEmpty()) {
+      return mirror;
+    }
+    site.catchUp();
+    byName.forEach((name, volumes) -> save(mirror, volumes, name));
+    Set<MirroredVolume> saved =
+        byName.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    UnaryOperator<MirroredVolume> done =
+        volume -> saved.contains(volume) ? volume.savingAs("") : volume;
+    return records.edit(
+        mirror,
+        draft -> {
+          draft.volumes = draft.volumes.stream().map(done).toList();
+          draft.inactive = draft.inactive.stream().map(done).toList();
+        });
+  }
+
+  /**
+   * A snapshot of that name may be an earlier attempt's. If it has other data, it gets a suffix.
+   */
+  private void save(Mirror mirror, List<MirroredVolume> members, String wanted) {
+    List<Volume> volumes = site.findAll(members);
+    volumes.forEach(site.standbys()::fence);
+    for (int attempt = 1; !volumes.isEmpty(); attempt++) {
+      String name = attempt == 1 ? wanted : wanted + "-" + attempt;
+      List<Volume> having = volumes.stream().filter(volume -> hasSnapshot(volume, name)).toList();
+      if (having.isEmpty()) {
+        Precondition isUnsaved =
+            records.whileTrue(mirror, now -> now.allVolumes().toList().containsAll(members));
+        site.snapshots().takeIf(isUnsaved, volumes, name, "", volume -> {});
+        return;
+      }
+      if (having.equals(volumes)
+          && having.stream().allMatch(volume -> site.standbys().isUnchanged(volume, name))) {
+        return;
+      }
+    }
+  }
+
+  private boolean hasSnapshot(Volume volume, String name) {
+    return site.snapshots()
+        .lineages()
+        .read(volume.lineage())
+        .snapshot(volume.id(), name)
+        .isPresent();
+  }
+
+  /** Moves the inactive volumes that no point has into the trash. Users' snapshots outlive that. */
+  public void removeUnneeded(Mirror mirror) {
+    for (MirroredVolume member : mirror.inactive()) {
+      Optional<Volume> volume = site.find(member.id());
+      List<SnapshotPoint> snapshots =
+          volume
+              .map(its -> site.cache().lineage(its.lineage()).snapshotsOf(its.id()))
+              .orElse(List.of());
+      Predicate<Mirror> isUnneeded =
+          now ->
+              now.inactive().contains(member)
+                  && member.saveAs().isEmpty()
+                  && now.transfer() == null
+                  && now.points().equals(mirror.points())
+                  && snapshots.stream().map(SnapshotPoint::name).noneMatch(now::holds);
+      if (isUnneeded.test(mirror)) {
+        records.change(
+            mirror,
+            now -> {
+              if (!isUnneeded.test(now.requireGenerationOf(mirror))) {
+                throw MirrorException.superseded(now.name());
+              }
+              return now.change(
+                  draft ->
+                      draft.inactive =
+                          now.inactive().stream().filter(its -> !its.equals(member)).toList());
+            });
+        volume.ifPresent(its -> trash(mirror, its, !snapshots.stream().allMatch(Holds::isHelper)));
+      }
+    }
+  }
+
+  private void trash(Mirror mirror, Volume volume, boolean keepsSnapshots) {
+    try {
+      site.trash().delete(volume, false, keepsSnapshots);
+      log.info("Volume '{}' has left mirror '{}', and is deleted", volume.name(), mirror.name());
+    } catch (VolumeRefusedException | LineageException e) {
+      log.warn(
+          "Volume '{}' has left mirror '{}', and stays closed: {}",
+          volume.name(),
+          mirror.name(),
+          e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,281 @@
+package io.sandrift.server.mirroring.state;
+
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.mirroring.MirrorRole;
+import io.sandrift.volume.mirroring.MirrorView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One site's record of a mirror. All of it changes by one compare-and-set, so any server can finish
+ * a step that another has begun.
+ *
+ * @param pair the other site's name
+ * @param generation rises with each change of the role. A step that was begun in an earlier
+ *     generation must not take effect
+ * @param since when the role last changed
+ * @param volumes at a standby, those of its newest point
+ * @param inactive the standby volumes that the newest point lacks, because they are just joining or
+ *     have left. They stay closed in every role
+ * @param points the points that may serve as a base, oldest first
+ * @param kept further points that a standby keeps against mistakes, oldest first
+ * @param pendingPoint the point that is being taken; else empty
+ * @param syncedAt the standby has every write from before this time; null if that isn't known
+ * @param peer the other site's last report; null if it lacks the mirror, or if it hasn't answered
+ *     since this site was forced
+ */
+public record Mirror(
+    String id,
+    String name,
+    String pair,
+    MirrorSettings settings,
+    SiteRole site,
+    long generation,
+    Instant since,
+    List<MirroredVolume> volumes,
+    List<MirroredVolume> inactive,
+    List<RecoveryPoint> points,
+    List<MirrorView.Point> kept,
+    String pendingPoint,
+    @Nullable Transfer transfer,
+    @Nullable Verification verification,
+    @Nullable Instant syncedAt,
+    Health health,
+    long syncRequests,
+    @Nullable MirrorReport peer) {
+
+  public static final int MAX_VOLUMES = 64;
+
+  /** A copy of the changeable components, for {@link #change}. */
+  public static final class Draft {
+    public MirrorSettings settings;
+    public SiteRole site;
+    public long generation;
+    public Instant since;
+    public List<MirroredVolume> volumes;
+    public List<MirroredVolume> inactive;
+    public List<RecoveryPoint> points;
+    public List<MirrorView.Point> kept;
+    public String pendingPoint;
+    public @Nullable Transfer transfer;
+    public @Nullable Verification verification;
+    public @Nullable Instant syncedAt;
+    public Health health;
+    public long syncRequests;
+    public @Nullable MirrorReport peer;
+
+    private Draft(Mirror mirror) {
+      settings = mirror.settings;
+      site = mirror.site;
+      generation = mirror.generation;
+      since = mirror.since;
+      volumes = mirror.volumes;
+      inactive = mirror.inactive;
+      points = mirror.points;
+      kept = mirror.kept;
+      pendingPoint = mirror.pendingPoint;
+      transfer = mirror.transfer;
+      verification = mirror.verification;
+      syncedAt = mirror.syncedAt;
+      health = mirror.health;
+      syncRequests = mirror.syncRequests;
+      peer = mirror.peer;
+    }
+
+    /** Adds a standby volume, which replaces one of its key that was deleted. */
+    public void addInactive(MirroredVolume volume) {
+      Predicate<MirroredVolume> isOther = each -> !each.key().equals(volume.key());
+      volumes = volumes.stream().filter(isOther).toList();
+      inactive = Stream.concat(inactive.stream().filter(isOther), Stream.of(volume)).toList();
+    }
+
+    /** Makes a point the only one, and its volumes those that a promotion opens. */
+    public void settleOn(RecoveryPoint point) {
+      List<MirroredVolume> all = Stream.concat(volumes.stream(), inactive.stream()).toList();
+      volumes =
+          point.keys().stream()
+              .flatMap(key -> all.stream().filter(each -> each.key().equals(key)))
+              .toList();
+      inactive = all.stream().filter(each -> !point.keys().contains(each.key())).toList();
+      points = List.of(point);
+      transfer = null;
+    }
+  }
+
+  public Mirror {
+    volumes = List.copyOf(volumes);
+    inactive = List.copyOf(inactive);
+    points = List.copyOf(points);
+    kept = List.copyOf(kept);
+  }
+
+  /** A mirror without volumes. Its generation is above any that a deleted namesake had. */
+  public static Mirror create(
+      String id, String name, String pair, MirrorSettings settings, SiteRole site, Instant now) {
+    return new Mirror(
+        id,
+        name,
+        pair,
+        settings,
+        site,
+        now.toEpochMilli(),
+        now,
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        "",
+        null,
+        null,
+        null,
+        Health.NEW,
+        0,
+        null);
+  }
+
+  public Mirror change(Consumer<Draft> edit) {
+    Draft draft = new Draft(this);
+    edit.accept(draft);
+    return new Mirror(
+        id,
+        name,
+        pair,
+        draft.settings,
+        draft.site,
+        draft.generation,
+        draft.since,
+        draft.volumes,
+        draft.inactive,
+        draft.points,
+        draft.kept,
+        draft.pendingPoint,
+        draft.transfer,
+        draft.verification,
+        draft.syncedAt,
+        draft.health,
+        draft.syncRequests,
+        draft.peer);
+  }
+
+  /** This mirror after a rule of {@link MirrorRules}, with all that follows from the new role. */
+  public Mirror in(SiteRole next, Instant now) {
+    if (next.role() == site.role()) {
+      return change(draft -> draft.site = next);
+    }
+    return change(
+        draft -> {
+          draft.site = next;
+          draft.generation++;
+          draft.since = now;
+          draft.pendingPoint = "";
+          draft.verification = null;
+          draft.health = health.succeeded();
+          if (next.is(MirrorRole.STANDBY)) {
+            draft.syncedAt = next.hasHandedOver() ? now : null;
+          }
+          if (next.is(MirrorRole.STANDBY) && !next.hasHandedOver()) {
+            String diverged = Names.stamped("diverged", now);
+            draft.volumes = volumes.stream().map(volume -> volume.savingAs(diverged)).toList();
+          }
+        });
+  }
+
+  public boolean is(MirrorRole role) {
+    return site.is(role);
+  }
+
+  /**
+   * Returns this record, for a step that began with an earlier one.
+   *
+   * @throws MirrorException if the role has changed since
+   */
+  public Mirror requireGenerationOf(Mirror earlier) {
+    if (generation != earlier.generation) {
+      throw MirrorException.superseded(name);
+    }
+    return this;
+  }
+
+  public Stream<MirroredVolume> allVolumes() {
+    return Stream.concat(volumes.stream(), inactive.stream());
+  }
+
+  public Optional<MirroredVolume> volume(VolumeId key) {
+    return allVolumes().filter(volume -> volume.key().equals(key)).findAny();
+  }
+
+  /** The volumes that have this mirror's import mark. */
+  public Set<VolumeId> closedVolumes() {
+    return (is(MirrorRole.ACTIVE) ? inactive.stream() : allVolumes())
+        .map(MirroredVolume::id)
+        .collect(Collectors.toSet());
+  }
+
+  public Optional<RecoveryPoint> point(String pointName) {
+    return points.stream().filter(point -> point.name().equals(pointName)).findAny();
+  }
+
+  public Optional<RecoveryPoint> newestPoint() {
+    return points.isEmpty() ? Optional.empty() : Optional.of(points.get(points.size() - 1));
+  }
+
+  /** Empty if there is no point. */
+  public String newestPointName() {
+    return newestPoint().map(RecoveryPoint::name).orElse("");
+  }
+
+  /** Whether the snapshots of this name are needed. A point that was dropped never returns. */
+  public boolean holds(String pointName) {
+    return point(pointName).isPresent()
+        || kept.stream().anyMatch(point -> point.name().equals(pointName))
+        || pendingPoint.equals(pointName)
+        || (transfer != null && transfer.point().equals(pointName));
+  }
+
+  /** Whether hosts can write at both sites, as far as this site knows. */
+  public boolean hasSplitBrain() {
+    return peer != null && site.admitsWrites() && peer.site().admitsWrites();
+  }
+
+  /** Whether this site has the lower epoch in a split brain. */
+  public boolean hasLostSplitBrain() {
+    return peer != null && hasSplitBrain() && site.epoch() < peer.site().epoch();
+  }
+
+  public MirrorReport report() {
+    boolean isStandby = is(MirrorRole.STANDBY);
+    return new MirrorReport(
+        id,
+        name,
+        settings,
+        site,
+        isStandby ? newestPointName() : "",
+        isStandby && transfer != null ? transfer.position() : null,
+        health,
+        syncRequests);
+  }
+
+  /** This mirror after the other site's report; null says that it lacks the mirror. */
+  public Mirror observing(@Nullable MirrorReport report, Instant now) {
+    if (report == null) {
+      return change(draft -> draft.peer = null);
+    }
+    Mirror next = in(MirrorRules.observe(site, newestPointName(), report.site()), now);
+    return next.change(
+        draft -> {
+          draft.peer = report;
+          if (next.is(MirrorRole.STANDBY) && report.site().offersPoints()) {
+            draft.settings = report.settings();
+          } else if (next.site.offersPoints() && report.site().epoch() == next.site.epoch()) {
+            point(report.newestPoint()).ifPresent(point -> draft.syncedAt = point.asOf());
+          }
+        });
+  }
+}

@@ -1,0 +1,32 @@
+package io.sandrift.server.mirroring.state;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one site tells the other about a mirror.
+ *
+ * @param newestPoint a standby's newest complete point; else empty
+ * @param syncRequests how often an administrator has asked for a round at that site
+ */
+public record MirrorReport(
+    String id,
+    String name,
+    MirrorSettings settings,
+    SiteRole site,
+    String newestPoint,
+    @Nullable Position transfer,
+    Health health,
+    long syncRequests) {
+
+  public MirrorReport {
+    Names.requireMirrorId(id);
+    Names.requireName("mirror name", name);
+    Objects.requireNonNull(settings, "settings");
+    Objects.requireNonNull(site, "site");
+    Objects.requireNonNull(health, "health");
+    if (!newestPoint.isEmpty() && Names.mirrorOfPoint(newestPoint).isEmpty()) {
+      throw new IllegalArgumentException("the newest point has an invalid name");
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.sandrift.server.mirroring.transfer;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.mirroring.link.Offer;
+import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.MirrorRecords;
+import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.server.mirroring.state.MirroredVolume;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.CompanionZnodes;
+import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeProperty;
+import io.sandrift.volume.catalog.VolumeSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.curator.framework.api.transaction.CuratorOp;
+
+/** Gives the standby a volume for each one that is offered, and keeps their properties in step. */
+final class StandbyProvisioner {
+
+  private final Site site;
+  private final MirrorRecords records;
+  private final Pairs pairs;
+
+  StandbyProvisioner(Site site, MirrorRecords records, Pairs pairs) {
+    this.site = site;
+    this.records = records;
+    this.pairs = pairs;
+  }
+
+  /** Creates and grows volumes so that the point fits, and returns the new record. */
+  Mirror provide(Mirror mirror, Offer offer) {
+    offer.parts().forEach(part -> requireUsable(mirror, part));
+    requireQuota(mirror, offer);
+    for (Offer.Part part : offer.parts()) {
+      Optional<Volume> volume = own(mirror, part);
+      if (volume.isEmpty()) {
+        create(mirror, part);
+      } else if (volume.get().sizeBytes() < part.sizeBytes()) {
+        site.catalog()
+            .change(
+                volume.get(), Json.MAPPER.createObjectNode().put("sizeBytes", part.sizeBytes()));
+      }
+    }
+    return records.current(mirror).requireGenerationOf(mirror);
+  }
+
+  private Optional<Volume> own(Mirror mirror, Offer.Part part) {
+    return mirror.volume(part.key()).flatMap(member -> site.find(member.id()));
+  }
+
+  private void requireUsable(Mirror mirror, Offer.Part part) {
+    Optional<Volume> volume = own(mirror, part);
+    if (volume.isEmpty()
+        && site.cache()
+            .volume(part.name())
+            .filter(holder -> !isMember(mirror, holder))
+            .isPresent()) {
+      throw nameTaken(mirror, part);
+    }
+    if (volume
+        .filter(its -> its.fixed().blockBytes() != part.spec().fixed().blockBytes())
+        .isPresent()) {
+      throw pairs.link(mirror.pair()).malformed("a volume's block size has changed");
+    }
+  }
+
+  private static boolean isMember(Mirror mirror, Volume volume) {
+    return mirror.allVolumes().anyMatch(member -> member.id().equals(volume.id()));
+  }
+
+  private static MirrorException nameTaken(Mirror mirror, Offer.Part part) {
+    return MirrorException.refused(
+        "the standby has another volume named '%s'; there, rename it, or let the mirror overwrite it with 'sandrift mirror adopt %s'",
+        part.name(), mirror.name());
+  }
+
+  private void requireQuota(Mirror mirror, Offer offer) {
+    long quota = pairs.named(mirror.pair()).limits().quotaBytes();
+    long more =
+        offer.parts().stream()
+            .mapToLong(
+                part ->
+                    Math.max(
+                        0, part.sizeBytes() - own(mirror, part).map(Volume::sizeBytes).orElse(0L)))
+            .sum();
+    if (quota > 0 && more > 0) {
+      long needed = records.standbyBytes(mirror.pair()) + more;
+      if (needed > quota) {
+        throw MirrorException.refused(
+            "the standby volumes need %s, and their quota is %s; raise it at the standby with 'sandrift mirror limit %s --quota SIZE'",
+            new ByteSize(needed), new ByteSize(quota), mirror.pair());
+      }
+    }
+  }
+
+  /** The volume, its mark and its place in the record come in one transaction. */
+  private void create(Mirror mirror, Offer.Part part) {
+    VolumeId id = VolumeId.randomOfSecondKind();
+    // A volume that is leaving keeps its name until the point without it is complete.
+    VolumeName name =
+        site.cache().volume(part.name()).isPresent() ? part.name().substituteFor(id) : part.name();
+    VolumeSpec spec = site.admission().apply(VolumeProperties.read(name, part.properties()));
+    MirroredVolume member = new MirroredVolume(part.key(), id, "");
+    Function<CompanionZnodes, VolumeCatalog.Creation> creation =
+        list ->
+            site.standbys()
+                .create(
+                    id,
+                    spec,
+                    same -> {
+                      List<CuratorOp> operations = new ArrayList<>(list.creating(id));
+                      operations.addAll(
+                          records.editing(mirror, draft -> draft.addInactive(member)));
+                      return operations;
+                    });
+    // A standby must be no way around its source's access list.
+    VolumeCatalog.Creation made =
+        part.isGuarded()
+            ? site.access().createWithList(false, creation)
+            : creation.apply(CompanionZnodes.NONE);
+    if (!made.created()) {
+      throw nameTaken(mirror, part);
+    }
+  }
+
+  /** Gives the volumes their source's names, labels and limits. A name that is taken waits. */
+  void applyProperties(Mirror mirror, Offer offer) {
+    for (Offer.Part part : offer.parts()) {
+      Volume volume = site.require(mirror, part.key());
+      ObjectNode changes = VolumeProperties.write(part.spec());
+      changes.retain(VolumeProperties.LIMITS.stream().map(VolumeProperty::field).toList());
+      ObjectNode labels = changes.putObject(Labels.FIELD);
+      volume.labels().values().keySet().forEach(labels::putNull);
+      part.spec().labels().values().forEach(labels::put);
+      if (!volume.changed(changes).equals(volume)) {
+        site.catalog().change(volume, changes);
+      }
+      if (!volume.name().equals(part.name())) {
+        rename(mirror, volume, part.name());
+      }
+    }
+  }
+
+  private void rename(Mirror mirror, Volume volume, VolumeName name) {
+    Optional<Volume> holder = site.catalog().find(name);
+    if (holder.isEmpty() || isMember(mirror, holder.get())) {
+      holder.ifPresent(other -> site.transitions().rename(other, name.substituteFor(other.id())));
+      site.transitions().rename(volume, name);
+      site.catchUp();
+    }
+  }
+}
