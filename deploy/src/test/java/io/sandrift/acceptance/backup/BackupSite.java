@@ -32,20 +32,20 @@ import org.apache.curator.framework.CuratorFramework;
 /**
  * A cluster of one server inside the test's process, and a host that reads and writes its volumes.
  */
-final class BackupSite implements AutoCloseable {
+public final class BackupSite implements AutoCloseable {
 
-  static final int MIB = 1 << 20;
+  public static final int MIB = 1 << 20;
 
   private final Path data;
   private final Node node;
   private final Running running;
   private final Initiator host = new Initiator(InitiatorOptions.DEFAULT);
 
-  BackupSite(Path data) throws Exception {
+  public BackupSite(Path data) throws Exception {
     this(data, "0");
   }
 
-  BackupSite(Path data, String capacity) throws Exception {
+  public BackupSite(Path data, String capacity) throws Exception {
     this.data = data;
     node =
         new Node(
@@ -62,35 +62,35 @@ final class BackupSite implements AutoCloseable {
     running = node.start();
   }
 
-  String admin() {
+  public String admin() {
     return running.self().admin();
   }
 
-  String run(String command) {
+  public String run(String command) {
     return run(0, command);
   }
 
-  String run(int exitCode, String command) {
+  public String run(int exitCode, String command) {
     return Sandrift.runHere(admin(), exitCode, command);
   }
 
-  JsonNode json(String command) throws IOException {
+  public JsonNode json(String command) throws IOException {
     String output = run(command + " -o json");
     return Json.MAPPER.readTree(output.substring(output.indexOf('{')));
   }
 
-  void eventually(String command, String pattern) {
+  public void eventually(String command, String pattern) {
     await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> assertThat(run(command)).containsPattern(pattern));
   }
 
-  BlockDevice open(String volume) throws IOException {
+  public BlockDevice open(String volume) throws IOException {
     return host.open(
         DeviceUrl.parse("iscsi://" + portal() + "/" + VolumeName.TARGET_PREFIX + volume + "/0"));
   }
 
-  BlockDevice mount(String volume) {
+  public BlockDevice mount(String volume) {
     return await()
         .pollDelay(Duration.ZERO)
         .atMost(Duration.ofMinutes(1))
@@ -98,7 +98,7 @@ final class BackupSite implements AutoCloseable {
         .until(() -> open(volume), Objects::nonNull);
   }
 
-  void write(String volume, long offset, int length, long seed) throws IOException {
+  public void write(String volume, long offset, int length, long seed) throws IOException {
     byte[] bytes = new byte[length];
     new Random(seed).nextBytes(bytes);
     try (BlockDevice device = mount(volume)) {
@@ -106,7 +106,7 @@ final class BackupSite implements AutoCloseable {
     }
   }
 
-  byte[] content(String volume) throws IOException {
+  public byte[] content(String volume) throws IOException {
     try (BlockDevice device = mount(volume)) {
       ByteBuffer all = ByteBuffer.allocate((int) device.sizeBytes());
       device.read(0, all);
@@ -114,14 +114,14 @@ final class BackupSite implements AutoCloseable {
     }
   }
 
-  void assertHolds(String volume, byte[] expected) throws IOException {
+  public void assertHolds(String volume, byte[] expected) throws IOException {
     assertThat(Arrays.mismatch(content(volume), expected))
         .as("first wrong byte of " + volume)
         .isEqualTo(-1);
   }
 
   /** A client that the caller closes. */
-  CuratorFramework zookeeper() throws Exception {
+  public CuratorFramework zookeeper() throws Exception {
     CuratorFramework client =
         ZooKeeperAccess.ofEmbedded(running.zookeeper(), data.resolve("zookeeper-password"))
             .client(Duration.ofSeconds(20));
@@ -129,7 +129,7 @@ final class BackupSite implements AutoCloseable {
     return client;
   }
 
-  String portal() {
+  public String portal() {
     return running.self().portals().get(0).toString();
   }
 
@@ -138,7 +138,7 @@ final class BackupSite implements AutoCloseable {
   }
 
   /** Counts a loss of data in the volume's map, as a replaced disk does. */
-  void countLoss(String volume) throws Exception {
+  public void countLoss(String volume) throws Exception {
     try (CuratorFramework zookeeper = zookeeper()) {
       PartitionMaps maps = new PartitionMaps(zookeeper);
       VolumeName name = new VolumeName(volume);

@@ -2,7 +2,22 @@ package io.sandrift.acceptance.backup;
 
 import static io.sandrift.acceptance.backup.BackupSite.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.catalog.VolumeName;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -43,6 +58,37 @@ class HoldsIT {
         .contains("held by standby 'spare'");
     site.run("backup promote spare");
     site.eventually("snapshot list spare", "No snapshots");
+  }
+
+  @Test
+  void aPassCannotWriteToAStandby() throws Exception {
+    site.run("backup create db --to nas");
+    site.run("backup follow nas db --as spare");
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create("http://" + site.admin() + "/v1/volumes/spare/access/pass"))
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString("{}"))
+            .build();
+    JsonNode pass =
+        Json.MAPPER.readTree(
+            HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body());
+    String url =
+        "iscsi://%s%%%s@%s/%sspare/0"
+            .formatted(
+                pass.path("user").asText(),
+                pass.path("secret").asText(),
+                site.portal(),
+                VolumeName.TARGET_PREFIX);
+
+    try (Initiator command =
+            new Initiator(
+                InitiatorOptions.DEFAULT.withInitiatorName(
+                    new IscsiName(pass.path("initiator").asText())));
+        BlockDevice spare = command.open(DeviceUrl.parse(url))) {
+      assertThatThrownBy(() -> spare.write(0, ByteBuffer.allocate(4096)))
+          .isInstanceOf(IOException.class);
+    }
   }
 
   @Test

@@ -151,17 +151,21 @@ public final class MirrorCommands {
             "site '%s' still has mirror '%s'; delete it at the active site first",
             mirror.pair(), name);
       }
-      boolean hasNothingToOpen = mirror.is(MirrorRole.STANDBY) && mirror.points().isEmpty();
-      mirror =
-          hasNothingToOpen
-              ? new StandbyGuard(site, records).saveUsersData(mirror)
-              : roles.finish(roles.force(mirror, true));
     }
-    records.delete(mirror);
+    if (mirror.is(MirrorRole.ACTIVE)
+        || (mirror.is(MirrorRole.STANDBY) && mirror.points().isEmpty())) {
+      records.delete(new StandbyGuard(site, records).saveUsersData(mirror));
+    } else {
+      roles.openAndDelete(mirror);
+    }
     site.findAll(mirror.inactive()).forEach(site.standbys()::fence);
   }
 
-  public void unpair(String name) {
+  /**
+   * @param isForced whether mirrors may stay. They stop, until they are deleted or the sites pair
+   *     again
+   */
+  public void unpair(String name, boolean isForced) {
     Pair pair = pairs.named(name);
     site.catchUp();
     List<String> mirrors =
@@ -170,9 +174,9 @@ public final class MirrorCommands {
             .map(Mirror::name)
             .sorted()
             .toList();
-    if (!mirrors.isEmpty()) {
+    if (!mirrors.isEmpty() && !isForced) {
       throw MirrorException.refused(
-          "site '%s' still has the mirrors %s here; run 'sandrift mirror delete' first",
+          "site '%s' still has the mirrors %s here; run 'sandrift mirror delete' first, or shut that site out with --force",
           name, Words.listed(mirrors));
     }
     pairs.remove(pair);
@@ -217,7 +221,7 @@ public final class MirrorCommands {
         records.edit(
             mirror,
             draft -> {
-              adopted.forEach(draft::addInactive);
+              adopted.forEach(volume -> draft.addInactive(volume, mirror));
               draft.health = draft.health.succeeded();
               draft.syncRequests++;
             });

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Starts the work of mirrors when it is due. The cluster's first server polls the other sites, and
  * each mirror's steps run at its leader. Leadership only spreads the work: safety rests on the
  * records, so it does no harm if two servers lead a mirror for a moment. Runs on the thread {@code
- * mirrors}, which sleeps while there are no pairs.
+ * mirrors}, which sleeps while there are no pairs and no mirrors.
  */
 final class MirrorScheduler implements AutoCloseable {
 
@@ -91,7 +91,7 @@ final class MirrorScheduler implements AutoCloseable {
         startIfDue(mirror, steps.computeIfAbsent(mirror.id(), id -> new MirrorStep(tools)));
       }
     }
-    return !pairs.isEmpty();
+    return !pairs.isEmpty() || !all.isEmpty();
   }
 
   private void startIfDue(Mirror mirror, MirrorStep step) {

@@ -172,7 +172,11 @@ final class MirrorStep {
         peer != null
             && peer.transfer() != null
             && peer.health().failure().isEmpty()
-            && tools.pairs().named(mirror.pair()).failure().isEmpty();
+            && tools
+                .pairs()
+                .cached(mirror.pair())
+                .filter(pair -> pair.failure().isEmpty())
+                .isPresent();
     boolean mustDrop =
         !isCopying
             && mirror

@@ -4,8 +4,8 @@ import io.sandrift.server.mirroring.link.Pair;
 import io.sandrift.server.mirroring.link.Pairs;
 import io.sandrift.server.mirroring.site.MirrorRecords;
 import io.sandrift.server.mirroring.site.Site;
-import io.sandrift.server.mirroring.state.Diagnosis;
 import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorDiagnosis;
 import io.sandrift.server.mirroring.state.MirrorReport;
 import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.Position;
@@ -89,7 +89,7 @@ public final class MirrorViews {
             .cached(mirror.pair())
             .map(Pair::failure)
             .orElse("site '" + mirror.pair() + "' isn't paired");
-    Diagnosis diagnosis = Diagnosis.of(mirror, linkFailure, now);
+    MirrorDiagnosis diagnosis = MirrorDiagnosis.of(mirror, linkFailure, now);
     MirrorReport peer = mirror.peer();
     // The standby does the work, so the active site shows what that reports.
     MirrorReport standby = mirror.is(MirrorRole.STANDBY) || peer == null ? mirror.report() : peer;

@@ -53,6 +53,7 @@ public final class Mirroring implements AutoCloseable {
   public void start() {
     records.start();
     pairs.start(scheduler::wake);
+    scheduler.wake();
   }
 
   private int fetchingServers(String pair) {

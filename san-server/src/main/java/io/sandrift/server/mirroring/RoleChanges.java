@@ -22,9 +22,10 @@ import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,12 +103,17 @@ public final class RoleChanges {
     while (mirror.is(MirrorRole.STANDBY)) {
       SiteRole other = requireDemotedPeer(mirror);
       if (mirror.transfer() == null
-          && mirror.point(other.finalPoint()).isPresent()
-          && mirror.newestPointName().equals(other.finalPoint())
+          && mirror.appliedPoint().equals(other.finalPoint())
+          && mirror
+              .newestPoint()
+              .filter(point -> point.name().equals(other.finalPoint()))
+              .isPresent()
           && site.isIntact(mirror, mirror.newestPoint().orElseThrow())) {
+        mirror = records.edit(mirror, draft -> draft.requestedPoint = other.finalPoint());
         Messages.HandOver request =
             new Messages.HandOver(mirror.id(), other.epoch(), other.finalPoint());
-        mirror = peer.apply(mirror, pairs.link(mirror.pair()).call(LinkCall.HAND_OVER, request));
+        Messages.State answer = pairs.link(mirror.pair()).call(LinkCall.HAND_OVER, request);
+        mirror = peer.apply(mirror, answer.of(mirror.id()).orElse(null));
       } else {
         mirror = awaitNewPoint(mirror, deadline);
       }
@@ -163,7 +169,7 @@ public final class RoleChanges {
                     }));
     Mirror mirror = asked;
     while (mirror.generation() == before.generation()
-        && mirror.points().equals(before.points())
+        && Objects.equals(mirror.syncedAt(), asked.syncedAt())
         && site.runtime().nanoTime() - deadline < 0) {
       if (mirror.health().needsAction()) {
         throw MirrorException.refused(
@@ -191,7 +197,7 @@ public final class RoleChanges {
   }
 
   /** Returns the record in the role opening, or active. */
-  Mirror force(Mirror mirror, boolean acceptsLoss) {
+  private Mirror force(Mirror mirror, boolean acceptsLoss) {
     return apply(
         mirror,
         now -> {
@@ -238,7 +244,7 @@ public final class RoleChanges {
   }
 
   /** Answers the other site's request for the active role. */
-  MirrorReport handOver(Pair pair, Messages.HandOver request) {
+  Messages.State handOver(Pair pair, Messages.HandOver request) {
     Mirror seen = records.ofPair(pair.name(), request.mirror());
     Mirror after =
         records.change(
@@ -248,7 +254,7 @@ public final class RoleChanges {
                     MirrorRules.handOver(now.site(), request.epoch(), request.point()),
                     site.now()));
     logChange(seen, after);
-    return after.report();
+    return new Messages.State(List.of(after.report()));
   }
 
   /** Does the work of a mirror that is closing or opening, and returns its record afterwards. */
@@ -277,25 +283,36 @@ public final class RoleChanges {
   }
 
   private Mirror open(Mirror seen) {
-    site.catchUp();
-    Mirror mirror = new StandbyGuard(site, records).saveUsersData(seen);
-    Optional<RecoveryPoint> point = mirror.newestPoint().filter(any -> mirror.site().wasStandby());
-    point.ifPresent(its -> discardHalfCopiedPoint(mirror, its));
+    Mirror mirror = makeComplete(seen);
     Mirror opened =
         records.change(
             mirror,
-            now ->
-                now.requireGenerationOf(mirror)
-                    .in(MirrorRules.opened(now.site()), site.now())
-                    .change(
-                        draft ->
-                            point.ifPresent(
-                                its -> {
-                                  draft.settleOn(its.currentAt(site.now()));
-                                  draft.syncedAt = null;
-                                })));
+            now -> now.requireGenerationOf(mirror).in(MirrorRules.opened(now.site()), site.now()));
     site.standbys().announceOpening();
     return opened;
+  }
+
+  /** Opens the volumes and ends the mirror at once, so that the other site never sees it active. */
+  void openAndDelete(Mirror seen) {
+    records.delete(makeComplete(force(seen, true)));
+    site.standbys().announceOpening();
+  }
+
+  /** Makes a former standby's volumes equal its newest point. */
+  private Mirror makeComplete(Mirror seen) {
+    site.catchUp();
+    Mirror mirror = new StandbyGuard(site, records).saveUsersData(seen);
+    if (!mirror.site().wasStandby()) {
+      return mirror;
+    }
+    RecoveryPoint point = mirror.newestPoint().orElseThrow();
+    discardHalfCopiedPoint(mirror, point);
+    return records.edit(
+        mirror,
+        draft -> {
+          draft.settleOn(point.currentAt(site.now()));
+          draft.syncedAt = null;
+        });
   }
 
   private void discardHalfCopiedPoint(Mirror mirror, RecoveryPoint point) {
@@ -316,7 +333,13 @@ public final class RoleChanges {
   }
 
   private Mirror apply(Mirror seen, UnaryOperator<Mirror> rule) {
-    Mirror after = records.change(seen, now -> rule.apply(now.requireGenerationOf(seen)));
+    // After a lost answer, the transaction is repeated on its own result.
+    Predicate<Mirror> isDone =
+        now ->
+            now.generation() == seen.generation() + 1 && now.site().equals(rule.apply(seen).site());
+    Mirror after =
+        records.change(
+            seen, now -> isDone.test(now) ? now : rule.apply(now.requireGenerationOf(seen)));
     logChange(seen, after);
     return after;
   }

@@ -75,7 +75,7 @@ public record MirrorView(
 
   /**
    * @param bytes how much was copied or compared so far
-   * @param share the position within the volumes, from 0 to 1
+   * @param share an estimate of the work that is done, from 0 to 1
    */
   public record Progress(long bytes, double share) {}
 }

@@ -3,6 +3,7 @@ package io.sandrift.volume.lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Volume;
@@ -62,6 +63,28 @@ class LineagesTest extends WithLineages {
     begin("db:x");
     assertRefused(Reason.BUSY, "being taken", () -> begin("db:y"));
     assertRefused(Reason.BUSY, "being taken", () -> lineages.rollback(MONDAY, any -> {}));
+  }
+
+  @Test
+  void aRollbackFailsIfItsPreconditionEndsJustBeforeTheCommit() throws Exception {
+    take("db:monday");
+    Lineage before = lineages.read(db.lineage());
+    String path = zookeeper.create().forPath(Ensemble.ROOT + "/owner");
+    CuratorOp exists = zookeeper.transactionOp().check().forPath(path);
+    CuratorOp ending = zookeeper.transactionOp().delete().forPath(path);
+    Precondition isOwned =
+        () -> {
+          if (Znodes.find(zookeeper, path).isEmpty()) {
+            throw new LineageException(Reason.REFUSED, "it has no owner");
+          }
+          Znodes.withZooKeeper("end it", () -> zookeeper.transaction().forOperations(ending));
+          return List.of(exists);
+        };
+
+    assertRefused(
+        Reason.REFUSED, "no owner", () -> lineages.rollbackStandby(MONDAY, any -> {}, isOwned));
+
+    assertThat(lineages.read(db.lineage())).isEqualTo(before);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.sandrift.server.admin.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.javalin.http.Context;
@@ -207,6 +208,11 @@ public final class Exchange {
     RequestBody parsed = unauditedBody(fields);
     body = parsed;
     return parsed;
+  }
+
+  /** As {@link #body}, but the body may be absent. */
+  public RequestBody optionalBody(String... fields) {
+    return hasBody() ? body(fields) : RequestBody.of(JsonNodeFactory.instance.objectNode());
   }
 
   public boolean hasBody() {

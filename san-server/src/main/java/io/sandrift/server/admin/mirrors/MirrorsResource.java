@@ -111,7 +111,7 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void demote(Exchange exchange) {
-    boolean isForced = optionalBody(exchange, "force").bool("force", false);
+    boolean isForced = exchange.optionalBody("force").bool("force", false);
     exchange.answer(
         view(
             exchange,
@@ -121,7 +121,7 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void promote(Exchange exchange) {
-    RequestBody body = optionalBody(exchange, "force", "acceptLoss");
+    RequestBody body = exchange.optionalBody("force", "acceptLoss");
     Mirror mirror =
         body.bool("force", false)
             ? mirroring.roles().force(name(exchange), body.bool("acceptLoss", false))
@@ -130,7 +130,7 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void test(Exchange exchange) {
-    RequestBody body = optionalBody(exchange, "suffix", "point");
+    RequestBody body = exchange.optionalBody("suffix", "point");
     MirrorDrill drill =
         mirroring
             .commands()
@@ -144,12 +144,6 @@ public final class MirrorsResource implements AdminResource {
       exchange.expectNoFields();
       exchange.answer(view(exchange, action.apply(name(exchange))));
     };
-  }
-
-  private static RequestBody optionalBody(Exchange exchange, String... fields) {
-    return exchange.hasBody()
-        ? exchange.body(fields)
-        : RequestBody.of(Json.MAPPER.createObjectNode());
   }
 
   private List<Volume> volumes(RequestBody body) {

@@ -53,9 +53,14 @@ public final class PairsResource implements AdminResource {
   private void invite(Exchange exchange) throws IOException {
     coordination.require();
     mirroring.requireUpgraded();
-    List<String> addresses =
-        exchange.hasBody() ? exchange.body("addresses").texts("addresses") : List.of();
-    Pairs.Issued token = mirroring.pairs().invite(own.at(addresses), exchange.caller().name());
+    RequestBody body = exchange.optionalBody("addresses", "replaces");
+    Pairs.Issued token =
+        mirroring
+            .pairs()
+            .invite(
+                own.at(body.texts("addresses")),
+                exchange.caller().name(),
+                body.text("replaces", ""));
     exchange.secret();
     exchange.answer(Json.MAPPER.valueToTree(token));
   }
@@ -100,7 +105,7 @@ public final class PairsResource implements AdminResource {
 
   private void unpair(Exchange exchange) {
     coordination.require();
-    mirroring.commands().unpair(exchange.path("pair"));
+    mirroring.commands().unpair(exchange.path("pair"), exchange.flag("force"));
     exchange.done();
   }
 }

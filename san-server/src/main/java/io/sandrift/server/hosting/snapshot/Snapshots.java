@@ -573,22 +573,38 @@ public final class Snapshots implements AutoCloseable {
 
   /** All that a snapshot holds, from an offset on. It is found by number, as names may change. */
   public ChangedRanges changes(VolumeId id, long number, long offset) {
+    return changes(id, null, number, offset);
+  }
+
+  /**
+   * Where two snapshots may differ. They are found by number, too.
+   *
+   * @param since null for all that {@code to} holds
+   */
+  public ChangedRanges changes(VolumeId id, @Nullable Long since, long to, long offset) {
     return RetryableSnapshotException.retry(
         runtime,
         RETRY_TIMEOUT,
         "the snapshot's data can't be listed",
         () -> {
           Lineage lineage = lineages.read(id);
-          SnapshotPoint point =
-              lineage
-                  .point(number)
-                  .filter(found -> found.state() == SnapshotPoint.State.READY)
-                  .orElseThrow(
-                      () ->
-                          new LineageException(
-                              LineageException.Reason.NOT_FOUND, "the snapshot was deleted"));
-          return indexQueries.changes(lineage, null, number, point.sizeBytes(), offset);
+          return indexQueries.changes(
+              lineage,
+              since == null ? null : ready(lineage, since),
+              to,
+              ready(lineage, to).sizeBytes(),
+              offset);
         });
+  }
+
+  private static SnapshotPoint ready(Lineage lineage, long number) {
+    return lineage
+        .point(number)
+        .filter(found -> found.state() == SnapshotPoint.State.READY)
+        .orElseThrow(
+            () ->
+                new LineageException(
+                    LineageException.Reason.NOT_FOUND, "the snapshot was deleted"));
   }
 
   /** As {@link #changes}, up to a volume as it is now. Writes in flight may be missed. */
@@ -601,7 +617,12 @@ public final class Snapshots implements AutoCloseable {
           Lineage lineage = lineage(volume);
           return indexQueries.changes(
               lineage,
-              since == null ? null : point(lineage, volume(since), since),
+              since == null
+                  ? null
+                  : point(
+                      lineage,
+                      since.volume().equals(volume.name()) ? volume : volume(since),
+                      since),
               lineage.branchOf(volume.id()).orElseThrow(() -> noVolume(volume.name())).number(),
               volume.sizeBytes(),
               offset);

@@ -19,6 +19,11 @@ final class AnswerBody implements HttpResponse.BodySubscriber<byte[]> {
   private final CompletableFuture<byte[]> result = new CompletableFuture<>();
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private volatile Flow.@Nullable Subscription subscription;
+  private final int maxBytes;
+
+  AnswerBody(int maxBytes) {
+    this.maxBytes = maxBytes;
+  }
 
   /** Safe for all threads. */
   int received() {
@@ -47,7 +52,7 @@ final class AnswerBody implements HttpResponse.BodySubscriber<byte[]> {
   @Override
   public void onNext(List<ByteBuffer> buffers) {
     for (ByteBuffer buffer : buffers) {
-      if (bytes.size() + buffer.remaining() > LinkCodec.MAX_ANSWER_BYTES) {
+      if (bytes.size() + buffer.remaining() > maxBytes) {
         cancel();
         return;
       }

@@ -1,7 +1,6 @@
 package io.sandrift.server.mirroring.link;
 
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
-import io.sandrift.server.mirroring.state.MirrorReport;
 import java.time.Duration;
 
 /**
@@ -35,8 +34,13 @@ public record LinkCall<Q, A>(String name, Class<Q> request, Class<A> answer, Dur
 
   public static final LinkCall<Messages.CheckRequest, Boolean> CHECK =
       new LinkCall<>("check", Messages.CheckRequest.class, Boolean.class, LONG);
-  public static final LinkCall<Messages.HandOver, MirrorReport> HAND_OVER =
-      new LinkCall<>("hand-over", Messages.HandOver.class, MirrorReport.class, SHORT);
+  public static final LinkCall<Messages.HandOver, Messages.State> HAND_OVER =
+      new LinkCall<>("hand-over", Messages.HandOver.class, Messages.State.class, SHORT);
+
+  /** A little more than the longest real answer, since decoding takes many times its size. */
+  int maxAnswerBytes() {
+    return answer == ChangedRanges.class ? 4 << 20 : Pieces.MAX_BYTES + (64 << 10);
+  }
 
   public String path() {
     return PATH + name;

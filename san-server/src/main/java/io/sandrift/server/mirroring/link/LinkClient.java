@@ -112,7 +112,7 @@ public final class LinkClient {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
             .build();
-    AnswerBody answer = new AnswerBody();
+    AnswerBody answer = new AnswerBody(call.maxAnswerBytes());
     long began = System.nanoTime();
     CompletableFuture<HttpResponse<byte[]>> sent = http.sendAsync(request, headers -> answer);
     try {
@@ -176,13 +176,15 @@ public final class LinkClient {
           status == 503 ? MirrorException.Reason.UNAVAILABLE : MirrorException.Reason.REFUSED,
           "at site '%s', %s".formatted(site, detail));
     }
-    if (status == 401) {
+    // After some wrong secrets, a server tells their sender to wait.
+    if (status == 401
+        || (status == 429 && response.headers().firstValue("Retry-After").isPresent())) {
       return call.equals(LinkCall.PAIR)
           ? MirrorException.refused(
               "the token has been used, or has expired; run 'sandrift mirror token' at site '%s' again",
               site)
           : MirrorException.refused(
-              "site '%s' refuses this site's secret; run 'sandrift mirror token' there, and 'sandrift mirror pair' here",
+              "site '%s' refuses this site's secret; run 'sandrift mirror token' there (with --replace if it still has the pair), and 'sandrift mirror pair' here",
               site);
     }
     throw new IOException(detail.isEmpty() ? "HTTP " + status : detail);

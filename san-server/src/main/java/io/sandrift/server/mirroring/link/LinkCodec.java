@@ -17,9 +17,6 @@ public final class LinkCodec {
 
   public static final String CHECKSUM_HEADER = "Sandrift-Checksum";
 
-  /** More than the longest page of changes. */
-  static final int MAX_ANSWER_BYTES = 16 << 20;
-
   private LinkCodec() {}
 
   public static <Q> Q decodeRequest(LinkCall<Q, ?> call, byte[] request) {
@@ -45,7 +42,7 @@ public final class LinkCodec {
 
   static <A> A decodeAnswer(LinkCall<?, A> call, byte[] answer) throws IOException {
     int length = answer.length < Integer.BYTES ? -1 : ByteBuffer.wrap(answer).getInt();
-    if (length < 0 || length > MAX_ANSWER_BYTES) {
+    if (length < 0 || length > call.maxAnswerBytes()) {
       throw new IOException("its length is invalid");
     }
     byte[] plain =

@@ -1,5 +1,6 @@
 package io.sandrift.server.mirroring.link;
 
+import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirrorReport;
 import io.sandrift.server.mirroring.state.MirrorRules;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests and small answers of the {@link LinkCall}s. Each refuses invalid values. */
 public final class Messages {
+
+  /** Far more than any mirror reaches. It leaves this site epochs above any that it is told. */
+  private static final long MAX_EPOCH = 1L << 52;
 
   private Messages() {}
 
@@ -58,6 +62,10 @@ public final class Messages {
 
     public State {
       mirrors = List.copyOf(mirrors);
+      if (mirrors.size() > Mirror.MAX_MIRRORS
+          || mirrors.stream().anyMatch(report -> report.site().epoch() > MAX_EPOCH)) {
+        throw new IllegalArgumentException("it has too many mirrors, or too high an epoch");
+      }
     }
 
     public Optional<MirrorReport> of(String id) {

@@ -40,7 +40,10 @@ public record Offer(String point, String base, boolean isCurrent, List<Part> par
 
     public Part {
       Objects.requireNonNull(key, "key");
-      properties = properties.deepCopy().retain(SHARED);
+      ObjectNode all = properties;
+      ObjectNode shared = all.objectNode();
+      SHARED.stream().filter(all::has).forEach(field -> shared.set(field, all.get(field)));
+      properties = shared;
       VolumeProperties.read(name.requireUnreserved(), properties);
     }
 

@@ -37,8 +37,12 @@ public final class Pairs implements AutoCloseable {
   /** A token that was just made. */
   public record Issued(String token, Instant expires) {}
 
-  /** An unused token, stored under its secret's hash. */
-  private record Invitation(String user, Instant expires) {}
+  /**
+   * An unused token, stored under its secret's hash.
+   *
+   * @param replaces the pair that its holder may take over, with all its mirrors; empty for none
+   */
+  private record Invitation(String user, Instant expires, String replaces) {}
 
   private final ZnodeTable<Pair> pairs;
   private final ZnodeTable<Invitation> invitations;
@@ -114,8 +118,15 @@ public final class Pairs implements AutoCloseable {
     return invitation.expires().isAfter(clock.instant());
   }
 
-  /** Makes a token that works once, within an hour. */
-  public Issued invite(Endpoint own, String user) {
+  /**
+   * Makes a token that works once, within an hour.
+   *
+   * @param replaces the name of a pair that is to be renewed; empty for a new one
+   */
+  public Issued invite(Endpoint own, String user, String replaces) {
+    if (!replaces.isEmpty()) {
+      named(replaces);
+    }
     Map.copyOf(invitations.cached())
         .forEach(
             (hash, invitation) -> {
@@ -129,7 +140,7 @@ public final class Pairs implements AutoCloseable {
     }
     PairingToken token = new PairingToken(own, Pair.newSecret());
     Instant expires = clock.instant().plus(TOKEN_LIFETIME).truncatedTo(ChronoUnit.SECONDS);
-    invitations.put(Pair.hash(token.secret()), new Invitation(user, expires));
+    invitations.put(Pair.hash(token.secret()), new Invitation(user, expires, replaces));
     return new Issued(token.text(), expires);
   }
 
@@ -158,6 +169,12 @@ public final class Pairs implements AutoCloseable {
   public void accept(String secret, Messages.Pairing request) {
     requireSpaceFor(request.sender());
     request.endpoint().tls();
+    String replaces = invitations.read(Pair.hash(secret)).map(Invitation::replaces).orElse("");
+    if (!replaces.equals(request.sender()) && pairs.read(request.sender()).isPresent()) {
+      throw MirrorException.refused(
+          "there is a pair '%1$s' already; choose another name with --as, or renew that pair with a token from 'sandrift mirror token --replace %1$s'",
+          request.sender());
+    }
     if (!invitations.delete(Pair.hash(secret))) {
       throw MirrorException.refused(
           "the token has been used; make a new one with 'sandrift mirror token'");

@@ -14,6 +14,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.Precondition;
+import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +40,6 @@ import org.apache.zookeeper.KeeperException;
  * disagree with the role, whichever server fails or pauses.
  */
 public final class MirrorRecords implements AutoCloseable {
-
-  public static final int MAX_MIRRORS = 256;
 
   private static final String ROOT = ZnodeTree.MIRRORS.path();
   private static final int FORMAT = 1;
@@ -173,7 +172,8 @@ public final class MirrorRecords implements AutoCloseable {
   }
 
   /**
-   * Deletes a mirror. Volumes that are still closed become incomplete ones, which users can open.
+   * Deletes a mirror. If it is opening, its volumes open. Others that are closed become incomplete
+   * ones, which users can open or delete.
    */
   public void delete(Mirror seen) {
     commit(
@@ -239,9 +239,21 @@ public final class MirrorRecords implements AutoCloseable {
   private void prepareMarks(Optional<Mirror> before, Prepared prepared) {
     Set<VolumeId> wereClosed = before.map(Mirror::closedVolumes).orElse(Set.of());
     Set<VolumeId> closed = prepared.result.map(Mirror::closedVolumes).orElse(Set.of());
-    Set<VolumeId> members = volumeIds(prepared.result);
+    Set<VolumeId> opening =
+        prepared.result.or(() -> before.filter(mirror -> mirror.is(MirrorRole.OPENING))).stream()
+            .flatMap(mirror -> mirror.volumes().stream())
+            .map(MirroredVolume::id)
+            .collect(Collectors.toSet());
+    // Their marks may be missing; see StandbyGuard.
+    Set<VolumeId> unsaved =
+        prepared.result.stream()
+            .flatMap(Mirror::allVolumes)
+            .filter(volume -> !volume.saveAs().isEmpty())
+            .map(MirroredVolume::id)
+            .collect(Collectors.toSet());
     Stream.concat(wereClosed.stream(), closed.stream())
-        .filter(id -> wereClosed.contains(id) != closed.contains(id))
+        .distinct()
+        .filter(id -> wereClosed.contains(id) != closed.contains(id) || unsaved.contains(id))
         .forEach(
             id -> {
               prepared.changedMarks.add(id);
@@ -253,7 +265,7 @@ public final class MirrorRecords implements AutoCloseable {
                               closed.contains(id)
                                   ? Optional.of(
                                       closingMark(prepared.result.orElseThrow(), id, mark))
-                                  : mark.filter(its -> !members.contains(id))
+                                  : mark.filter(its -> !opening.contains(id))
                                       .map(MirrorRecords::abandoned)));
             });
   }
@@ -279,10 +291,10 @@ public final class MirrorRecords implements AutoCloseable {
     int version = zookeeper.checkExists().forPath(ROOT).getVersion();
     List<Mirror> others =
         readAll().stream().filter(other -> !other.id().equals(mirror.id())).toList();
-    if (others.size() >= MAX_MIRRORS) {
+    if (others.size() >= Mirror.MAX_MIRRORS) {
       throw MirrorException.refused(
           "this cluster has %d mirrors, which is the limit; put several volumes into one",
-          MAX_MIRRORS);
+          Mirror.MAX_MIRRORS);
     }
     Set<VolumeId> wanted = volumeIds(Optional.of(mirror));
     for (Mirror other : others) {

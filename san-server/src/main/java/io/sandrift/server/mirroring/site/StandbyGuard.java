@@ -4,7 +4,9 @@ import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
+import io.sandrift.server.mirroring.state.Names;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Precondition;
@@ -30,7 +32,8 @@ public record StandbyGuard(Site site, MirrorRecords records) {
   /**
    * Takes the snapshots that {@link MirroredVolume#saveAs} asks for, and returns the new record.
    */
-  public Mirror saveUsersData(Mirror mirror) {
+  public Mirror saveUsersData(Mirror seen) {
+    Mirror mirror = closeUnmarked(seen);
     Map<String, List<MirroredVolume>> byName =
         mirror
             .allVolumes()
@@ -40,16 +43,44 @@ public record StandbyGuard(Site site, MirrorRecords records) {
       return mirror;
     }
     site.catchUp();
-    byName.forEach((name, volumes) -> save(mirror, volumes, name));
+
     Set<MirroredVolume> saved =
         byName.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    try {
+      byName.forEach((name, volumes) -> save(mirror, volumes, name));
+    } catch (MirrorException e) {
+      // A command and the mirror's leader may both be at it.
+      if (records.current(mirror).allVolumes().anyMatch(saved::contains)) {
+        throw e;
+      }
+    }
     UnaryOperator<MirroredVolume> done =
         volume -> saved.contains(volume) ? volume.savingAs("") : volume;
+    return records.edit(mirror, draft -> draft.changeVolumes(done));
+  }
+
+  /** A server of 0.6 takes a standby for an unfinished import, and lets a user open it to hosts. */
+  private Mirror closeUnmarked(Mirror mirror) {
+    Set<VolumeId> open =
+        mirror.closedVolumes().stream()
+            .filter(
+                id ->
+                    site.imports().cached(id).isEmpty()
+                        && site.find(id).isPresent()
+                        && site.imports().read(id).isEmpty())
+            .collect(Collectors.toSet());
+    if (open.isEmpty()) {
+      return mirror;
+    }
+    String name = Names.stamped("diverged", site.now());
+    Predicate<VolumeId> isOpen =
+        key -> mirror.volume(key).filter(its -> open.contains(its.id())).isPresent();
     return records.edit(
         mirror,
         draft -> {
-          draft.volumes = draft.volumes.stream().map(done).toList();
-          draft.inactive = draft.inactive.stream().map(done).toList();
+          draft.changeVolumes(volume -> isOpen.test(volume.key()) ? volume.savingAs(name) : volume);
+          draft.points = draft.points.stream().map(point -> point.distrusting(isOpen)).toList();
+          draft.transfer = draft.transfer == null ? null : draft.transfer.abandoned();
         });
   }
 
@@ -61,17 +92,30 @@ public record StandbyGuard(Site site, MirrorRecords records) {
     volumes.forEach(site.standbys()::fence);
     for (int attempt = 1; !volumes.isEmpty(); attempt++) {
       String name = attempt == 1 ? wanted : wanted + "-" + attempt;
-      List<Volume> having = volumes.stream().filter(volume -> hasSnapshot(volume, name)).toList();
-      if (having.isEmpty()) {
-        Precondition isUnsaved =
-            records.whileTrue(mirror, now -> now.allVolumes().toList().containsAll(members));
-        site.snapshots().takeIf(isUnsaved, volumes, name, "", volume -> {});
+      if (volumes.stream().noneMatch(volume -> hasSnapshot(volume, name))
+          && take(mirror, members, name)) {
         return;
       }
-      if (having.equals(volumes)
-          && having.stream().allMatch(volume -> site.standbys().isUnchanged(volume, name))) {
+      if (volumes.stream()
+          .allMatch(
+              volume -> hasSnapshot(volume, name) && site.standbys().isUnchanged(volume, name))) {
         return;
       }
+    }
+  }
+
+  /** Returns false if another attempt has just taken the name. */
+  private boolean take(Mirror mirror, List<MirroredVolume> members, String name) {
+    Precondition isUnsaved =
+        records.whileTrue(mirror, now -> now.allVolumes().toList().containsAll(members));
+    try {
+      site.snapshots().takeIf(isUnsaved, site.findAll(members), name, "", volume -> {});
+      return true;
+    } catch (LineageException e) {
+      if (e.reason() != LineageException.Reason.EXISTS) {
+        throw e;
+      }
+      return false;
     }
   }
 

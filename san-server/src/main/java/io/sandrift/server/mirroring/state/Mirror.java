@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @param points the points that may serve as a base, oldest first
  * @param kept further points that a standby keeps against mistakes, oldest first
  * @param pendingPoint the point that is being taken; else empty
+ * @param appliedPoint at a standby, the last point whose names and labels the volumes have got
+ * @param requestedPoint the point with which this standby has asked for the active role; else
+ *     empty. The other site can't make it active unasked
  * @param syncedAt the standby has every write from before this time; null if that isn't known
  * @param peer the other site's last report; null if it lacks the mirror, or if it hasn't answered
  *     since this site was forced
@@ -44,6 +48,8 @@ public record Mirror(
     List<RecoveryPoint> points,
     List<MirrorView.Point> kept,
     String pendingPoint,
+    String appliedPoint,
+    String requestedPoint,
     @Nullable Transfer transfer,
     @Nullable Verification verification,
     @Nullable Instant syncedAt,
@@ -51,7 +57,11 @@ public record Mirror(
     long syncRequests,
     @Nullable MirrorReport peer) {
 
+  public static final int MAX_MIRRORS = 256;
   public static final int MAX_VOLUMES = 64;
+
+  /** More than all kept points can have, even if each has other volumes. */
+  private static final int MAX_STANDBY_VOLUMES = 32 * MAX_VOLUMES;
 
   /** A copy of the changeable components, for {@link #change}. */
   public static final class Draft {
@@ -64,6 +74,8 @@ public record Mirror(
     public List<RecoveryPoint> points;
     public List<MirrorView.Point> kept;
     public String pendingPoint;
+    public String appliedPoint;
+    public String requestedPoint;
     public @Nullable Transfer transfer;
     public @Nullable Verification verification;
     public @Nullable Instant syncedAt;
@@ -81,6 +93,8 @@ public record Mirror(
       points = mirror.points;
       kept = mirror.kept;
       pendingPoint = mirror.pendingPoint;
+      appliedPoint = mirror.appliedPoint;
+      requestedPoint = mirror.requestedPoint;
       transfer = mirror.transfer;
       verification = mirror.verification;
       syncedAt = mirror.syncedAt;
@@ -89,11 +103,31 @@ public record Mirror(
       peer = mirror.peer;
     }
 
-    /** Adds a standby volume, which replaces one of its key that was deleted. */
-    public void addInactive(MirroredVolume volume) {
+    /**
+     * Adds a standby volume, which replaces one of its key that was deleted.
+     *
+     * @param seen the record that lacked it. Another server may have added one since
+     */
+    public void addInactive(MirroredVolume volume, Mirror seen) {
+      List<MirroredVolume> all = Stream.concat(volumes.stream(), inactive.stream()).toList();
+      Optional<MirroredVolume> present =
+          all.stream().filter(each -> each.key().equals(volume.key())).findAny();
+      if (!present.equals(seen.volume(volume.key())) && !present.equals(Optional.of(volume))) {
+        throw MirrorException.superseded(seen.name);
+      }
+      if (all.size() >= MAX_STANDBY_VOLUMES) {
+        throw MirrorException.refused(
+            "mirror '%s' has %d standby volumes, which is the limit; delete the mirror, and create it again",
+            seen.name, MAX_STANDBY_VOLUMES);
+      }
       Predicate<MirroredVolume> isOther = each -> !each.key().equals(volume.key());
       volumes = volumes.stream().filter(isOther).toList();
       inactive = Stream.concat(inactive.stream().filter(isOther), Stream.of(volume)).toList();
+    }
+
+    public void changeVolumes(UnaryOperator<MirroredVolume> change) {
+      volumes = volumes.stream().map(change).toList();
+      inactive = inactive.stream().map(change).toList();
     }
 
     /** Makes a point the only one, and its volumes those that a promotion opens. */
@@ -132,6 +166,8 @@ public record Mirror(
         List.of(),
         List.of(),
         "",
+        "",
+        "",
         null,
         null,
         null,
@@ -156,6 +192,8 @@ public record Mirror(
         draft.points,
         draft.kept,
         draft.pendingPoint,
+        draft.appliedPoint,
+        draft.requestedPoint,
         draft.transfer,
         draft.verification,
         draft.syncedAt,
@@ -175,6 +213,7 @@ public record Mirror(
           draft.generation++;
           draft.since = now;
           draft.pendingPoint = "";
+          draft.requestedPoint = "";
           draft.verification = null;
           draft.health = health.succeeded();
           if (next.is(MirrorRole.STANDBY)) {
@@ -267,7 +306,8 @@ public record Mirror(
     if (report == null) {
       return change(draft -> draft.peer = null);
     }
-    Mirror next = in(MirrorRules.observe(site, newestPointName(), report.site()), now);
+    String requested = requestedPoint.equals(newestPointName()) ? requestedPoint : "";
+    Mirror next = in(MirrorRules.observe(site, requested, report.site()), now);
     return next.change(
         draft -> {
           draft.peer = report;

@@ -1,6 +1,7 @@
 package io.sandrift.server.mirroring.state;
 
 /** Thrown when a step of mirroring isn't possible. The message says why, and what to do. */
+@SuppressWarnings("AnnotateFormatMethod") // The annotation would need one more library.
 public final class MirrorException extends RuntimeException {
 
   public enum Reason {

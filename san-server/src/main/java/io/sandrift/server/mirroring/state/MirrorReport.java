@@ -1,6 +1,7 @@
 package io.sandrift.server.mirroring.state;
 
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,9 @@ public record MirrorReport(
     Objects.requireNonNull(settings, "settings");
     Objects.requireNonNull(site, "site");
     Objects.requireNonNull(health, "health");
-    if (!newestPoint.isEmpty() && Names.mirrorOfPoint(newestPoint).isEmpty()) {
-      throw new IllegalArgumentException("the newest point has an invalid name");
+    if (Stream.of(newestPoint, site.finalPoint())
+        .anyMatch(point -> !point.isEmpty() && Names.mirrorOfPoint(point).isEmpty())) {
+      throw new IllegalArgumentException("a point has an invalid name");
     }
   }
 }

@@ -67,9 +67,10 @@ public final class MirrorRules {
   /**
    * This site reads the other's role, which may be outdated.
    *
-   * @param newestPoint this site's; empty if it has none
+   * @param requestedPoint this site's newest point, if it has asked for the active role with that;
+   *     else empty
    */
-  public static SiteRole observe(SiteRole own, String newestPoint, SiteRole peer) {
+  public static SiteRole observe(SiteRole own, String requestedPoint, SiteRole peer) {
     boolean isAhead = peer.epoch() > own.epoch();
     if (own.is(DEMOTED)) {
       return isAhead && peer.offersPoints() ? own.with(STANDBY, peer.epoch(), "") : own;
@@ -80,7 +81,7 @@ public final class MirrorRules {
     if (!peer.is(STANDBY)) {
       return own.with(STANDBY, peer.epoch(), "");
     }
-    return isAhead && peer.hasHandedOver() && peer.finalPoint().equals(newestPoint)
+    return isAhead && peer.hasHandedOver() && peer.finalPoint().equals(requestedPoint)
         ? own.with(OPENING, peer.epoch(), "")
         : own;
   }

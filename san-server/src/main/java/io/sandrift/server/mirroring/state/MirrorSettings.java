@@ -26,10 +26,21 @@ public record MirrorSettings(long intervalSeconds, String label) {
       throw MirrorException.invalid("the label has more than %d characters", MAX_LABEL_LENGTH);
     }
     try {
-      label = LabelSelector.parse(label).toString();
+      label = selector(label).toString();
     } catch (IllegalArgumentException e) {
       throw new MirrorException(MirrorException.Reason.INVALID, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** One that only excludes would take all volumes of whichever site is active. */
+  private static LabelSelector selector(String text) {
+    LabelSelector selector = LabelSelector.parse(text);
+    if (!selector.conditions().isEmpty()
+        && selector.conditions().stream().allMatch(LabelSelector.Condition::isNegated)) {
+      throw new IllegalArgumentException(
+          "a mirror's label must name something that its volumes have, such as tier=gold");
+    }
+    return selector;
   }
 
   public Duration interval() {

@@ -35,10 +35,12 @@ public final class PointRules {
 
   /**
    * A point that was taken already, and that the standby lacks: the one that it is copying, or else
-   * the newest.
+   * the newest. Without a common point, that may be older than the standby's own, and isn't
+   * offered.
    */
   public static Optional<RecoveryPoint> waiting(
       List<RecoveryPoint> own, List<String> atStandby, String beingCopied) {
+    boolean isKnownNewer = atStandby.isEmpty() || base(own, atStandby).isPresent();
     List<RecoveryPoint> lacking =
         fromBase(own, atStandby).stream()
             .filter(point -> !atStandby.contains(point.name()))
@@ -46,7 +48,7 @@ public final class PointRules {
     return lacking.stream()
         .filter(point -> point.name().equals(beingCopied))
         .findAny()
-        .or(() -> lacking.stream().reduce((older, newer) -> newer));
+        .or(() -> lacking.stream().reduce((older, newer) -> newer).filter(any -> isKnownNewer));
   }
 
   /** Adds a point. The two oldest stay: they are the base, and what the standby may be reading. */

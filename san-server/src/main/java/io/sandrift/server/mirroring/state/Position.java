@@ -8,23 +8,25 @@ import java.util.List;
  *
  * @param volume the index of the volume that is being worked on
  * @param bytes how much was copied or compared
- * @param share the position within all volumes, from 0 to 1
+ * @param share an estimate of the work that is done, from 0 to 1
  */
 public record Position(int volume, long offset, long bytes, double share) {
 
   public static final Position START = new Position(0, 0, 0, 0);
 
   /**
+   * @param shownOffset the offset by which progress is shown
    * @param sizes those of all volumes
    */
-  public Position advanced(int newVolume, long newOffset, long moreBytes, List<Long> sizes) {
+  public Position advanced(
+      int newVolume, long newOffset, long shownOffset, long moreBytes, List<Long> sizes) {
     double before = sizes.stream().limit(newVolume).mapToDouble(Long::doubleValue).sum();
     double all = sizes.stream().mapToDouble(Long::doubleValue).sum();
     return new Position(
         newVolume,
         newOffset,
         bytes + moreBytes,
-        Math.min(1, (before + newOffset) / Math.max(1, all)));
+        Math.min(1, Math.max(share, (before + shownOffset) / Math.max(1, all))));
   }
 
   public MirrorView.Progress view() {

@@ -4,6 +4,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A snapshot of all volumes of a mirror at one moment. It has the same name and the same content at
@@ -40,13 +41,13 @@ public record RecoveryPoint(String name, Instant asOf, List<Part> parts) {
     return new RecoveryPoint(name, time, parts);
   }
 
-  /** The same point, after it was found to differ between the sites. */
-  public RecoveryPoint distrusting(VolumeId key) {
+  /** The same point, after some of its volumes may have come to differ between the sites. */
+  public RecoveryPoint distrusting(Predicate<VolumeId> keys) {
     return new RecoveryPoint(
         name,
         asOf,
         parts.stream()
-            .map(part -> part.key().equals(key) ? new Part(key, UNTRUSTED) : part)
+            .map(part -> keys.test(part.key()) ? new Part(part.key(), UNTRUSTED) : part)
             .toList());
   }
 }

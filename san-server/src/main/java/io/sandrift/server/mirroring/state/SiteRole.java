@@ -16,16 +16,13 @@ import java.util.Objects;
 public record SiteRole(
     MirrorRole role, long epoch, boolean ownsOddEpochs, String finalPoint, boolean wasStandby) {
 
-  /** Far more than any mirror reaches. It keeps a peer from making an epoch overflow. */
-  private static final long MAX_EPOCH = 1L << 52;
-
   /** The role of the site that creates a mirror. */
   public static final SiteRole FIRST = new SiteRole(MirrorRole.ACTIVE, 1, true, "", false);
 
   public SiteRole {
     Objects.requireNonNull(role, "role");
     Objects.requireNonNull(finalPoint, "finalPoint");
-    if (epoch < 1 || epoch > MAX_EPOCH) {
+    if (epoch < 1) {
       throw new IllegalArgumentException("an epoch can't be " + epoch);
     }
   }

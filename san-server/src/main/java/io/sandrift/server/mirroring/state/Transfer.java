@@ -26,11 +26,12 @@ public record Transfer(
   /**
    * The work for one volume.
    *
+   * @param id the standby volume, since a position holds for no other
    * @param sizeBytes the size of its snapshot at the other site
    * @param isCompared whether it lacks a trusted base, so that all of it is compared
    * @param losses see {@link RecoveryPoint.Part}
    */
-  public record Part(VolumeId key, long sizeBytes, boolean isCompared, long losses) {}
+  public record Part(VolumeId key, VolumeId id, long sizeBytes, boolean isCompared, long losses) {}
 
   public Transfer {
     parts = List.copyOf(parts);
@@ -43,6 +44,11 @@ public record Transfer(
 
   public Transfer claimedBy(long attempt) {
     return new Transfer(point, base, parts, asOf, attempt, isPrepared, position);
+  }
+
+  /** No attempt continues the result, but the next one still fences this one's writer. */
+  public Transfer abandoned() {
+    return new Transfer(point, base, List.of(), asOf, 0, false, Position.START);
   }
 
   public Transfer at(Position reached) {

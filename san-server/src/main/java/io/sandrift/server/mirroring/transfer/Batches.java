@@ -29,12 +29,15 @@ final class Batches {
    * @param compared the standby has data here, and needs only those that differ
    * @param zeroed these read as zeros at the other site
    * @param end all before it is done once this and the earlier batches are
+   * @param shownEnd what that offset would be if the page's ranges were spread evenly. Progress is
+   *     shown by this, since a thin volume may have all its data in one place
    */
   record Batch(
       List<Pieces.Piece> fetched,
       List<Pieces.Piece> compared,
       List<ChangedRanges.Range> zeroed,
-      long end) {
+      long end,
+      long shownEnd) {
 
     long bytes() {
       return Pieces.bytes(fetched) + Pieces.bytes(compared);
@@ -49,6 +52,9 @@ final class Batches {
   private final List<ChangedRanges.Range> zeroed = new ArrayList<>();
   private long bytes;
   private boolean isStopped;
+  private long pageStart;
+  private double offsetsPerByte;
+  private long bytesOfPage;
 
   /**
    * @param maxBytes a power of two
@@ -84,6 +90,7 @@ final class Batches {
   boolean ofChanges(Pages changes, long from) {
     for (long offset = from; offset < sourceBytes && !isStopped; ) {
       ChangedRanges page = changes.from(offset);
+      beginPage(page, offset, page.next() < 0 ? sourceBytes : page.next());
       for (ChangedRanges.Range range : page.ranges()) {
         if (range.isZero()) {
           zero(range.offset(), range.length());
@@ -113,11 +120,23 @@ final class Batches {
           Math.min(
               theirPage.next() < 0 ? size : theirPage.next(),
               ownPage.next() < 0 ? size : ownPage.next());
+      beginPage(theirPage, offset, end);
       compare(withData(theirPage), withData(ownPage), offset, end);
       offset = end;
       emit(offset);
     }
     return !isStopped;
+  }
+
+  private void beginPage(ChangedRanges page, long start, long end) {
+    long listed =
+        page.ranges().stream()
+            .filter(range -> !range.isZero())
+            .mapToLong(ChangedRanges.Range::length)
+            .sum();
+    pageStart = start;
+    offsetsPerByte = (double) (end - start) / Math.max(1, listed);
+    bytesOfPage = 0;
   }
 
   /** The ends of a page's ranges by their offsets. */
@@ -177,10 +196,17 @@ final class Batches {
   }
 
   private void emit(long end) {
+    bytesOfPage += bytes;
+    long shownEnd = pageStart + (long) (bytesOfPage * offsetsPerByte);
     isStopped =
         isStopped
             || !consumer.test(
-                new Batch(List.copyOf(fetched), List.copyOf(compared), List.copyOf(zeroed), end));
+                new Batch(
+                    List.copyOf(fetched),
+                    List.copyOf(compared),
+                    List.copyOf(zeroed),
+                    end,
+                    shownEnd));
     fetched.clear();
     compared.clear();
     zeroed.clear();

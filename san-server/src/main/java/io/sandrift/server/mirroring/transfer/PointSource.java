@@ -18,7 +18,6 @@ import io.sandrift.server.mirroring.state.RecoveryPoint;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeProperties;
-import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.time.Duration;
@@ -174,10 +173,9 @@ public final class PointSource implements AutoCloseable {
     Volume volume = site.require(mirror, source.key());
     return site.snapshots()
         .changes(
-            request.base().isEmpty()
-                ? null
-                : new SnapshotName(volume.name(), snapshot(volume, request.base()).name()),
-            new SnapshotName(volume.name(), snapshot(volume, source.point()).name()),
+            volume.lineage(),
+            request.base().isEmpty() ? null : snapshot(volume, request.base()).number(),
+            snapshot(volume, source.point()).number(),
             request.offset());
   }
 
@@ -213,7 +211,10 @@ public final class PointSource implements AutoCloseable {
 
   /** A host may overwrite the damaged block, but no write changes a snapshot. */
   private MirrorException abandon(Pair pair, Messages.Source source, Pieces.Piece piece) {
-    Mirror mirror = drop(records.ofPair(pair.name(), source.mirror()), Set.of(source.point()));
+    Mirror mirror = records.ofPair(pair.name(), source.mirror());
+    if (mirror.site().offersPoints()) {
+      drop(mirror, Set.of(source.point()));
+    }
     return MirrorException.refused(
         "volume '%s' can't be read between bytes %d and %d; overwrite or restore that range, and see 'sandrift cluster status'",
         site.require(mirror, source.key()).name(), piece.offset(), piece.offset() + piece.length());

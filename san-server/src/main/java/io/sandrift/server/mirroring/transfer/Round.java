@@ -15,12 +15,12 @@ import io.sandrift.server.mirroring.state.PointRules;
 import io.sandrift.server.mirroring.state.Position;
 import io.sandrift.server.mirroring.state.RecoveryPoint;
 import io.sandrift.server.mirroring.state.Transfer;
+import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -130,9 +130,14 @@ public final class Round {
       VolumeId key = part.key();
       boolean hasBase =
           part.hasBase() && base.filter(point -> site.isIntact(mirror, point, key)).isPresent();
-      long losses =
-          mirror.volume(key).flatMap(member -> site.find(member.id())).map(site::losses).orElse(0L);
-      parts.add(new Transfer.Part(key, part.sizeBytes(), !hasBase, losses));
+      Optional<Volume> volume = mirror.volume(key).flatMap(member -> site.find(member.id()));
+      parts.add(
+          new Transfer.Part(
+              key,
+              volume.map(Volume::id).orElse(key),
+              part.sizeBytes(),
+              !hasBase,
+              volume.map(site::losses).orElse(0L)));
     }
     return new Transfer(offer.point(), offer.base(), parts, asOf, 0, false, Position.START);
   }
@@ -146,11 +151,7 @@ public final class Round {
     Instant asOf = offer.isCurrent() ? askedAt : offer.base().isEmpty() ? null : mirror.syncedAt();
     Transfer planned = plan(mirror, offer, asOf);
     Transfer begun = mirror.transfer();
-    boolean continues =
-        begun != null
-            && begun.matches(planned)
-            && mirror.inactive().size() == seen.inactive().size();
-    Transfer transfer = continues ? Objects.requireNonNull(begun) : planned;
+    Transfer transfer = begun != null && begun.matches(planned) ? begun : planned;
     TransferAttempt attempt = new TransferAttempt(site, records, fetcher, mirror, transfer);
     if (!attempt.run(shouldYield)) {
       return Outcome.UNFINISHED;
@@ -187,12 +188,22 @@ public final class Round {
                     draft.kept =
                         PointRules.keepingHourly(
                             now.kept(), new MirrorView.Point(point.name(), site.now()));
-                    draft.syncedAt = asOf;
-                    draft.health = now.health().succeeded();
+                    if (asOf == null) {
+                      draft.syncedAt = null;
+                    }
                   });
             });
     provisioner.applyProperties(done, offer);
-    guard.removeUnneeded(done);
+    guard.removeUnneeded(
+        records.edit(
+            done,
+            draft -> {
+              if (draft.points.equals(done.points())) {
+                draft.appliedPoint = point.name();
+                draft.syncedAt = asOf;
+                draft.health = draft.health.succeeded();
+              }
+            }));
     return offer.isCurrent() ? Outcome.CURRENT : Outcome.UNFINISHED;
   }
 }

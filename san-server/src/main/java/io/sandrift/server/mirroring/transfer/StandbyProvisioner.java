@@ -19,6 +19,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.lineage.Precondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,7 @@ final class StandbyProvisioner {
                     same -> {
                       List<CuratorOp> operations = new ArrayList<>(list.creating(id));
                       operations.addAll(
-                          records.editing(mirror, draft -> draft.addInactive(member)));
+                          records.editing(mirror, draft -> draft.addInactive(member, mirror)));
                       return operations;
                     });
     // A standby must be no way around its source's access list.
@@ -136,6 +137,7 @@ final class StandbyProvisioner {
 
   /** Gives the volumes their source's names, labels and limits. A name that is taken waits. */
   void applyProperties(Mirror mirror, Offer offer) {
+    Precondition isNewest = records.whileTrue(mirror, now -> now.points().equals(mirror.points()));
     for (Offer.Part part : offer.parts()) {
       Volume volume = site.require(mirror, part.key());
       ObjectNode changes = VolumeProperties.write(part.spec());
@@ -144,9 +146,11 @@ final class StandbyProvisioner {
       volume.labels().values().keySet().forEach(labels::putNull);
       part.spec().labels().values().forEach(labels::put);
       if (!volume.changed(changes).equals(volume)) {
+        isNewest.checks();
         site.catalog().change(volume, changes);
       }
       if (!volume.name().equals(part.name())) {
+        isNewest.checks();
         rename(mirror, volume, part.name());
       }
     }

@@ -96,6 +96,7 @@ final class TransferAttempt {
           boolean isAsPlanned =
               now.points().equals(mirror.points())
                   && Objects.equals(now.transfer(), mirror.transfer())
+                  && now.allVolumes().toList().equals(mirror.allVolumes().toList())
                   && now.allVolumes().allMatch(volume -> volume.saveAs().isEmpty());
           if (!isWriterOf(now.requireGenerationOf(mirror)) && !isAsPlanned) {
             throw MirrorException.superseded(now.name());
@@ -134,8 +135,7 @@ final class TransferAttempt {
               batch -> {
                 fetcher.awaitRate(mirror);
                 window.submit(
-                    () -> apply(source, batch, disk),
-                    bytes -> advance(index, batch.end(), bytes, volume, disk));
+                    () -> apply(source, batch, disk), done -> advance(index, done, volume, disk));
                 return !shouldYield.getAsBoolean();
               });
       isComplete =
@@ -150,7 +150,7 @@ final class TransferAttempt {
       disk.flush();
     }
     if (isComplete) {
-      position = position.advanced(index + 1, 0, 0, sizes);
+      position = position.advanced(index + 1, 0, 0, 0, sizes);
     }
     if (!isComplete || isCheckpointDue() || position.volume() == sizes.size()) {
       save();
@@ -158,14 +158,14 @@ final class TransferAttempt {
     return isComplete;
   }
 
-  private long apply(Messages.Source source, Batches.Batch batch, RangeDisk disk) {
+  private Batches.Batch apply(Messages.Source source, Batches.Batch batch, RangeDisk disk) {
     disk.write(fetcher.fetch(mirror, source, batch, disk));
     batch.zeroed().forEach(range -> disk.zero(range.offset(), range.length()));
-    return batch.bytes();
+    return batch;
   }
 
-  private void advance(int index, long offset, long bytes, Volume volume, RangeDisk disk) {
-    position = position.advanced(index, offset, bytes, sizes);
+  private void advance(int index, Batches.Batch done, Volume volume, RangeDisk disk) {
+    position = position.advanced(index, done.end(), done.shownEnd(), done.bytes(), sizes);
     if (isCheckpointDue()) {
       disk.flush();
       save();

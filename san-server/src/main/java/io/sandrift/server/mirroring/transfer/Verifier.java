@@ -61,7 +61,7 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
       List<Long> sizes = verification.keys().stream().map(key -> size(mirror, key)).toList();
       VolumeId key = verification.keys().get(index);
       if (point.part(key).isEmpty() || compare(mirror, point, key, sizes, findings)) {
-        findings.position = findings.position.advanced(index + 1, 0, 0, sizes);
+        findings.position = findings.position.advanced(index + 1, 0, 0, 0, sizes);
       }
     }
     records.edit(
@@ -87,7 +87,8 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
       Mirror.Draft draft, Verification before, RecoveryPoint point, Findings findings) {
     long differing = before.differingBytes() + findings.differingBytes;
     if (findings.differingBytes > 0) {
-      draft.points = List.of(point.distrusting(before.keys().get(before.position().volume())));
+      draft.points =
+          List.of(point.distrusting(before.keys().get(before.position().volume())::equals));
       draft.kept = PointRules.keeping(draft.kept, new MirrorView.Point(point.name(), site.now()));
     }
     boolean isComplete = findings.position.volume() >= before.keys().size();
@@ -122,7 +123,8 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
                 differing -> {
                   findings.differingBytes += differing;
                   findings.position =
-                      findings.position.advanced(index, batch.end(), batch.bytes(), sizes);
+                      findings.position.advanced(
+                          index, batch.end(), batch.shownEnd(), batch.bytes(), sizes);
                 });
             return site.runtime().nanoTime() - deadline < 0;
           };
@@ -132,7 +134,7 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
           new Batches(fetcher.batchBytes(mirror), size, consumer)
               .ofComparison(
                   fetcher.pages(mirror, source, "", size),
-                  offset -> site.snapshots().changes(null, name, offset),
+                  offset -> site.snapshots().changes(volume.lineage(), snapshot.number(), offset),
                   size,
                   findings.position.offset());
       window.drain();

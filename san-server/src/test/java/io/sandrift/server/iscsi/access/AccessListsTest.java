@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -80,6 +81,24 @@ class AccessListsTest {
     one.attach(volume, Attachment.create("host1", true, false, Instant.EPOCH), null);
 
     assertThat(other.confirmLogin(volume, pass).join()).isFalse();
+  }
+
+  @Test
+  void aLoginFindsAnImportMarkThatItsServerHasNotCached() {
+    String pass = other.pass(volume, "").initiator();
+    assertThat(other.confirmAgainstMark(volume, HOST).join()).isTrue();
+
+    try (ImportMarks marks = new ImportMarks(zookeeper)) {
+      marks.update(
+          volume,
+          none ->
+              Optional.of(
+                  new ImportMark("standby", new VolumeName("db"), "", Instant.EPOCH, "", 0)));
+    }
+
+    assertThatThrownBy(other.confirmAgainstMark(volume, HOST)::join)
+        .hasMessageContaining("closed to hosts");
+    assertThat(other.confirmAgainstMark(volume, pass).join()).isFalse();
   }
 
   @Test

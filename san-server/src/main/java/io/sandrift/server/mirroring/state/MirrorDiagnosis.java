@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param advice what is wrong or unfinished, and which command helps; empty if nothing is
  */
-public record Diagnosis(MirrorView.State state, String advice) {
+public record MirrorDiagnosis(MirrorView.State state, String advice) {
 
   private static final Duration MIN_ALERT_LAG = Duration.ofMinutes(5);
   private static final int ALERT_INTERVALS = 3;
@@ -19,17 +19,17 @@ public record Diagnosis(MirrorView.State state, String advice) {
   /**
    * @param linkFailure why the other site can't be reached; empty if it can
    */
-  public static Diagnosis of(Mirror mirror, String linkFailure, Instant now) {
+  public static MirrorDiagnosis of(Mirror mirror, String linkFailure, Instant now) {
     MirrorReport peer = mirror.peer();
     if (mirror.hasSplitBrain()) {
-      return new Diagnosis(MirrorView.State.SPLIT, splitAdvice(mirror));
+      return new MirrorDiagnosis(MirrorView.State.SPLIT, splitAdvice(mirror));
     }
     if (!linkFailure.isEmpty() || peer == null) {
       return byLag(mirror, now, linkFailure.isEmpty() ? missingAdvice(mirror) : linkFailure);
     }
     Optional<String> deadlock = deadlock(mirror, peer);
     if (deadlock.isPresent()) {
-      return new Diagnosis(MirrorView.State.BEHIND, deadlock.get());
+      return new MirrorDiagnosis(MirrorView.State.BEHIND, deadlock.get());
     }
     boolean isOwn = !mirror.health().failure().isEmpty();
     Health health = isOwn ? mirror.health() : peer.health();
@@ -38,30 +38,30 @@ public record Diagnosis(MirrorView.State state, String advice) {
             ? health.failure()
             : "site '%s' reports: %s".formatted(mirror.pair(), health.failure());
     if (health.needsAction()) {
-      return new Diagnosis(MirrorView.State.BEHIND, failure);
+      return new MirrorDiagnosis(MirrorView.State.BEHIND, failure);
     }
     if (!mirror.is(MirrorRole.ACTIVE) && !peer.site().is(MirrorRole.ACTIVE)) {
-      return new Diagnosis(
+      return new MirrorDiagnosis(
           MirrorView.State.SWITCHING, failure.isEmpty() ? switchAdvice(mirror, peer) : failure);
     }
     if (mirror.syncedAt() == null && failure.isEmpty()) {
-      return new Diagnosis(MirrorView.State.COPYING, "");
+      return new MirrorDiagnosis(MirrorView.State.COPYING, "");
     }
     return byLag(mirror, now, failure);
   }
 
-  private static Diagnosis byLag(Mirror mirror, Instant now, String failure) {
+  private static MirrorDiagnosis byLag(Mirror mirror, Instant now, String failure) {
     Instant syncedAt = mirror.syncedAt();
     Duration lag = Duration.between(syncedAt == null ? mirror.since() : syncedAt, now);
     if (lag.compareTo(MIN_ALERT_LAG) > 0
         && lag.compareTo(mirror.settings().interval().multipliedBy(ALERT_INTERVALS)) > 0) {
-      return new Diagnosis(
+      return new MirrorDiagnosis(
           MirrorView.State.BEHIND,
           failure.isEmpty()
               ? "the volumes change faster than they are copied; check the link, and the rate of 'sandrift mirror limit' at the standby"
               : failure);
     }
-    return new Diagnosis(
+    return new MirrorDiagnosis(
         syncedAt == null ? MirrorView.State.COPYING : MirrorView.State.OK, failure);
   }
 

@@ -1,0 +1,219 @@
+package io.sandrift.acceptance.mirroring;
+
+import static io.sandrift.acceptance.backup.BackupSite.MIB;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.acceptance.backup.BackupSite;
+import io.sandrift.client.BlockDevice;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.mirroring.link.Endpoint;
+import io.sandrift.server.mirroring.link.Messages;
+import io.sandrift.server.mirroring.link.Pair;
+import io.sandrift.server.mirroring.state.Names;
+import io.sandrift.volume.text.Hashes;
+import io.sandrift.volume.text.TokenText;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pairing, what the link's secrets open, and a link or a standby that can't take more. */
+@Tag("S11")
+@Tag("long")
+class MirrorLinkIT {
+
+  private static PairedSites sites;
+  private static BackupSite east;
+  private static BackupSite west;
+
+  @BeforeAll
+  static void start(@TempDir Path files) throws Exception {
+    sites = new PairedSites(files, "256MiB");
+    east = sites.east;
+    west = sites.west;
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    sites.close();
+  }
+
+  @Test
+  void aTokenWorksOnceAndAWrongOneChangesNothing() throws Exception {
+    sites.mirrorNewVolume("paired");
+    String token = sites.renewal();
+    west.run("mirror pair east " + token + " --as west");
+
+    assertThat(west.run(4, "mirror pair east " + token + " --as west")).contains("has been used");
+    assertThat(
+            west.run(
+                2, "mirror pair east " + token.substring(0, token.length() - 3) + " --as west"))
+        .contains("mistyped");
+    assertThat(east.run(2, "mirror pair west " + sites.token() + " --as east"))
+        .contains("at the other site");
+
+    east.write("paired", 0, 4096, 1);
+    sites.assertSameAfterSync("paired", "paired");
+  }
+
+  @Test
+  void anOrdinaryTokenCannotTakeAPairOver() throws Exception {
+    assertThat(west.run(4, "mirror pair east " + sites.token() + " --as west"))
+        .contains("--replace west");
+  }
+
+  @Test
+  void theSecretOfALinkOpensNoRouteOfTheApi() throws Exception {
+    String secret = pairByHand("north");
+    assertThat(PairedSites.send(east, "POST", "/v1/mirror-link/state", secret, "{}").statusCode())
+        .isEqualTo(200);
+
+    JsonNode paths =
+        Json.MAPPER
+            .readTree(PairedSites.send(east, "GET", "/v1/openapi.json", "", "").body())
+            .path("paths");
+    assertThat(paths.size()).isGreaterThan(50);
+    for (var path : paths.properties()) {
+      for (var operation : path.getValue().properties()) {
+        if (operation.getValue().has("security")) {
+          String method = operation.getKey().toUpperCase(Locale.ROOT);
+          String url = path.getKey().replaceAll("\\{\\w+}", "db");
+          // After some wrong tokens, an address is told to wait.
+          assertThat(PairedSites.send(east, method, url, secret, "").statusCode())
+              .as(method + " " + url)
+              .isIn(401, 429);
+        }
+      }
+    }
+  }
+
+  @Test
+  void anAdministratorCannotUseTheLink() throws Exception {
+    for (String call : List.of("pair", "state", "data", "hand-over")) {
+      assertThat(PairedSites.send(east, "POST", "/v1/mirror-link/" + call, "", "{}").statusCode())
+          .isEqualTo(403);
+    }
+  }
+
+  @Test
+  void aSiteSeesNoMirrorOfAnotherPair() throws Exception {
+    sites.mirrorNewVolume("private");
+    String id =
+        Names.mirrorOfPoint(west.json("mirror status private").at("/points/0/name").asText())
+            .orElseThrow();
+
+    HttpResponse<String> answer =
+        PairedSites.send(
+            east,
+            "POST",
+            "/v1/mirror-link/point",
+            pairByHand("south"),
+            "{\"mirror\":\"" + id + "\",\"epoch\":1,\"points\":[],\"beingCopied\":\"\"}");
+
+    assertThat(answer.statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void aMalformedRequestIsRefused() throws Exception {
+    String secret = pairByHand("odd");
+    for (String call : List.of("point", "changes", "data", "check", "hand-over")) {
+      for (String body :
+          List.of("", "null", "[]", "{}", "{\"mirror\":\"../volumes\"}", "{\"pieces\":[[-1,1]]}")) {
+        assertThat(
+                PairedSites.send(east, "POST", "/v1/mirror-link/" + call, secret, body)
+                    .statusCode())
+            .as(call + " " + body)
+            .isEqualTo(422);
+      }
+    }
+  }
+
+  /** Pairs as a site that doesn't exist, and returns its secret. */
+  private static String pairByHand(String name) throws Exception {
+    String invitation =
+        Json.MAPPER
+            .readTree(TokenText.decode(sites.token().substring("sdp1_".length()), 1))
+            .path("secret")
+            .asText();
+    String secret = Pair.SECRET_PREFIX + Hashes.hex(name, 32);
+    // West answers there, and refuses the secret.
+    Endpoint endpoint = new Endpoint(List.of("http://" + west.admin()), "");
+    String request =
+        Json.MAPPER.writeValueAsString(
+            new Messages.Pairing(name, "east", endpoint, secret, secret));
+    assertThat(
+            PairedSites.send(east, "POST", "/v1/mirror-link/pair", invitation, request)
+                .statusCode())
+        .isEqualTo(200);
+    return secret;
+  }
+
+  @Test
+  void aTransferContinuesFromItsPositionAfterACutLink() throws Exception {
+    sites.mirrorNewVolume("cut");
+    east.write("cut", 0, 8 * MIB, 2);
+    long before = PairedSites.copiedBytes(west);
+    west.run("mirror limit east --rate 1MiB/s");
+    west.run("mirror sync cut --no-wait");
+    west.eventually("mirror status cut -o json", "\"bytes\" ?: ?[1-9]");
+
+    sites.link.cut();
+    west.eventually("mirror status cut", "can't be reached");
+    sites.link.repair();
+    west.run("mirror limit east --rate none");
+
+    PairedSites.awaitState(west, "cut", "ok");
+    sites.assertSameAfterSync("cut", "cut");
+    assertThat(PairedSites.copiedBytes(west) - before).isLessThan(10L * MIB);
+  }
+
+  @Test
+  void aQuotaStopsNewStandbysUntilItIsRaised() throws Exception {
+    west.run("mirror limit east --quota 1GiB");
+    east.run("volume create large --size 2GiB");
+    east.run("mirror create large large --to west --no-wait");
+
+    east.eventually("mirror status", "their quota is 1GiB");
+    west.run(3, "volume show large");
+
+    west.run("mirror limit east --quota none");
+    PairedSites.awaitState(west, "large", "ok");
+  }
+
+  @Test
+  void aFullStandbyKeepsItsPointAndContinuesOnceItHasSpace() throws Exception {
+    sites.mirrorNewVolume("full");
+    byte[] complete = east.content("full");
+    west.run("volume create filler --size 256MiB");
+    try (BlockDevice filler = west.mount("filler")) {
+      ByteBuffer data = ByteBuffer.wrap(new byte[MIB]);
+      new Random(3).nextBytes(data.array());
+      assertThatThrownBy(
+              () -> {
+                for (long offset = 0; offset < filler.sizeBytes(); offset += MIB) {
+                  filler.write(offset, data.clear());
+                }
+              })
+          .isInstanceOf(IOException.class);
+    }
+    east.write("full", 0, 8 * MIB, 4);
+
+    west.run("mirror sync full --no-wait");
+
+    east.eventually("mirror status full", "add space");
+    assertThat(PairedSites.standbyContent(west, "full", "full")).isEqualTo(complete);
+    west.run("volume delete filler --yes --now --disconnect");
+    PairedSites.awaitState(west, "full", "ok");
+    sites.assertSameAfterSync("full", "full");
+  }
+}

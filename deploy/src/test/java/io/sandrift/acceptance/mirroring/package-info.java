@@ -1,0 +1,2 @@
+/** System tests of mirrors between two clusters. */
+package io.sandrift.acceptance.mirroring;

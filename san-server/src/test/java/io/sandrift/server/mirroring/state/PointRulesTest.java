@@ -1,0 +1,78 @@
+package io.sandrift.server.mirroring.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.mirroring.MirrorView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S11")
+class PointRulesTest {
+
+  private static final Instant NOON = Instant.parse("2027-01-02T12:00:00Z");
+  private static final List<RecoveryPoint> ABC =
+      Stream.of("a", "b", "c").map(PointRulesTest::point).toList();
+
+  @Test
+  void onlyPointsBeforeTheBaseAreDropped() {
+    assertThat(PointRules.fromBase(ABC, List.of("a", "b"))).containsExactly(point("b"), point("c"));
+  }
+
+  @Test
+  void aLateRequestDropsNoPoint() {
+    assertThat(PointRules.fromBase(ABC, List.of("long-gone"))).isEqualTo(ABC);
+  }
+
+  @Test
+  void thePointThatIsBeingCopiedIsOfferedBeforeANewerOne() {
+    assertThat(PointRules.waiting(ABC, List.of("a"), "b")).contains(point("b"));
+    assertThat(PointRules.waiting(ABC, List.of("a"), "")).contains(point("c"));
+    assertThat(PointRules.waiting(ABC, List.of("c"), "b")).isEmpty();
+  }
+
+  @Test
+  void withoutACommonPointNoneIsOfferedThatMayBeOlderThanTheStandbys() {
+    assertThat(PointRules.waiting(ABC, List.of("d"), "")).isEmpty();
+    assertThat(PointRules.waiting(ABC, List.of(), "")).contains(point("c"));
+  }
+
+  @Test
+  void aNewPointLeavesTheBaseAndTheOneThatIsRead() {
+    assertThat(PointRules.adding(ABC, point("d")))
+        .containsExactly(point("a"), point("b"), point("d"));
+  }
+
+  @Test
+  void theFirstPointOfEachOfTheLast24HoursIsKept() {
+    List<MirrorView.Point> kept = List.of();
+    for (int minute = 0; minute < 30 * 60; minute += 20) {
+      kept =
+          PointRules.keepingHourly(
+              kept, new MirrorView.Point("p" + minute, NOON.plusSeconds(60L * minute)));
+    }
+
+    assertThat(kept)
+        .extracting(MirrorView.Point::name)
+        .hasSize(24)
+        .startsWith("p360", "p420")
+        .endsWith("p1740");
+  }
+
+  @Test
+  void aJumpOfTheClockPushesNoPointOut() {
+    List<MirrorView.Point> kept = List.of(new MirrorView.Point("a", NOON));
+
+    assertThat(
+            PointRules.keepingHourly(
+                kept, new MirrorView.Point("b", NOON.plus(Duration.ofDays(400)))))
+        .hasSize(2);
+  }
+
+  private static RecoveryPoint point(String name) {
+    return new RecoveryPoint(name, NOON, List.of());
+  }
+}
