@@ -50,6 +50,7 @@ public final class SupportResource implements AdminResource {
           "/v1/scrub",
           "/v1/trash",
           "/v1/backups",
+          "/v1/mirrors",
           "/v1/policies",
           "/v1/limits",
           "/v1/assignments",
