@@ -38,6 +38,9 @@ public final class Reconciler implements AutoCloseable {
 
   private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** Changes of maps, servers, replicas and plans end this pause at once. */
+  private static final long SETTLED_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
   private static final long IDLE_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long LONGEST_SWEEPING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -149,9 +152,7 @@ public final class Reconciler implements AutoCloseable {
         pause =
             reconciliation.poll(began) || wasWoken
                 ? SHORTEST_PAUSE_NANOS
-                : Math.min(
-                    reconciliation.isIdle() ? IDLE_PAUSE_NANOS : PAUSE_NANOS * control.stretch(),
-                    pause * 2);
+                : Math.min(maxPause(), pause * 2);
         onInputs.accept(reconciliation.inputs());
         PlacementTopology servers = reconciliation.inputs().servers();
         control.noteLeft(
@@ -172,6 +173,14 @@ public final class Reconciler implements AutoCloseable {
       park(rest, () -> false);
       park(pause - rest, isWoken::get);
     }
+  }
+
+  private long maxPause() {
+    if (reconciliation.isIdle()) {
+      return IDLE_PAUSE_NANOS;
+    }
+    long pause = PAUSE_NANOS * control.stretch();
+    return reconciliation.isSettled() ? Math.max(pause, SETTLED_PAUSE_NANOS) : pause;
   }
 
   /** Triggers a poll now, because a step has ended, or plans or servers have changed. */

@@ -123,7 +123,7 @@ final class Reconciliation {
   private long standingsVersion;
   private long spaceAt;
   private boolean hasWarnedOfSpace;
-  private boolean isIdle;
+  private boolean isSettled;
   private volatile ReconcileInputs inputs = ReconcileInputs.NONE;
 
   Reconciliation(
@@ -149,14 +149,19 @@ final class Reconciliation {
     return inputs;
   }
 
-  /** Whether the last poll found no open volume with replicas or moves, and no server away. */
+  /** Whether the last poll found no partition that may need a change, and no server away. */
+  boolean isSettled() {
+    return isSettled;
+  }
+
+  /** Whether, besides that, no open volume has several copies. */
   boolean isIdle() {
-    return isIdle;
+    return isSettled && known.values().stream().allMatch(volume -> volume.wanted() == 1);
   }
 
   /** Returns whether it has asked for a change. */
   boolean poll(long now) {
-    isIdle = false;
+    isSettled = false;
     followVolumes();
     followServers();
     long version = cluster.standings().version();
@@ -184,10 +189,7 @@ final class Reconciliation {
           }
         });
     warnOfSpace(round);
-    isIdle =
-        round.watched.isEmpty()
-            && absent.isEmpty()
-            && known.values().stream().allMatch(volume -> volume.wanted() == 1);
+    isSettled = round.watched.isEmpty() && absent.isEmpty();
     round.wishes.sort(
         Comparator.comparingInt(wish -> orders.rank(wish.volume().id(), wish.partition())));
     boolean hasBegun = builds.begin(round.wishes, round.watched, servers);

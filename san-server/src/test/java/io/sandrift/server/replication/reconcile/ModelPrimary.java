@@ -134,6 +134,10 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
         .toList();
   }
 
+  boolean isSettled() {
+    return reconciliation.isSettled();
+  }
+
   @Override
   public void place(VolumeId volume, int partition, long epoch, List<ServerId> replicas) {
     assertThat(epoch).isEqualTo(map.entry(partition).epoch());

@@ -78,6 +78,20 @@ class ReconciliationTest {
   }
 
   @Test
+  void aVolumeWithAllItsCopiesIsSettled() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/ab");
+    primary.after(2);
+    assertThat(primary.isSettled()).isTrue();
+  }
+
+  @Test
+  void aVolumeThatLacksACopyIsNotSettled() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/a");
+    primary.after(2);
+    assertThat(primary.isSettled()).isFalse();
+  }
+
+  @Test
   void twoCopiesAreMadeAtATimeForThePartitionsWithTheFewest() {
     ModelPrimary primary = new ModelPrimary(3, 5, "ab/ab", "a/a", "a/a", "a/a");
     assertThat(primary.after(3)).extracting(String::length).containsExactly(2, 2, 2, 1);
