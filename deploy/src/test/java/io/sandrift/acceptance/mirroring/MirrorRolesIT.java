@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.backup.BackupSite;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.DamageMarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -109,6 +112,20 @@ class MirrorRolesIT {
     west.run("mirror promote half --force --yes");
 
     west.assertHolds("half", complete);
+  }
+
+  @Test
+  void aDamagedPointIsNeitherTestedNorOpenedUnasked() throws Exception {
+    sites.mirrorNewVolume("damaged");
+    sites.link.cut();
+    try (CuratorFramework zookeeper = west.zookeeper()) {
+      new DamageMarks(zookeeper)
+          .markAll(VolumeId.parse(west.json("volume show damaged").path("id").asText()));
+    }
+
+    assertThat(west.run(4, "mirror test damaged")).contains("may have lost data");
+    assertThat(west.run(4, "mirror promote damaged --force --yes")).contains("--accept-loss");
+    west.run("mirror promote damaged --force --yes --accept-loss");
   }
 
   @Test

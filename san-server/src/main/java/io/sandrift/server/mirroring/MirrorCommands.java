@@ -283,6 +283,11 @@ public final class MirrorCommands {
 
   /** A clone gets no labels, by which a mirror or a platform would take it for the volume. */
   private VolumeSpec cloneSpec(Volume volume, SnapshotPoint snapshot, String suffix) {
+    if (site.isDamaged(volume, snapshot)) {
+      throw MirrorException.refused(
+          "snapshot '%1$s:%2$s' may have lost data; wait for the next recovery point, or use it as it is with 'sandrift volume create NAME --from %1$s:%2$s --accept-loss'",
+          volume.name(), snapshot.name());
+    }
     VolumeName name;
     try {
       name = new VolumeName(volume.name() + suffix).requireUnreserved();

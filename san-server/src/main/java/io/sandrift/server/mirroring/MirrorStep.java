@@ -113,7 +113,7 @@ final class MirrorStep {
   void run(Mirror seen, BooleanSupplier shouldYield) {
     Mirror mirror = seen;
     try {
-      mirror = tools.records().current(seen);
+      mirror = withoutDamagedLag(tools.records().current(seen));
       work(mirror, shouldYield);
       hasFailed = false;
     } catch (MirrorException e) {
@@ -131,6 +131,23 @@ final class MirrorStep {
     } finally {
       isRunning.set(false);
     }
+  }
+
+  /**
+   * A standby whose newest point is damaged has no lag: it lacks the data until they are copied
+   * again.
+   */
+  private Mirror withoutDamagedLag(Mirror mirror) {
+    boolean isDamaged =
+        mirror.is(MirrorRole.STANDBY)
+            && mirror.syncedAt() != null
+            && site.findAll(mirror.volumes()).stream()
+                .anyMatch(
+                    volume ->
+                        site.snapshot(volume, mirror.newestPointName())
+                            .filter(point -> site.isDamaged(volume, point))
+                            .isPresent());
+    return isDamaged ? tools.records().edit(mirror, draft -> draft.syncedAt = null) : mirror;
   }
 
   private void work(Mirror mirror, BooleanSupplier shouldYield) {

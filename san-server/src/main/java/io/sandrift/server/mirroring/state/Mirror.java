@@ -296,6 +296,7 @@ public record Mirror(
         settings,
         site,
         isStandby ? newestPointName() : "",
+        isStandby && syncedAt != null,
         isStandby && transfer != null ? transfer.position() : null,
         health,
         syncRequests);
@@ -314,7 +315,10 @@ public record Mirror(
           if (next.is(MirrorRole.STANDBY) && report.site().offersPoints()) {
             draft.settings = report.settings();
           } else if (next.site.offersPoints() && report.site().epoch() == next.site.epoch()) {
-            point(report.newestPoint()).ifPresent(point -> draft.syncedAt = point.asOf());
+            draft.syncedAt =
+                report.hasCopy()
+                    ? point(report.newestPoint()).map(RecoveryPoint::asOf).orElse(syncedAt)
+                    : null;
           }
         });
   }

@@ -34,9 +34,7 @@ public record MirrorDiagnosis(MirrorView.State state, String advice) {
     boolean isOwn = !mirror.health().failure().isEmpty();
     Health health = isOwn ? mirror.health() : peer.health();
     String failure =
-        isOwn || health.failure().isEmpty()
-            ? health.failure()
-            : "site '%s' reports: %s".formatted(mirror.pair(), health.failure());
+        isOwn || health.failure().isEmpty() ? health.failure() : ofPeer(mirror, health.failure());
     if (health.needsAction()) {
       return new MirrorDiagnosis(MirrorView.State.BEHIND, failure);
     }
@@ -48,6 +46,12 @@ public record MirrorDiagnosis(MirrorView.State state, String advice) {
       return new MirrorDiagnosis(MirrorView.State.COPYING, "");
     }
     return byLag(mirror, now, failure);
+  }
+
+  /** A refusal that this site has given the other is shown as this site's own. */
+  private static String ofPeer(Mirror mirror, String failure) {
+    String own = failure.replaceFirst("^at site '[^']*', ", "");
+    return own.equals(failure) ? "site '%s' reports: %s".formatted(mirror.pair(), failure) : own;
   }
 
   private static MirrorDiagnosis byLag(Mirror mirror, Instant now, String failure) {

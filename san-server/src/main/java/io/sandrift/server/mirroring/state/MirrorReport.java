@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * What one site tells the other about a mirror.
  *
  * @param newestPoint a standby's newest complete point; else empty
+ * @param hasCopy whether a standby knows its lag: its newest point is of the other site's data, and
+ *     isn't damaged
  * @param syncRequests how often an administrator has asked for a round at that site
  */
 public record MirrorReport(
@@ -16,6 +18,7 @@ public record MirrorReport(
     MirrorSettings settings,
     SiteRole site,
     String newestPoint,
+    boolean hasCopy,
     @Nullable Position transfer,
     Health health,
     long syncRequests) {
