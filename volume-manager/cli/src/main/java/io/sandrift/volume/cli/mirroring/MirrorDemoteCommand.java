@@ -55,7 +55,7 @@ final class MirrorDemoteCommand implements Runnable {
 
   private static String nextStep(MirrorView mirror, String argument) {
     return mirror.role() == MirrorRole.STANDBY || mirror.peerRole() == MirrorRole.ACTIVE
-        ? "Writes that %s never got remain as snapshots diverged-*; see 'sandrift snapshot list'."
+        ? "Any writes that %s never got remain as snapshots diverged-*; see 'sandrift snapshot list'."
             .formatted(mirror.pair())
         : "To switch over, run at %s: sandrift mirror promote %s"
             .formatted(mirror.pair(), argument);

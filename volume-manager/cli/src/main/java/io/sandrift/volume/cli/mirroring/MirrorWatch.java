@@ -28,6 +28,9 @@ final class MirrorWatch {
   /** The timeout while the mirror is behind, or the other site doesn't answer. */
   static final Duration TROUBLE_TIMEOUT = Duration.ofSeconds(30);
 
+  /** The other site takes a few seconds to notice new work, which is no cause for advice. */
+  private static final Duration ADVICE_DELAY = Duration.ofSeconds(10);
+
   /** The precision of a mirror's lag. */
   private static final Duration LAG_PRECISION = Duration.ofSeconds(1);
 
@@ -89,19 +92,22 @@ final class MirrorWatch {
       if (view.state() == MirrorView.State.SPLIT) {
         throw failure(view, "is active at both sites");
       }
-      report(view);
+      if (!Position.of(view).equals(position)) {
+        position = Position.of(view);
+        lastProgress = nanoTime.getAsLong();
+      }
+      Duration standstill = Duration.ofNanos(nanoTime.getAsLong() - lastProgress);
       Duration timeout =
           view.state() == MirrorView.State.BEHIND || view.peerRole() == null
               ? TROUBLE_TIMEOUT
               : STALL_TIMEOUT;
-      if (!Position.of(view).equals(position)) {
-        position = Position.of(view);
-        lastProgress = nanoTime.getAsLong();
-      } else if (nanoTime.getAsLong() - lastProgress >= timeout.toNanos()) {
+      if (standstill.compareTo(timeout) >= 0) {
         throw failure(
             view,
             "made no progress for " + Words.rounded(timeout) + ", but the servers keep trying");
       }
+      boolean needsAdvice = standstill.compareTo(ADVICE_DELAY) >= 0 && !view.advice().isEmpty();
+      report(needsAdvice ? view.advice() : MirrorWords.activity(view).orElse(""));
       pause.accept(POLL_INTERVAL);
     }
   }
@@ -114,8 +120,7 @@ final class MirrorWatch {
     }
   }
 
-  private void report(MirrorView view) {
-    String line = MirrorWords.activity(view).orElse(view.advice());
+  private void report(String line) {
     if (!line.isEmpty() && !line.equals(lastLine)) {
       progress.accept(mirror + ": " + line);
       lastLine = line;

@@ -24,6 +24,9 @@ final class MirrorWords {
   }
 
   private static String progress(String verb, MirrorView.Progress progress) {
+    if (progress.bytes() == 0 && progress.share() == 0) {
+      return verb;
+    }
     return "%s, %d %% (%s so far)"
         .formatted(verb, (int) (100 * progress.share()), new ByteSize(progress.bytes()));
   }
