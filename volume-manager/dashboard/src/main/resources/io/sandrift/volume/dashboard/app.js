@@ -10,6 +10,8 @@ import { classesPage } from "./pages/classes.js";
 import { historyPage } from "./pages/history.js";
 import { loadPage } from "./pages/load.js";
 import { manualPage } from "./pages/manual.js";
+import { mirrorPage } from "./pages/mirror.js";
+import { mirrorsPage } from "./pages/mirrors.js";
 import { overviewPage } from "./pages/overview.js";
 import { recoveryPage } from "./pages/recovery.js";
 import { repartitionPage } from "./pages/repartition.js";
@@ -31,6 +33,7 @@ const SECTIONS = new Map([
   ["volumes", { title: "Volumes", page: volumesPage, one: volumePage }],
   ["trash", { title: "Trash", page: trashPage }],
   ["backups", { title: "Backups", page: backupsPage, one: backupTargetPage }],
+  ["mirrors", { title: "Mirrors", page: mirrorsPage, one: mirrorPage }],
   ["sessions", { title: "Sessions", page: sessionsPage, one: sessionPage }],
   ["servers", { title: "Servers", page: serversPage, one: serverPage }],
   ["load", { title: "Load", page: loadPage }],

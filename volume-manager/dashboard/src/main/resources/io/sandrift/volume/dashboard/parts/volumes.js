@@ -6,6 +6,7 @@ import { badge, link, meter, row, stateBadge } from "../ui/widgets.js";
 const LIMITED_SHARE = 0.2;
 
 export const isStandby = (mark) => mark?.id === "standby";
+export const isMirrorStandby = (mark) => mark?.id === "mirror";
 
 export function volumeBadges({ name, redundancy, use, import: importing, copy, damaged, protected: isProtected }) {
   const unfinished = importing ?? copy;
@@ -13,7 +14,7 @@ export function volumeBadges({ name, redundancy, use, import: importing, copy, d
   const unserved = ["unreachable", "failing-over"].find((state) => readCluster()?.volumes?.[state]?.includes(name));
   const state = unserved ?? redundancy?.state ?? "opening";
   return [
-    unfinished && (isStandby(importing) ? badge("standby", "info") : badge("incomplete", "warn")),
+    unfinished && (isStandby(importing) || isMirrorStandby(importing) ? badge("standby", "info") : badge("incomplete", "warn")),
     !(unfinished && state === "whole") && stateBadge(state),
     damaged && badge("damaged", "warn"),
     use?.limitedShare > LIMITED_SHARE && stateBadge("at-limit"),

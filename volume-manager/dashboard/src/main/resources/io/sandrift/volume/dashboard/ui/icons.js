@@ -16,6 +16,7 @@ const PATHS = {
   users: "M10 3a3 3 0 1 0 .01 0zM4 17c0-7 12-7 12 0",
   alerts: "M3 14c2-1 2-3 2-6a5 5 0 0 1 10 0c0 3 0 5 2 6zM8 17h4",
   backups: "M3 3h14v4H3zM4 7v10h12V7M8 11h4",
+  mirrors: "M10 2v16M7 5L2 15h5zM13 5l5 10h-5z",
   disks: `${RING}M10 9a1 1 0 1 0 .01 0z`,
   trash: "M3 5h14M8 5V3h4v2M5 5l1 12h8l1-12",
   manual: "M10 5C8 3 5 3 2 4v12c3-1 6-1 8 1 2-2 5-2 8-1V4c-3-1-6-1-8 1v12",

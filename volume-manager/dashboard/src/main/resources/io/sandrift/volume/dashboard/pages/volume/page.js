@@ -8,7 +8,7 @@ import { cloneVolume, growVolume } from "../../actions/volumes.js";
 import { hasRole } from "../../data/connection.js";
 import { isNotFound, read } from "../../data/queries.js";
 import { eventLog } from "../../parts/events.js";
-import { isStandby, volumeBadges } from "../../parts/volumes.js";
+import { isMirrorStandby, isStandby, volumeBadges } from "../../parts/volumes.js";
 import { link, loading, moment, notFound, notice, pageHead, soft, tabs, volumeLink } from "../../ui/widgets.js";
 import { accessTab } from "./access.js";
 import { backupsTab } from "./backups.js";
@@ -28,6 +28,13 @@ const TABS = new Map([
 
 function importNotice({ name, import: mark }) {
   const { id, source, began } = mark;
+  if (isMirrorStandby(mark)) {
+    return notice(
+      "info",
+      "This is a mirror's standby: it is closed to hosts until its mirror is promoted here.",
+      soft(link(`#/mirrors?search=${name}`, "Mirrors"), " shows how old its data are."),
+    );
+  }
   if (isStandby(mark)) {
     return notice(
       "info",
@@ -51,10 +58,11 @@ function importNotice({ name, import: mark }) {
   );
 }
 
-const actionsOf = (volume) =>
-  volume.copy
-    ? [deleteVolume]
-    : [growVolume, takeSnapshot, cloneVolume, renameVolume, volume.protected ? [unprotectVolume] : [protectVolume, deleteVolume]].flat();
+function actionsOf(volume) {
+  if (isMirrorStandby(volume.import)) return [];
+  if (volume.copy) return [deleteVolume];
+  return [growVolume, takeSnapshot, cloneVolume, renameVolume, volume.protected ? [unprotectVolume] : [protectVolume, deleteVolume]].flat();
+}
 
 export function volumePage(name, tab = "") {
   const path = `/v1/volumes/${name.toLowerCase()}`;

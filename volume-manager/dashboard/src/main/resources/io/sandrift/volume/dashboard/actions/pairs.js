@@ -1,0 +1,132 @@
+// Pair with another cluster, limit it, and unpair.
+import { send } from "../data/api.js";
+import { parseRate, parseSize } from "../data/parse.js";
+import { exactSize, setRate, size } from "../ui/format.js";
+import { copyable } from "../ui/widgets.js";
+import { textField } from "./fields.js";
+
+/** @import { Pair } from "../data/mirrors.js" */
+
+/** The blanks and quotes that pasting adds to a token. */
+const WRAPPING = /[\s\p{Cf}\p{Pi}\p{Pf}"'`]/gu;
+
+/** @param {string} name */
+const pairPath = (name) => `/v1/pairs/${encodeURIComponent(name)}`;
+
+const addressField = () =>
+  textField("address", "Address of this site", {
+    isOptional: true,
+    placeholder: "https://HOST:8480",
+    hint: "Only if the other site can't reach the servers' own addresses, as behind NAT.",
+  });
+
+/** @param {string} address */
+const addresses = (address) => (address ? [address] : undefined);
+
+/** @param {number} bytes */
+export const quotaText = (bytes) => (bytes ? size(bytes) : "none");
+
+/** @param {number} bytes */
+export const rateText = (bytes) => (bytes ? setRate(bytes) : "none");
+
+export const createPairToken = {
+  id: "pair-token",
+  label: "Make a token",
+  role: "admin",
+  open: () => ({
+    title: "Make a token for another cluster",
+    fields: [addressField()],
+    /** @param {{ address: string }} fields */
+    plan: ({ address }) => ({
+      notes: ["It works once, within an hour. Whoever has it can pair with this cluster."],
+      command: ["mirror", "token", { address }],
+      async run() {
+        const { token } = await send("POST", "/v1/pair-tokens", { addresses: addresses(address) });
+        return { text: "On the other cluster's page Mirrors, choose “Pair”, and paste this token.", live: () => copyable(token) };
+      },
+    }),
+  }),
+};
+
+export const pair = {
+  id: "pair",
+  label: "Pair",
+  role: "admin",
+  open: () => ({
+    title: "Pair with another cluster",
+    fields: [
+      textField("token", "The other site's token", { type: "lines" }),
+      textField("name", "Name of the other site", { placeholder: "east" }),
+      textField("as", "Name of this site", { placeholder: "west" }),
+      addressField(),
+    ],
+    /** @param {{ token: string, name: string, as: string, address: string }} fields */
+    plan: ({ token, name, as, address }) => ({
+      notes: ["Either site can then mirror volumes to the other. Pairing again renews the secrets, and keeps the mirrors."],
+      command: ["mirror", "pair", name, "-", { as, address }],
+      async run() {
+        await send("POST", "/v1/pairs", { name, as, token: token.replace(WRAPPING, ""), addresses: addresses(address) });
+        return { text: `Paired with ${name}. Create a mirror at the site that has the volumes.` };
+      },
+    }),
+  }),
+};
+
+export const limitPair = {
+  id: "limit-pair",
+  label: "Limits",
+  role: "admin",
+  /** @param {Pair} present */
+  open: (present) => ({
+    title: `Limits for ${present.name}`,
+    fields: [
+      textField("quota", "Quota", {
+        isOptional: true,
+        placeholder: "none",
+        value: present.quotaBytes ? exactSize(present.quotaBytes) : "",
+        hint: `For its standby volumes here, which total ${size(present.standbyBytes)}.`,
+      }),
+      textField("rate", "Rate limit", {
+        isOptional: true,
+        placeholder: "none",
+        value: present.bytesPerSecond ? `${exactSize(present.bytesPerSecond)}/s` : "",
+        hint: "For what this site fetches from it, such as 80Mbit/s.",
+      }),
+    ],
+    /** @param {{ quota: string, rate: string }} fields */
+    async plan({ quota, rate }) {
+      const quotaBytes = /^(none|0|)$/i.test(quota) ? 0 : await parseSize(quota);
+      const bytesPerSecond = /^(none|0|)$/i.test(rate) ? 0 : await parseRate(rate);
+      return {
+        numbers: [
+          ["Quota", quotaText(present.quotaBytes), quotaText(quotaBytes)],
+          ["Rate limit", rateText(present.bytesPerSecond), rateText(bytesPerSecond)],
+        ],
+        command: ["mirror", "limit", present.name, { quota: quota || "none", rate: rate || "none" }],
+        async run() {
+          await send("PUT", `${pairPath(present.name)}/limits`, { quotaBytes, bytesPerSecond });
+          return { text: `The limits for ${present.name} are set.` };
+        },
+      };
+    },
+  }),
+};
+
+export const unpair = {
+  id: "unpair",
+  label: "Unpair",
+  role: "admin",
+  isDangerous: true,
+  /** @param {Pair} present */
+  open: ({ name }) => ({
+    title: `Unpair from ${name}`,
+    plan: () => ({
+      notes: ["Its requests are refused from now on. Delete its mirrors first. No volume is erased."],
+      command: ["mirror", "unpair", name],
+      async run() {
+        await send("DELETE", pairPath(name));
+        return { text: `Unpaired from ${name}. Unpair there too.` };
+      },
+    }),
+  }),
+};
