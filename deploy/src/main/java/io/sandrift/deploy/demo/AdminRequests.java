@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.mirroring.MirrorView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -133,10 +134,28 @@ record AdminRequests(HostPort admin) {
     return troubles;
   }
 
+  MirrorView mirror(String name) throws IOException {
+    return Json.read(fetch("/v1/mirrors/" + name), MirrorView.class);
+  }
+
+  /** The value of a metric without labels. */
+  long counter(String metric) throws IOException {
+    return new String(fetch("/metrics"), StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.startsWith(metric + " "))
+        .map(line -> (long) Double.parseDouble(line.substring(metric.length())))
+        .findFirst()
+        .orElseThrow(() -> new IOException(admin + " has no metric " + metric));
+  }
+
   private JsonNode get(String path) throws IOException {
+    return Json.MAPPER.readTree(fetch(path));
+  }
+
+  private byte[] fetch(String path) throws IOException {
     HttpURLConnection request = open(path, RESPONSE_TIMEOUT);
     try (InputStream answer = request.getInputStream()) {
-      return Json.MAPPER.readTree(answer);
+      return answer.readAllBytes();
     } catch (SocketTimeoutException e) {
       throw silence("GET", path, e);
     } finally {

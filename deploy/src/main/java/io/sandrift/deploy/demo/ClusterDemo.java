@@ -106,13 +106,8 @@ final class ClusterDemo implements VolumeListener {
   /** Runs until the process ends, or until the scene does if {@code --exit} was given. */
   static void run(String version, DemoDirectory directory, DemoOptions wishes, PrintWriter out)
       throws IOException, InterruptedException, SetupException {
-    if (!wishes.admin().resolve().getAddress().isLoopbackAddress()) {
-      throw new IOException(
-          "--admin "
-              + wishes.admin()
-              + " can be reached from other machines, and a demo asks for no token; use 127.0.0.1");
-    }
-    HostPort group = Ports.group(wishes.portal());
+    Ports.requireLoopback(wishes.admin());
+    HostPort group = Ports.free(wishes.portal(), "--portal");
     try (AdminForwarder forwarder = new AdminForwarder(Ports.listen(wishes.admin(), "--admin"))) {
       ClusterDemo demo =
           new ClusterDemo(wishes, directory, group, wishes.admin().withPort(forwarder.port()), out);

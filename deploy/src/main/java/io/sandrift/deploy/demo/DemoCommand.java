@@ -53,6 +53,7 @@ import picocli.CommandLine.Spec;
       "  sandrift demo --story --exit",
       "  sandrift demo",
       "  sandrift demo --slow-disk",
+      "  sandrift demo --two-sites",
       "  sandrift demo --servers 1",
       "  sandrift demo --portal 127.0.0.1:0 --admin 127.0.0.1:0 --data-dir /tmp/try"
     })
@@ -113,9 +114,14 @@ public final class DemoCommand implements Runnable {
   private boolean slowDisk;
 
   @Option(
-      names = "--exit",
+      names = "--two-sites",
       description =
-          "End after the summary of --story or --slow-disk; the exit code tells how it went.")
+          "Start two new clusters of one server instead. One mirrors its volumes to the other, is killed, and gets them back after a failover.")
+  private boolean twoSites;
+
+  @Option(
+      names = "--exit",
+      description = "End after a scene's summary; the exit code tells how it went.")
   private boolean exit;
 
   @Option(
@@ -175,9 +181,12 @@ public final class DemoCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "--" + scene().get().word + " needs two or more servers");
     }
-    if (exit && scene().isEmpty()) {
+    if (twoSites) {
+      refuseOptionsOfOneCluster();
+    } else if (exit && scene().isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "--exit needs a scene to end after; add --story or --slow-disk");
+          spec.commandLine(),
+          "--exit needs a scene to end after; add --story, --slow-disk or --two-sites");
     }
     SettingsReader settings =
         new SettingsReader()
@@ -197,6 +206,22 @@ public final class DemoCommand implements Runnable {
     }
   }
 
+  private void refuseOptionsOfOneCluster() {
+    for (String option :
+        List.of(
+            "--story",
+            "--slow-disk",
+            "--servers",
+            "--restart-after",
+            "--volume",
+            "--volume-size")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(
+            spec.commandLine(), option + " doesn't go with --two-sites; leave one out");
+      }
+    }
+  }
+
   private Optional<Scene> scene() {
     return story ? Optional.of(Scene.STORY) : Optional.of(Scene.SLOW_DISK).filter(any -> slowDisk);
   }
@@ -210,11 +235,18 @@ public final class DemoCommand implements Runnable {
 
   private void run(NodeSettings settings, Path path, VolumeSpec wanted) {
     PrintWriter out = spec.commandLine().getOut();
-    try (DemoDirectory directory = DemoDirectory.open(path, servers)) {
-      if (servers == 1) {
-        new SingleServerDemo(version, directory).run(settings, wanted, out);
-      } else {
-        ClusterDemo.run(version, directory, wishes(settings, wanted), out);
+    try {
+      if (twoSites) {
+        ClusterDemo.DemoOptions options = wishes(settings, wanted);
+        TwoSitesDemo.run(version, path, options.portal(), options.admin(), exit, out);
+        return;
+      }
+      try (DemoDirectory directory = DemoDirectory.open(path, servers)) {
+        if (servers == 1) {
+          new SingleServerDemo(version, directory).run(settings, wanted, out);
+        } else {
+          ClusterDemo.run(version, directory, wishes(settings, wanted), out);
+        }
       }
     } catch (FileSystemException e) {
       throw new CommandFailure(

@@ -10,6 +10,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
 /**
  * The demo's working directory, with a data directory and a log for each server. A lock file admits
@@ -68,6 +70,18 @@ final class DemoDirectory implements AutoCloseable {
 
   Path path() {
     return path;
+  }
+
+  /** Deletes the data directory of a server that isn't running. */
+  void erase(int number) throws IOException {
+    Path data = dataOf(path, number);
+    if (Files.exists(data)) {
+      try (Stream<Path> files = Files.walk(data)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
   }
 
   Path logOf(int number) {

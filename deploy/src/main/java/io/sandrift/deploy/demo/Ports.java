@@ -23,18 +23,28 @@ final class Ports {
     return address.port() == 0 ? address : address.withPort(address.port() + steps);
   }
 
+  /** Refuses an admin address that other machines can reach. */
+  static void requireLoopback(HostPort admin) throws IOException {
+    if (!admin.resolve().getAddress().isLoopbackAddress()) {
+      throw new IOException(
+          "--admin "
+              + admin
+              + " can be reached from other machines, and a demo asks for no token; use 127.0.0.1");
+    }
+  }
+
   /**
-   * Finds a free group portal. Port 0 avoids ephemeral ports, which another program could take
-   * while the portal passes from one server to another.
+   * Finds a free address for this option. Port 0 avoids ephemeral ports, which another program
+   * could take while the address passes from one process to another.
    */
-  static HostPort group(HostPort wanted) throws IOException {
+  static HostPort free(HostPort wanted, String option) throws IOException {
     for (int tries = 1; ; tries++) {
       HostPort tried =
           wanted.port() != 0
               ? wanted
               : wanted.withPort(FIRST_QUIET + ThreadLocalRandom.current().nextInt(QUIET));
       try {
-        listen(tried, "--portal").close();
+        listen(tried, option).close();
         return tried;
       } catch (IOException e) {
         if (wanted.port() != 0 || tries == TRIES) {
