@@ -132,7 +132,9 @@ class ArchitectureTest {
           .definedBy("io.sandrift.server.balance..")
           .layer("backup")
           .definedBy("io.sandrift.server.backup..")
-          .layer("mirroring").definedBy("io.sandrift.server.mirroring..").layer("disks")
+          .layer("mirroring")
+          .definedBy("io.sandrift.server.mirroring..")
+          .layer("disks")
           .definedBy("io.sandrift.server.disks..")
           .layer("hosting")
           .definedBy("io.sandrift.server.hosting..")
@@ -160,7 +162,9 @@ class ArchitectureTest {
           .mayNotBeAccessedByAnyLayer()
           .whereLayer("admin")
           .mayOnlyAccessLayers(
-              "balance", "backup", "mirroring",
+              "balance",
+              "backup",
+              "mirroring",
               "disks",
               "hosting",
               "distribution",
@@ -176,7 +180,9 @@ class ArchitectureTest {
               "disks", "monitoring", "iscsi", "replication", "store", "net", "block")
           .whereLayer("backup")
           .mayOnlyAccessLayers("hosting", "recovery", "iscsi", "replication", "net", "block")
-          .whereLayer("mirroring").mayOnlyAccessLayers("hosting", "iscsi", "net", "block").whereLayer("disks")
+          .whereLayer("mirroring")
+          .mayOnlyAccessLayers("hosting", "iscsi", "net", "block")
+          .whereLayer("disks")
           .mayOnlyAccessLayers("hosting", "recovery", "monitoring", "replication", "store", "block")
           .whereLayer("hosting")
           .mayOnlyAccessLayers("recovery", "iscsi", "replication", "scsi", "store", "net", "block")
@@ -247,7 +253,8 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideInAnyPackage(
-              "io.sandrift.server.replication.protocol..", "io.sandrift.server.mirroring.state..",
+              "io.sandrift.server.replication.protocol..",
+              "io.sandrift.server.mirroring.state..",
               "io.sandrift.server.distribution.policy..")
           .should()
           .dependOnClassesThat()

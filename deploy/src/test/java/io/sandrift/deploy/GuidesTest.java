@@ -43,7 +43,7 @@ class GuidesTest {
   /** A prompt, then perhaps variables for this command alone, then the program. */
   private static final Pattern COMMAND =
       Pattern.compile(
-          "^\\s*(?:[a-z]?[$#] )?(?:sudo |until )?(?:-u \\S+ )?((?:[A-Z_]+=\\S* )*)"
+          "^\\s*(?:(?:[a-z]|east|west)?[$#] )?(?:sudo |until )?(?:-u \\S+ )?((?:[A-Z_]+=\\S* )*)"
               + "(?:deploy/)?(?:bin/)?sandrift (\\S.*)$");
 
   private static final Pattern INLINE = Pattern.compile("`([^`\\n]+)`");
