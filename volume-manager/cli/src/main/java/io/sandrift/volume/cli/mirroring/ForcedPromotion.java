@@ -38,7 +38,6 @@ final class ForcedPromotion {
   }
 
   private static String ofStandby(MirrorView mirror) {
-    // An idle volume gets no new points, so its point may be much older than its lag.
     Instant taken = mirror.points().get(mirror.points().size() - 1).taken();
     Instant complete = Objects.requireNonNullElse(mirror.syncedAt(), taken);
     String age =

@@ -103,7 +103,7 @@ final class MirrorTables {
   }
 
   static TextTable points(MirrorView mirror) {
-    TextTable table = TextTable.headed("RECOVERY POINT", "TAKEN");
+    TextTable table = TextTable.headed("RECOVERY POINT", "DATA AS OF");
     mirror.points().forEach(point -> table.row(point.name(), MirrorWords.time(point.taken())));
     return table;
   }

@@ -90,7 +90,7 @@ final class MirrorWatch {
         return view;
       }
       if (view.state() == MirrorView.State.SPLIT) {
-        throw failure(view, "is active at both sites");
+        throw failure(view, "is split");
       }
       if (!Position.of(view).equals(position)) {
         position = Position.of(view);

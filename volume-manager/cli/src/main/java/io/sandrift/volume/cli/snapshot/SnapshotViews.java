@@ -109,7 +109,7 @@ public final class SnapshotViews {
   }
 
   private static boolean isScheduled(JsonNode snapshot) {
-    return snapshot.has("schedule") && !snapshot.path("schedule").asText().equals("backup");
+    return snapshot.has("schedule") && !snapshot.path("schedule").asText().matches("backup|mirror");
   }
 
   private static String notes(JsonNode snapshot) {

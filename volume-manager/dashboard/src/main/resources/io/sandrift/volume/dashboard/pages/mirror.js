@@ -50,7 +50,7 @@ function summary(mirror) {
 /** @param {Mirror} mirror */
 function pointsTable(mirror) {
   const columns = [
-    column("Taken", (/** @type {Point} */ point) => moment(point.taken)),
+    column("Data as of", (/** @type {Point} */ point) => moment(point.taken)),
     column("Age", (/** @type {Point} */ point) => ago(point.taken)),
     column("Snapshot", (/** @type {Point} */ point) => point.name, WIDE),
     mirror.role === "standby" && buttonColumn((/** @type {Point} */ point) => actionButton(testMirror, { ...mirror, point }, "quiet")),

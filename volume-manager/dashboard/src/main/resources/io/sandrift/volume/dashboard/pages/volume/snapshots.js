@@ -115,7 +115,7 @@ function detailsPanel(snapshot, earlier) {
       "Sizes are missing": snapshot.missing,
       Labels: labels.length > 0 && row(labels),
       "Held by": snapshot.holds?.length > 0 && snapshot.holds.map((hold) => hold.description).join("; "),
-      Schedule: snapshot.schedule && snapshot.schedule !== "backup" && `every ${snapshot.schedule}`,
+      Schedule: snapshot.schedule && !["backup", "mirror"].includes(snapshot.schedule) && `every ${snapshot.schedule}`,
       Clones: snapshot.clones.length > 0 && row(snapshot.clones.map(volumeLink)),
     }),
     snapshot.urls.length > 0 && copyable(snapshot.urls.join("\n")),
