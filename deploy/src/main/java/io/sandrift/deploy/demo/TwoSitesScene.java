@@ -134,10 +134,8 @@ final class TwoSitesScene {
           orders.size(), missingOrders);
       note(
           "Failover",
-          "%.1f s until a host was logged in; %d of %d orders were missing",
-          seconds,
-          missingOrders,
-          eastOrders.size());
+          "%.1f s until a host was logged in; %d of %d orders were missing"
+              .formatted(seconds, missingOrders, eastOrders.size()));
       takeOrders(host, orders, WEST_ORDERS);
       narrator.say("It takes %d new orders.", WEST_ORDERS);
     }
@@ -157,9 +155,8 @@ final class TwoSitesScene {
     narrator.say("East has fetched only the changes: %s.", copied);
     note(
         "Failback",
-        "%s copied, for volumes with over %s of data",
-        copied,
-        new ByteSize(ShopHost.CATALOG_BYTES));
+        "%s copied, for volumes with over %s of data"
+            .formatted(copied, new ByteSize(ShopHost.CATALOG_BYTES)));
     if (missingOrders > 0) {
       verifyDivergedOrders();
     }
@@ -180,7 +177,7 @@ final class TwoSitesScene {
     narrator.say(
         "East has kept its old state as snapshots. Their clones db-diverged and log-diverged have all %d orders.",
         eastOrders.size());
-    note("Missing orders", "all %d are in east's snapshots diverged-*", missingOrders);
+    note("Missing orders", "all %d are in east's snapshots diverged-*".formatted(missingOrders));
   }
 
   private void switchBack() throws IOException, InterruptedException {
@@ -199,9 +196,8 @@ final class TwoSitesScene {
       narrator.say("A host at east finds all %d orders.", found);
       note(
           "Switch-over",
-          "%.1f s until a host was logged in; 0 of %d orders were missing",
-          seconds,
-          found);
+          "%.1f s until a host was logged in; 0 of %d orders were missing"
+              .formatted(seconds, found));
     }
     note("Data", "read and compared after each switch: 0 wrong blocks");
   }
@@ -228,8 +224,8 @@ final class TwoSitesScene {
   }
 
   /** Adds a line to the summary. */
-  private void note(String title, String format, Object... values) {
-    summary.add("%-16s %s".formatted(title + ":", format.formatted(values)));
+  private void note(String title, String text) {
+    summary.add("%-16s %s".formatted(title + ":", text));
   }
 
   private static double secondsSince(long nanos) {
