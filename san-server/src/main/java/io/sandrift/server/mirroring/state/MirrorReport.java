@@ -1,12 +1,15 @@
 package io.sandrift.server.mirroring.state;
 
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What one site tells the other about a mirror.
  *
  * @param newestPoint a standby's newest complete point; else empty
+ * @param hasCopy whether a standby knows its lag: its newest point is of the other site's data, and
+ *     isn't damaged
  * @param syncRequests how often an administrator has asked for a round at that site
  */
 public record MirrorReport(
@@ -15,6 +18,7 @@ public record MirrorReport(
     MirrorSettings settings,
     SiteRole site,
     String newestPoint,
+    boolean hasCopy,
     @Nullable Position transfer,
     Health health,
     long syncRequests) {
@@ -25,8 +29,9 @@ public record MirrorReport(
     Objects.requireNonNull(settings, "settings");
     Objects.requireNonNull(site, "site");
     Objects.requireNonNull(health, "health");
-    if (!newestPoint.isEmpty() && Names.mirrorOfPoint(newestPoint).isEmpty()) {
-      throw new IllegalArgumentException("the newest point has an invalid name");
+    if (Stream.of(newestPoint, site.finalPoint())
+        .anyMatch(point -> !point.isEmpty() && Names.mirrorOfPoint(point).isEmpty())) {
+      throw new IllegalArgumentException("a point has an invalid name");
     }
   }
 }
