@@ -169,6 +169,14 @@ class MirrorDrillsIT {
 
   @Test
   @Order(9)
+  void aRenewedPairKeepsItsMirrors() throws Exception {
+    follow("Security");
+
+    assertThat(run(west, "mirror sync shop")).contains("has every write");
+  }
+
+  @Test
+  @Order(10)
   void bothSitesKeepTheVolumesOfADeletedMirror() throws Exception {
     run(east, "mirror delete files --yes");
     run(west, "mirror delete files --yes");
@@ -186,7 +194,7 @@ class MirrorDrillsIT {
   private static void follow(MirroringPage.Step step) {
     String output =
         run(step.site().equals("east") ? east : west, step.command().replace("TOKEN", token));
-    if (step.command().equals("mirror token")) {
+    if (step.command().startsWith("mirror token")) {
       token = output.lines().findFirst().orElseThrow();
     }
     assertThat(step.output().stream().map(MirroringPage::generalized))

@@ -52,8 +52,8 @@ final class MirrorApi {
     return read(server.put(path(PAIRS, pair) + "/limits", limits), PairView.class);
   }
 
-  void unpair(String pair) {
-    server.delete(path(PAIRS, pair));
+  void unpair(String pair, boolean isForced) {
+    server.delete(path(PAIRS, pair) + (isForced ? "?force=true" : ""));
   }
 
   MirrorList list() {

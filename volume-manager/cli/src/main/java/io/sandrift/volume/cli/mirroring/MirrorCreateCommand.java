@@ -41,7 +41,7 @@ final class MirrorCreateCommand implements Runnable {
       names = {"-l", "--label"},
       paramLabel = "SELECTOR",
       description =
-          "Instead of names: all volumes with these labels, also future ones. Write KEY=VALUE, KEY!=VALUE, KEY or !KEY; repeat, or separate by commas.")
+          "Instead of names: all volumes with these labels, also future ones. Write KEY=VALUE or KEY; KEY!=VALUE and !KEY narrow that. Repeat, or separate by commas.")
   private List<String> labels = new ArrayList<>();
 
   @Option(

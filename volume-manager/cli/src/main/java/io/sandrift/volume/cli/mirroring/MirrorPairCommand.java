@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Pair this cluster with the one that printed a token.",
       "",
-      "Either site can then mirror volumes to the other. Pairing again under the same name renews the secrets and addresses, and keeps the mirrors."
+      "Either site can then mirror volumes to the other. To renew the secrets and addresses, pair again under the same names, with a token of 'mirror token --replace'. The mirrors stay."
     },
     footer = {
       "  sandrift mirror pair east TOKEN --as west",

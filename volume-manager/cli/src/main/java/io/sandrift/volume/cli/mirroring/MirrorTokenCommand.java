@@ -1,7 +1,11 @@
 package io.sandrift.volume.cli.mirroring;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The command {@code sandrift mirror token}, which prints a one-time token for pairing. */
 @Command(
@@ -13,21 +17,34 @@ import picocli.CommandLine.Mixin;
     },
     footer = {
       "  sandrift mirror token",
+      "  sandrift mirror token --replace west",
       "  sandrift mirror token --address https://east.example.com:8480"
     })
 final class MirrorTokenCommand implements Runnable {
+
+  @Option(
+      names = "--replace",
+      paramLabel = "PAIR",
+      description = "Let the token renew this existing pair's secrets and addresses.")
+  private @Nullable String replaced;
 
   @Mixin private AddressOption addresses = new AddressOption();
   @Mixin private MirrorMixin shared = new MirrorMixin();
 
   @Override
   public void run() {
-    MirrorApi.PairToken made = shared.api().createToken(addresses.addTo(MirrorApi.request()));
+    ObjectNode request = addresses.addTo(MirrorApi.request());
+    if (replaced != null) {
+      request.put("replaces", replaced);
+    }
+    MirrorApi.PairToken made = shared.api().createToken(request);
     shared.printResult(made, made.token());
     if (shared.isTable()) {
       shared.note(
           "Valid once, until " + MirrorWords.time(made.expires()) + ". At the other site, run:");
-      shared.note("  sandrift mirror pair NAME-OF-THIS-SITE TOKEN --as NAME-OF-THAT-SITE");
+      shared.note(
+          "  sandrift mirror pair NAME-OF-THIS-SITE TOKEN --as "
+              + Objects.requireNonNullElse(replaced, "NAME-OF-THAT-SITE"));
     }
   }
 }

@@ -58,6 +58,14 @@ class MirrorCommandsTest {
   }
 
   @Test
+  void aTokenNamesThePairThatItMayReplace() {
+    site.answer("POST /v1/pair-tokens", new MirrorApi.PairToken("abc", ScriptedSite.SYNCED));
+
+    assertThat(site.run("token", "--replace", "west").out()).isEqualToIgnoringNewLines("abc");
+    assertThat(site.requests().get("POST /v1/pair-tokens")).hasToString("{\"replaces\":\"west\"}");
+  }
+
+  @Test
   void aLimitIsRemovedWithoutChangingTheOther() {
     site.answer("PUT /v1/pairs/east/limits", EAST);
 

@@ -3,7 +3,7 @@ import { send } from "../data/api.js";
 import { parseRate, parseSize } from "../data/parse.js";
 import { exactSize, setRate, size } from "../ui/format.js";
 import { copyable } from "../ui/widgets.js";
-import { textField } from "./fields.js";
+import { checkField, choiceField, textField } from "./fields.js";
 
 /** @import { Pair } from "../data/mirrors.js" */
 
@@ -33,15 +33,19 @@ export const createPairToken = {
   id: "pair-token",
   label: "Make a token",
   role: "admin",
-  open: () => ({
+  /** @param {Pair[]} pairs */
+  open: (pairs) => ({
     title: "Make a token for another cluster",
-    fields: [addressField()],
-    /** @param {{ address: string }} fields */
-    plan: ({ address }) => ({
+    fields: [
+      pairs.length > 0 && choiceField("replace", "Purpose", { "": "A new pair", ...Object.fromEntries(pairs.map(({ name }) => [name, `Renew the pair with ${name}`])) }),
+      addressField(),
+    ],
+    /** @param {{ replace?: string, address: string }} fields */
+    plan: ({ replace, address }) => ({
       notes: ["It works once, within an hour. Whoever has it can pair with this cluster."],
-      command: ["mirror", "token", { address }],
+      command: ["mirror", "token", { replace, address }],
       async run() {
-        const { token } = await send("POST", "/v1/pair-tokens", { addresses: addresses(address) });
+        const { token } = await send("POST", "/v1/pair-tokens", { replaces: replace || undefined, addresses: addresses(address) });
         return { text: "On the other cluster's page Mirrors, choose “Pair”, and paste this token.", live: () => copyable(token) };
       },
     }),
@@ -62,7 +66,7 @@ export const pair = {
     ],
     /** @param {{ token: string, name: string, as: string, address: string }} fields */
     plan: ({ token, name, as, address }) => ({
-      notes: ["Either site can then mirror volumes to the other. Pairing again renews the secrets, and keeps the mirrors."],
+      notes: ["Either site can then mirror volumes to the other. A token that renews a pair keeps its mirrors."],
       command: ["mirror", "pair", name, "-", { as, address }],
       async run() {
         await send("POST", "/v1/pairs", { name, as, token: token.replace(WRAPPING, ""), addresses: addresses(address) });
@@ -120,11 +124,14 @@ export const unpair = {
   /** @param {Pair} present */
   open: ({ name }) => ({
     title: `Unpair from ${name}`,
-    plan: () => ({
-      notes: ["Its requests are refused from now on. Delete its mirrors first. No volume is erased."],
-      command: ["mirror", "unpair", name],
+    fields: [checkField("force", "Force: shut it out although it has mirrors here")],
+    /** @param {{ force: boolean }} fields */
+    plan: ({ force }) => ({
+      warnings: [force && "Its mirrors stop, until you pair again or delete them."],
+      notes: ["Its requests are refused from now on. No volume is erased.", !force && "Delete its mirrors first."],
+      command: ["mirror", "unpair", name, { force }],
       async run() {
-        await send("DELETE", pairPath(name));
+        await send("DELETE", `${pairPath(name)}${force ? "?force=true" : ""}`);
         return { text: `Unpaired from ${name}. Unpair there too.` };
       },
     }),

@@ -51,13 +51,14 @@ const matches = ({ name, volumes }) => [name, ...volumes].some((each) => each.in
 /** @param {Mirror} mirror */
 const urgency = ({ state }) => ["ok", "copying", "switching", "behind", "split"].indexOf(state);
 
-const pairingButtons = () => [actionButton(createPairToken), actionButton(pair)];
+/** @param {Pair[]} pairs */
+const pairingButtons = (pairs) => [actionButton(createPairToken, pairs), actionButton(pair)];
 
 const howToBegin = () =>
   empty(
     "A mirror keeps volumes up to date at a second cluster, which can take over after a disaster.",
     soft("To begin, make a token at one site, and pair with it at the other. Then create a mirror where the volumes are."),
-    row(pairingButtons()),
+    row(pairingButtons([])),
     link("#/manual/mirroring", "Read how mirroring works"),
   );
 
@@ -81,6 +82,6 @@ export function mirrorsPage() {
   return [
     pageHead("Mirrors", { about, actions: actionButton(createMirror, all.pairs, "primary") }),
     mirrorsPanel(all),
-    panel("Paired clusters", pairingButtons(), table(PAIRS, all.pairs, { key })),
+    panel("Paired clusters", pairingButtons(all.pairs), table(PAIRS, all.pairs, { key })),
   ];
 }
