@@ -4,6 +4,7 @@ import static io.sandrift.acceptance.TestVolume.MIB;
 import static io.sandrift.acceptance.overload.Trigger.log;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.acceptance.CpuQuotas;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;

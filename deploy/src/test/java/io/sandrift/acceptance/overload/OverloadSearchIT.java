@@ -2,6 +2,7 @@ package io.sandrift.acceptance.overload;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sandrift.acceptance.CpuQuotas;
 import io.sandrift.acceptance.LoadSensorOptions;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.load.Seeded;

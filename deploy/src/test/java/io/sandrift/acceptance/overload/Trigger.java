@@ -3,6 +3,7 @@ package io.sandrift.acceptance.overload;
 import static java.util.stream.Collectors.joining;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.acceptance.CpuQuotas;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Tool;

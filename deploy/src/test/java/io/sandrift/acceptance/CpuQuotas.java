@@ -1,4 +1,4 @@
-package io.sandrift.acceptance.overload;
+package io.sandrift.acceptance;
 
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +16,7 @@ import java.util.Set;
  * have a high weight, so that they get their quota on a busy machine. So has the test's own
  * process, because it runs ZooKeeper and the hosts. For one thread.
  */
-final class CpuQuotas implements AutoCloseable {
+public final class CpuQuotas implements AutoCloseable {
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
   private static final boolean IS_V2 = Files.exists(ROOT.resolve("cgroup.controllers"));
   private static final long PERIOD_MICROS = 100_000;
@@ -25,12 +25,12 @@ final class CpuQuotas implements AutoCloseable {
   private final Path home = ownGroup().orElseThrow();
   private final Set<Path> groups = new LinkedHashSet<>();
 
-  CpuQuotas() throws IOException {
+  public CpuQuotas() throws IOException {
     add("test", SELF);
   }
 
   /** Whether this process may create groups that have the controller {@code cpu}. */
-  static boolean areAvailable() throws IOException {
+  public static boolean areAvailable() throws IOException {
     Optional<Path> parent = ownGroup().map(CpuQuotas::parentOfNewGroups).filter(Files::isWritable);
     if (parent.isEmpty() || !IS_V2) {
       return parent.isPresent();
@@ -40,7 +40,7 @@ final class CpuQuotas implements AutoCloseable {
   }
 
   /** Moves a process into the group of that name. A new group has no limit. */
-  void add(String name, long pid) throws IOException {
+  public void add(String name, long pid) throws IOException {
     Path group = Files.createDirectories(group(name));
     groups.add(group);
     // Eight times the default weight.
@@ -48,11 +48,11 @@ final class CpuQuotas implements AutoCloseable {
     Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
   }
 
-  void limit(String name, double cores) throws IOException {
+  public void limit(String name, double cores) throws IOException {
     setQuota(group(name), Long.toString(Math.round(cores * PERIOD_MICROS)));
   }
 
-  void removeLimits() throws IOException {
+  public void removeLimits() throws IOException {
     for (Path group : groups) {
       setQuota(group, IS_V2 ? "max" : "-1");
     }
@@ -63,7 +63,7 @@ final class CpuQuotas implements AutoCloseable {
   }
 
   private Path group(String name) {
-    return parentOfNewGroups(home).resolve("sandrift-overload-" + SELF + "-" + name);
+    return parentOfNewGroups(home).resolve("sandrift-test-" + SELF + "-" + name);
   }
 
   /** In cgroup v2, a group that has processes can't pass controllers to its children. */
