@@ -31,6 +31,7 @@ final class CheckedMirror implements AutoCloseable {
   private final RunJournal journal;
   private FaultySite active;
   private int drills;
+ private String lastVolumeId = "";
 
   /**
    * @param sites the active one first
@@ -58,6 +59,8 @@ final class CheckedMirror implements AutoCloseable {
               volume,
               Map.of("sizeBytes", FIRST_BYTES, "partitions", 4, "stripeUnitBytes", 256 << 10));
     }
+    String last = "/v1/volumes/" + names.volume(BlockImage.VOLUMES - 1);
+    lastVolumeId = active.insist("GET", last, null).required("id").asText();
     hosts.values().forEach(LoggingHost::start);
     host(active).awaitOpenedAfter(Long.MIN_VALUE);
     active.insist(
@@ -73,6 +76,11 @@ final class CheckedMirror implements AutoCloseable {
             "intervalSeconds",
             10));
     journal.await("the first copy", () -> !status(standby()).points().isEmpty());
+  }
+
+  /** Requests on the link name a volume by its id at the first active site. */
+  String lastVolumeId() {
+    return lastVolumeId;
   }
 
   FaultySite active() {

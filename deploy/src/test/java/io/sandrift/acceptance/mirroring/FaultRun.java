@@ -120,7 +120,15 @@ final class FaultRun implements AutoCloseable {
           }
         });
     faults.loseDisk(single);
-    stalls.values().forEach(Stall::close);
+    inParallel(
+        operator -> {
+          for (String volume : operator.mirror.names.volumes("")) {
+            journal.await(
+                volume + " is online",
+                () -> single.call("GET", "/v1/volumes/" + volume, null).body().path("online").asBoolean());
+          }
+          stalls.get(operator).close();
+        });
     Thread.sleep(AFTER_LOSS.toMillis());
     inParallel(
         operator -> {

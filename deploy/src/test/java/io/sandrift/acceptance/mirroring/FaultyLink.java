@@ -16,7 +16,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
@@ -33,50 +35,55 @@ import java.util.concurrent.atomic.AtomicInteger;
  * whole requests, so it can repeat them and count each fault that hits one. Safe for all threads.
  */
 final class FaultyLink implements AutoCloseable {
-  private static final double FAULT_SHARE = 0.15;
+  private static final int MAX_DELAY_MILLIS = 400;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int THROTTLED_PARTS = 8;
   private static final Set<String> HEADERS_OF_ONE_HOP =
       Set.of("connection", "content-length", "expect", "host", "transfer-encoding", "upgrade");
 
+  /** Faults that fail a call are rarer, or hardly any round would end. */
   private enum Fault {
-    NONE,
-    DELAYED_REQUEST,
-    DELAYED_ANSWER,
-    THROTTLED_ANSWER,
-    REPEATED_REQUEST,
-    REQUEST_REPEATED_LATER,
-    OVERTAKEN_REQUEST,
-    DROPPED_REQUEST,
-    DROPPED_ANSWER,
-    TRUNCATED_ANSWER,
-    GARBLED_ANSWER
+    NONE(45),
+    DELAYED_REQUEST(9),
+    DELAYED_ANSWER(9),
+    THROTTLED_ANSWER(9),
+    REPEATED_REQUEST(9),
+    REQUEST_REPEATED_LATER(9),
+    OVERTAKEN_REQUEST(2),
+    DROPPED_REQUEST(2),
+    DROPPED_ANSWER(2),
+    TRUNCATED_ANSWER(2),
+    GARBLED_ANSWER(2);
+
+    final int percent;
+
+    Fault(int percent) {
+      this.percent = percent;
+    }
   }
 
-  /** Stalls a mirror's next transfer after its first request for data, until it is closed. */
-  final class Stall implements AutoCloseable {
-    private final String mirror;
-    private final AtomicInteger requests = new AtomicInteger();
-    private final CountDownLatch released = new CountDownLatch(1);
-    private volatile boolean hasRoundBegun;
+  private static final List<Fault> WEIGHTED =
+      Stream.of(Fault.values())
+          .flatMap(fault -> Collections.nCopies(fault.percent, fault).stream())
+          .toList();
 
-    private Stall(String mirror) {
-      this.mirror = mirror;
+  /** Holds back the requests for one volume's data, until it is closed. */
+  final class Stall implements AutoCloseable {
+    private final String volumeId;
+    private final CountDownLatch released = new CountDownLatch(1);
+    private volatile boolean hasHit;
+
+    private Stall(String volumeId) {
+      this.volumeId = volumeId;
     }
 
-    /** Whether a request for data is being held back. */
     boolean hasHit() {
-      return requests.get() > 1;
+      return hasHit;
     }
 
     private void pass(String path, String body) throws InterruptedException {
-      if (!body.contains(mirror)) {
-        return;
-      }
-      if (path.endsWith("/point") && !hasHit()) {
-        requests.set(0);
-        hasRoundBegun = true;
-      } else if (path.endsWith("/data") && hasRoundBegun && requests.incrementAndGet() > 1) {
+      if (path.endsWith("/data") && body.contains(volumeId)) {
+        hasHit = true;
         released.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       }
     }
@@ -129,8 +136,8 @@ final class FaultyLink implements AutoCloseable {
     return requestsIntoCuts.get();
   }
 
-  Stall stall(String mirror) {
-    Stall stall = new Stall(mirror);
+  Stall stall(String volumeId) {
+ Stall stall = new Stall(volumeId);
     stalls.add(stall);
     return stall;
   }
@@ -154,16 +161,13 @@ final class FaultyLink implements AutoCloseable {
   }
 
   private Fault draw() {
-    Fault[] all = Fault.values();
-    return journal.areFaultsAllowed() && random.nextDouble() < FAULT_SHARE
-        ? all[random.nextInt(1, all.length)]
-        : Fault.NONE;
+    return journal.areFaultsAllowed() ? WEIGHTED.get(random.nextInt(WEIGHTED.size())) : Fault.NONE;
   }
 
   private void relay(HttpExchange exchange, HttpRequest request, Fault fault)
       throws IOException, InterruptedException {
     switch (fault) {
-      case DELAYED_REQUEST -> Thread.sleep(random.nextInt(50, 1000));
+      case DELAYED_REQUEST -> Thread.sleep(random.nextInt(20, MAX_DELAY_MILLIS));
       case REPEATED_REQUEST -> sendLater(request, 0);
       case REQUEST_REPEATED_LATER, OVERTAKEN_REQUEST -> sendLater(request, random.nextInt(15_000));
       default -> {}
@@ -186,7 +190,7 @@ final class FaultyLink implements AutoCloseable {
     byte[] body = answer.body();
     switch (fault) {
       case DROPPED_ANSWER -> throw new IOException("the answer is dropped");
-      case DELAYED_ANSWER -> Thread.sleep(random.nextInt(50, 1000));
+      case DELAYED_ANSWER -> Thread.sleep(random.nextInt(20, MAX_DELAY_MILLIS));
       case GARBLED_ANSWER -> body[random.nextInt(body.length)] ^= (byte) (1 << random.nextInt(8));
       default -> {}
     }
@@ -202,7 +206,7 @@ final class FaultyLink implements AutoCloseable {
     }
     int part = fault == Fault.THROTTLED_ANSWER ? body.length / THROTTLED_PARTS + 1 : body.length;
     for (int at = 0; at < body.length; at += part) {
-      Thread.sleep(at == 0 ? 0 : 100);
+      Thread.sleep(at == 0 ? 0 : MAX_DELAY_MILLIS / THROTTLED_PARTS);
       out.write(body, at, Math.min(part, body.length - at));
       out.flush();
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * HostLog}. It has a thread of its own; the methods are for the mirror's operator.
  */
 final class LoggingHost implements AutoCloseable {
-  private static final Duration STEP_PAUSE = Duration.ofMillis(30);
+  private static final Duration STEP_PAUSE = Duration.ofMillis(60);
   private static final Duration LOGIN_PAUSE = Duration.ofMillis(400);
   private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(15);
 

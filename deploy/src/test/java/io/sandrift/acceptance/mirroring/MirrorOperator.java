@@ -17,7 +17,7 @@ final class MirrorOperator {
   private record Step(String name, Task task) {}
 
   final CheckedMirror mirror;
-  final RoleChanges roles;
+  final RoleSwitches roles;
   private final Random random;
   private final RunJournal journal;
   private final List<Step> steps = new ArrayList<>();
@@ -27,7 +27,7 @@ final class MirrorOperator {
     this.mirror = mirror;
     this.random = random;
     this.journal = journal;
-    roles = new RoleChanges(mirror, links, random, journal);
+    roles = new RoleSwitches(mirror, links, random, journal);
     VolumeChanges volumes = new VolumeChanges(mirror, random, journal);
     add(3, "switch over", roles::switchOver);
     add(1, "switch over in haste", roles::switchOverInHaste);
@@ -57,7 +57,7 @@ final class MirrorOperator {
   /** Takes steps until the faults end. Between them it asks for rounds, to have more of those. */
   void run() throws Exception {
     while (journal.areFaultsAllowed()) {
-      for (int i = random.nextInt(6); i > 0; i--) {
+      for (int i = random.nextInt(4); i > 0; i--) {
         mirror.sync(random.nextInt(5) == 0 ? mirror.active() : mirror.standby());
         Thread.sleep(SYNC_PAUSE.toMillis());
       }

@@ -21,7 +21,7 @@ final class RunJournal {
   /** Nothing has to make progress under faults, so this counts from their end at the earliest. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(150);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   interface Task {
     void run() throws Exception;

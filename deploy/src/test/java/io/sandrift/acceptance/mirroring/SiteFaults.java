@@ -22,7 +22,7 @@ final class SiteFaults {
   private static final double NEARLY_NO_CORES = 0.03;
 
   private enum Fault {
-    SHORT_PAUSE(24),
+    SHORT_PAUSE(40),
     PAUSE(3),
     PAUSE_BEYOND_SESSION(1),
     HIDDEN_PAUSE(3),
@@ -74,7 +74,7 @@ final class SiteFaults {
   void run() throws Exception {
     while (journal.areFaultsAllowed()) {
       starveAll();
-      last(300, 2000);
+      last(300, 1500);
       FaultySite site = any(sites);
       Server server = any(site.cluster().servers());
       Fault fault = any(WEIGHTED);
@@ -94,7 +94,8 @@ final class SiteFaults {
   void loseDisk(FaultySite site) throws Exception {
     Server server = site.cluster().server(1);
     journal.note("next is LOST_DISK: " + site.name());
-    server.kill();
+    // After a kill, the server's registration would outlast the other site's timeouts.
+    server.terminate();
     try (ReplicaInspector inspector = new ReplicaInspector(site.cluster())) {
       inspector.awaitUnregistered(server);
     }
@@ -108,7 +109,7 @@ final class SiteFaults {
     RunningCluster cluster = site.cluster();
     int number = cluster.servers().indexOf(server) + 1;
     switch (fault) {
-      case SHORT_PAUSE -> pause(server, 100, 800);
+      case SHORT_PAUSE -> pause(server, 50, 600);
       case PAUSE -> pause(server, 2000, 4000);
       case PAUSE_BEYOND_SESSION -> pause(server, 11_000, 14_000);
       case HIDDEN_PAUSE -> pauseUnnoticed(site);

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * faults, and ends with one active site, whose host has checked the volumes, and one standby. For
  * the thread of the mirror's operator.
  */
-final class RoleChanges {
+final class RoleSwitches {
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(8);
 
   /** How long the standby gets to write the data that has passed a stall. */
@@ -30,7 +30,7 @@ final class RoleChanges {
   private final Random random;
   private final RunJournal journal;
 
-  RoleChanges(
+  RoleSwitches(
       CheckedMirror mirror, Map<FaultySite, FaultyLink> links, Random random, RunJournal journal) {
     this.mirror = mirror;
     this.links = links;
@@ -125,16 +125,12 @@ final class RoleChanges {
     mirror.deleteDivergedSnapshots(lost);
   }
 
-  /** Returns once a transfer is half done and stalled, or none has come for a while. */
+  /** Returns once a transfer has stalled at its last volume, or none has come for a while. */
   Stall stallTransfer() throws Exception {
-    Stall stall = links.get(mirror.active()).stall(mirror.names.mirror());
+    Stall stall = links.get(mirror.active()).stall(mirror.lastVolumeId());
     long deadline = System.nanoTime() + STALL_TIMEOUT.toNanos();
-    journal.await(
-        "a transfer",
-        () -> {
-          mirror.sync(mirror.standby());
-          return stall.hasHit() || System.nanoTime() > deadline;
-        });
+    mirror.sync(mirror.standby());
+    journal.await("a transfer", () -> stall.hasHit() || System.nanoTime() > deadline);
     if (stall.hasHit()) {
       journal.countFault("STALLED_TRANSFER", mirror.names.mirror());
       Thread.sleep(STALL.toMillis());
