@@ -24,10 +24,10 @@ record FaultPlan(
   static FaultPlan draw(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     return new FaultPlan(
-        seed % 2 == 0,
+        (seed + seed / 4) % 2 == 0,
         seed % 5 == 2 ? 3 : 2,
         seed % 3 == 1 ? 1 : 2,
-        CacheModes.inTurn((seed + 1) / 2),
+        CacheModes.inTurn((seed + 1) / 2 + seed / 8),
         Duration.ofSeconds(seed % 3 == 2 ? 0 : random.nextInt(60, 100_000)),
         seed % 4 == 3);
   }

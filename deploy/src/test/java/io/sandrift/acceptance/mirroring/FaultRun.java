@@ -59,6 +59,7 @@ final class FaultRun implements AutoCloseable {
     SiteFaults faults = new SiteFaults(sites, links, quotas, seeds.nextLong(), journal);
     journal.allowFaults(faultTime);
     CompletableFuture<Void> repaired = journal.start("the faults", faults::run);
+    operators.forEach(operator -> journal.start("a watcher", () -> operator.watch(sites)));
     try {
       inParallel(MirrorOperator::run);
     } finally {

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** The administrator of one mirror, who takes random steps. For one thread at a time. */
+/** The administrator of one mirror, who takes random steps. For one thread, except {@link #watch}. */
 final class MirrorOperator {
   private static final Duration SYNC_PAUSE = Duration.ofMillis(400);
+  private static final Duration WATCH_PAUSE = Duration.ofMillis(700);
 
   private record Step(String name, Task task) {}
 
@@ -66,6 +67,15 @@ final class MirrorOperator {
           "%s, active at %s: %s"
               .formatted(mirror.names.mirror(), mirror.active().name(), step.name()));
       step.task().run();
+    }
+  }
+
+  /** Watches the status at both sites, whose questions to each other then meet role changes. */
+  void watch(List<FaultySite> sites) throws Exception {
+    for (int turn = 0; journal.areFaultsAllowed(); turn++) {
+      String path = "/v1/mirrors/" + mirror.names.mirror() + "?refresh=true";
+      sites.get(turn % sites.size()).call("GET", path, null);
+      Thread.sleep(WATCH_PAUSE.toMillis());
     }
   }
 
