@@ -31,7 +31,7 @@ final class CheckedMirror implements AutoCloseable {
   private final RunJournal journal;
   private FaultySite active;
   private int drills;
- private String lastVolumeId = "";
+  private String lastVolumeId = "";
 
   /**
    * @param sites the active one first

@@ -126,7 +126,12 @@ final class FaultRun implements AutoCloseable {
           for (String volume : operator.mirror.names.volumes("")) {
             journal.await(
                 volume + " is online",
-                () -> single.call("GET", "/v1/volumes/" + volume, null).body().path("online").asBoolean());
+                () ->
+                    single
+                        .call("GET", "/v1/volumes/" + volume, null)
+                        .body()
+                        .path("online")
+                        .asBoolean());
           }
           stalls.get(operator).close();
         });

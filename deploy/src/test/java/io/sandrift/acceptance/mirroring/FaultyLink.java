@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
@@ -29,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * The HTTP proxy through which the other site reaches one site. Unlike a proxy for TCP, it sees
@@ -137,7 +137,7 @@ final class FaultyLink implements AutoCloseable {
   }
 
   Stall stall(String volumeId) {
- Stall stall = new Stall(volumeId);
+    Stall stall = new Stall(volumeId);
     stalls.add(stall);
     return stall;
   }

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** The administrator of one mirror, who takes random steps. For one thread, except {@link #watch}. */
+/**
+ * The administrator of one mirror, who takes random steps. For one thread, except {@link #watch}.
+ */
 final class MirrorOperator {
   private static final Duration SYNC_PAUSE = Duration.ofMillis(400);
   private static final Duration WATCH_PAUSE = Duration.ofMillis(700);
