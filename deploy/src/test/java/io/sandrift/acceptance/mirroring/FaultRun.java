@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * recovery, and the loss of the single server's disk. For one thread.
  */
 final class FaultRun implements AutoCloseable {
-  private static final List<String> MIRRORS = List.of("shop", "mail", "wiki");
+  private static final List<String> MIRRORS = List.of("shop", "mail", "wiki", "chat");
 
   /** How long a standby gets to finish a transfer from a site that has lost its data. */
   private static final Duration AFTER_LOSS = Duration.ofSeconds(5);

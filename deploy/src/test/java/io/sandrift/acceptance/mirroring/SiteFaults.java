@@ -22,7 +22,7 @@ final class SiteFaults {
   private static final double NEARLY_NO_CORES = 0.03;
 
   private enum Fault {
-    SHORT_PAUSE(40),
+    SHORT_PAUSE(60),
     PAUSE(3),
     PAUSE_BEYOND_SESSION(1),
     HIDDEN_PAUSE(3),
