@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class LoggingHost implements AutoCloseable {
   private volatile boolean isWanted = true;
   private volatile boolean isClosed;
   private volatile long openedSince = Long.MIN_VALUE;
+  private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
   /** The host's thread while it has sessions, or is logging in. Guarded by this. */
   private @Nullable Thread busy;
@@ -67,7 +69,7 @@ final class LoggingHost implements AutoCloseable {
   }
 
   void start() {
-    journal.start(toString(), this::run);
+    ended = journal.start(toString(), this::run);
   }
 
   /** Logs out after the present step. That step is abandoned only if the site isn't active. */
@@ -192,10 +194,12 @@ final class LoggingHost implements AutoCloseable {
     return "the host of " + names.mirror() + " at " + site.name();
   }
 
+  /** Waits for the host's thread, which needs the initiator to log out. */
   @Override
   public void close() {
     isClosed = true;
     isWanted = false;
     interrupt();
+    ended.orTimeout(COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 }

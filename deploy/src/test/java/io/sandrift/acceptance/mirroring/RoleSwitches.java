@@ -6,6 +6,7 @@ import static io.sandrift.volume.mirroring.MirrorRole.OPENING;
 import static io.sandrift.volume.mirroring.MirrorRole.STANDBY;
 
 import io.sandrift.acceptance.mirroring.FaultyLink.Stall;
+import io.sandrift.acceptance.mirroring.FaultySite.Answer;
 import io.sandrift.acceptance.mirroring.RunJournal.Task;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.time.Duration;
@@ -155,10 +156,9 @@ final class RoleSwitches {
               && mirror.status(loser).epoch() >= mirror.status(survivor).epoch()) {
             promote(survivor, true);
           }
-          if (role(loser) != STANDBY) {
-            loser.call("POST", mirror.names.route("demote"), Map.of());
-          }
-          return role(loser) == STANDBY;
+          // The status may show the role before the diverged writes have their snapshot.
+          Answer answer = loser.call("POST", mirror.names.route("demote"), Map.of());
+          return answer.isOk() && answer.body().path("role").asText().equals("standby");
         });
     mirror.setActive(survivor);
   }
