@@ -385,11 +385,15 @@ class AdminApiIT {
                   .replace("{snapshot}", "api:described")
                   .replace("{service}", "standard")
                   .replace("{target}", "nas")
+                  .replace("{mirror}", "shop")
                   .replace("{part}", "server-2")
                   .replace("api/recovery", "api/recovery?from=server-1")
                   .replace("{kind}", "size?text=1GiB")
                   .replace("{id}", known.getOrDefault(collection, "1"));
-          wrong.addAll(exchanged(check, "get", template, there, null, 200));
+          // A mirror needs a second cluster; MirrorLinkIT checks that answer.
+          if (!template.contains("{mirror}")) {
+            wrong.addAll(exchanged(check, "get", template, there, null, 200));
+          }
           if (!there.equals(template)
               && !template.contains("{service}")
               && !template.contains("{kind}")) {

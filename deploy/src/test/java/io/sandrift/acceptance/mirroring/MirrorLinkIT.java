@@ -1,5 +1,7 @@
 package io.sandrift.acceptance.mirroring;
 
+import io.sandrift.acceptance.OpenApiCheck;
+
 import static io.sandrift.acceptance.backup.BackupSite.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -94,6 +96,38 @@ class MirrorLinkIT {
               .isIn(401, 429);
         }
       }
+    }
+  }
+
+  @Test
+  void theAnswersAboutMirrorsAreAsTheOpenApiDocumentSays() throws Exception {
+    sites.mirrorNewVolume("described");
+    OpenApiCheck check =
+        new OpenApiCheck(
+            Json.MAPPER.readTree(PairedSites.send(west, "GET", "/v1/openapi.json", "", "").body()));
+
+    for (String route :
+        List.of("get ", "get /{mirror}", "post /{mirror}/verify", "post /{mirror}/test")) {
+      String method = route.substring(0, route.indexOf(' '));
+      String template = "/v1/mirrors" + route.substring(method.length() + 1);
+      HttpResponse<String> answer =
+          PairedSites.send(
+              west,
+              method.toUpperCase(Locale.ROOT),
+              template.replace("{mirror}", "described"),
+              "",
+              "");
+
+      assertThat(answer.statusCode()).as(route).isBetween(200, 201);
+      assertThat(
+              check.answer(
+                  method,
+                  template,
+                  answer.statusCode(),
+                  "application/json",
+                  Json.MAPPER.readTree(answer.body())))
+          .as(route)
+          .isEmpty();
     }
   }
 
