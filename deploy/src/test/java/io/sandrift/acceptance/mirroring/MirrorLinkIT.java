@@ -1,12 +1,11 @@
 package io.sandrift.acceptance.mirroring;
 
-import io.sandrift.acceptance.OpenApiCheck;
-
 import static io.sandrift.acceptance.backup.BackupSite.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.acceptance.OpenApiCheck;
 import io.sandrift.acceptance.backup.BackupSite;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.load.json.Json;
@@ -196,19 +195,22 @@ class MirrorLinkIT {
   void aTransferContinuesFromItsPositionAfterACutLink() throws Exception {
     sites.mirrorNewVolume("cut");
     east.write("cut", 0, 8 * MIB, 2);
-    long before = PairedSites.copiedBytes(west);
     west.run("mirror limit east --rate 1MiB/s");
     west.run("mirror sync cut --no-wait");
     west.eventually("mirror status cut -o json", "\"bytes\" ?: ?[1-9]");
 
     sites.link.cut();
     west.eventually("mirror status cut", "can't be reached");
+    long saved = west.json("mirror status cut").at("/transfer/bytes").asLong();
+    long before = PairedSites.copiedBytes(west);
     sites.link.repair();
     west.run("mirror limit east --rate none");
 
     PairedSites.awaitState(west, "cut", "ok");
     sites.assertSameAfterSync("cut", "cut");
-    assertThat(PairedSites.copiedBytes(west) - before).isLessThan(10L * MIB);
+    assertThat(PairedSites.copiedBytes(west) - before)
+        .isLessThanOrEqualTo(8L * MIB - saved)
+        .isLessThan(8L * MIB);
   }
 
   @Test
