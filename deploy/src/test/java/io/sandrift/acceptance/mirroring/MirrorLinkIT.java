@@ -3,6 +3,7 @@ package io.sandrift.acceptance.mirroring;
 import static io.sandrift.acceptance.backup.BackupSite.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.OpenApiCheck;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -195,22 +197,25 @@ class MirrorLinkIT {
   void aTransferContinuesFromItsPositionAfterACutLink() throws Exception {
     sites.mirrorNewVolume("cut");
     east.write("cut", 0, 8 * MIB, 2);
-    west.run("mirror limit east --rate 1MiB/s");
+    west.run("mirror limit east --rate 256KiB/s");
     west.run("mirror sync cut --no-wait");
     west.eventually("mirror status cut -o json", "\"bytes\" ?: ?[1-9]");
 
     sites.link.cut();
-    west.eventually("mirror status cut", "can't be reached");
+    // Long enough for the attempt to fail, and to discard what it has fetched since its checkpoint.
+    await()
+        .during(Duration.ofSeconds(4))
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> west.run("mirror status cut").contains("can't be reached"));
     long saved = west.json("mirror status cut").at("/transfer/bytes").asLong();
+    assertThat(saved).isPositive();
     long before = PairedSites.copiedBytes(west);
     sites.link.repair();
     west.run("mirror limit east --rate none");
 
     PairedSites.awaitState(west, "cut", "ok");
     sites.assertSameAfterSync("cut", "cut");
-    assertThat(PairedSites.copiedBytes(west) - before)
-        .isLessThanOrEqualTo(8L * MIB - saved)
-        .isLessThan(8L * MIB);
+    assertThat(PairedSites.copiedBytes(west) - before).isEqualTo(8L * MIB - saved);
   }
 
   @Test
