@@ -42,7 +42,7 @@ final class MirrorWatch {
   private String lastLine = "";
 
   MirrorWatch(MirrorApi api, String mirror, Consumer<String> progress) {
-    this(api, mirror, progress, System::nanoTime, time -> LockSupport.parkNanos(time.toNanos()));
+    this(api, mirror, progress, System::nanoTime, MirrorWatch::sleep);
   }
 
   MirrorWatch(
@@ -133,5 +133,13 @@ final class MirrorWatch {
     return new CommandFailure(
         ExitCode.FAILURE,
         ControlCharacters.escapeLine("mirror '%s' %s; %s".formatted(mirror, what, advice)));
+  }
+
+  /** Parking may end early, and a round that is requested too soon would never count as new. */
+  private static void sleep(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
+      LockSupport.parkNanos(left);
+    }
   }
 }
