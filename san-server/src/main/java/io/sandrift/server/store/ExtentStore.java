@@ -137,7 +137,7 @@ public final class ExtentStore implements AutoCloseable {
     this.waits = new DiskWaits(health.watch(), waitingReads(), meter, probe::wake);
     this.syncer = new Syncer(index, waits.sync);
     this.log = new StoreLog(this, layer, directory, options);
-    this.reclaimer = new SlotReclaimer(syncer, new BackgroundThrottle(meter));
+    this.reclaimer = new SlotReclaimer(syncer, new BackgroundThrottle(meter), this::hasAmpleSpace);
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
     writebackThread.setDaemon(true);
@@ -502,6 +502,18 @@ public final class ExtentStore implements AutoCloseable {
 
   synchronized List<SlotPool> slotPools() {
     return List.copyOf(slotPools.values());
+  }
+
+  private boolean hasAmpleSpace() {
+    try {
+      return usageOnDisk().hasAmpleSpace();
+    } catch (IOException e) {
+      return false; // a disk that can't tell its free space counts as full
+    }
+  }
+
+  SlotReclaimer reclaimer() {
+    return reclaimer;
   }
 
   IoThreads ioThreads() {

@@ -643,8 +643,9 @@ public final class LineageStore implements Stage, ExtentUsage {
    * @return whether nothing is left to do
    */
   public boolean collect(Collection<View> live, long number, BooleanSupplier shouldContinue) {
-    return live.isEmpty()
-        || records.scan(() -> collector().collect(new LiveViews(live), number, shouldContinue));
+    BooleanSupplier pass =
+        () -> records.scan(() -> collector().collect(new LiveViews(live), number, shouldContinue));
+    return live.isEmpty() || store.reclaimer().duringMerge(pass);
   }
 
   /** See {@link LayerGarbageCollector#isFreeOf}. */

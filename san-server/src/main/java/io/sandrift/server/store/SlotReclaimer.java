@@ -5,6 +5,7 @@ import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.index.IndexDatabase;
 import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,9 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,11 @@ import org.slf4j.LoggerFactory;
  * <p>Clearing punches a hole, which returns the space to the file system. Without hole support, it
  * overwrites nonzero data with zeros. The backlog is one bit for each slot in its {@link SlotPool},
  * however much is deleted.
+ *
+ * <p>A merge of snapshot layers frees slots in the order of the volume, and so scattered over their
+ * file. By its end, most of their neighbours are free too, and one hole for many slots costs a
+ * fraction of one for each. So the thread waits for that, unless the disk is idle or short of
+ * space.
  */
 final class SlotReclaimer implements AutoCloseable {
 
@@ -44,7 +52,14 @@ final class SlotReclaimer implements AutoCloseable {
   /** The longest wait for more slots after a batch, so that one sync serves them all. */
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /** The longest wait for the end of the merges. */
+  private static final Duration MAX_MERGE_WAIT = Duration.ofSeconds(30);
+
+  private static final long MERGE_POLL_MILLIS = 100;
+
   private final Syncer syncer;
+  private final BooleanSupplier hasAmpleSpace;
+  private final AtomicInteger merges = new AtomicInteger();
   private final BackgroundThrottle throttle;
   private final List<SlotPool> pools = new CopyOnWriteArrayList<>();
   private final Semaphore work = new Semaphore(0);
@@ -52,7 +67,8 @@ final class SlotReclaimer implements AutoCloseable {
   private volatile boolean isClosed;
 
   @SuppressWarnings("ThreadPriorityCheck") // a hint to the scheduler; nothing depends on it
-  SlotReclaimer(Syncer syncer, BackgroundThrottle throttle) {
+  SlotReclaimer(Syncer syncer, BackgroundThrottle throttle, BooleanSupplier hasAmpleSpace) {
+    this.hasAmpleSpace = hasAmpleSpace;
     this.throttle = throttle;
     this.syncer = syncer;
     thread.setDaemon(true);
@@ -76,10 +92,21 @@ final class SlotReclaimer implements AutoCloseable {
     }
   }
 
+  /** Runs a pass that merges layers, on the calling thread, and returns its result. */
+  boolean duringMerge(BooleanSupplier pass) {
+    merges.incrementAndGet();
+    try {
+      return pass.getAsBoolean();
+    } finally {
+      merges.decrementAndGet();
+    }
+  }
+
   private void run() {
     try {
       while (!isClosed) {
         work.acquire();
+        awaitMerges();
         work.drainPermits();
         for (SlotPool slots : pools) {
           reclaim(slots);
@@ -87,6 +114,17 @@ final class SlotReclaimer implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       FaultHandler.report("The thread that clears freed slots", e);
+    }
+  }
+
+  private void awaitMerges() throws InterruptedException {
+    long end = System.nanoTime() + MAX_MERGE_WAIT.toNanos();
+    while (merges.get() > 0
+        && !isClosed
+        && end - System.nanoTime() > 0
+        && throttle.isDiskBusy(System.nanoTime())
+        && hasAmpleSpace.getAsBoolean()) {
+      TimeUnit.MILLISECONDS.sleep(MERGE_POLL_MILLIS);
     }
   }
 

@@ -14,6 +14,11 @@ public record StoreUsage(long capacity, long allocated, long reclaiming) {
     return Math.max(0, capacity - allocated);
   }
 
+  /** Whether over a quarter is free right now, so that freeing more space may wait. */
+  public boolean hasAmpleSpace() {
+    return free() - reclaiming > capacity / 4;
+  }
+
   /** This usage if so many bytes were freed. */
   public StoreUsage less(long bytes) {
     return new StoreUsage(capacity, Math.max(0, allocated - bytes), reclaiming);

@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.fault.ExpectedFault;
@@ -34,6 +35,9 @@ class SlotReclaimerTest {
 
   @TempDir Path directory;
   private final VolatileFiles files = new VolatileFiles();
+  private final DiskMeter meter = new DiskMeter();
+  private final AtomicInteger spaceChecks = new AtomicInteger();
+  private volatile int checksUntilFull = Integer.MAX_VALUE;
   private ExtentIndex index;
   private Syncer syncer;
   private SlotReclaimer reclaimer;
@@ -46,7 +50,14 @@ class SlotReclaimerTest {
                 directory.resolve("index"), directory.resolve("synced"), files, List.of()));
     index.begin();
     syncer = new Syncer(index, DiskWaits.Wait.UNCOUNTED);
-    reclaimer = new SlotReclaimer(syncer, new BackgroundThrottle(new DiskMeter()));
+    reclaimer =
+        new SlotReclaimer(
+            syncer,
+            new BackgroundThrottle(meter),
+            () -> {
+              meter.wrote(1); // hosts keep the disk busy
+              return spaceChecks.incrementAndGet() < checksUntilFull;
+            });
     reclaimer.start();
   }
 
@@ -104,6 +115,49 @@ class SlotReclaimerTest {
       }
     }
     assertThat(family.take(false)).isEqualTo(-1);
+  }
+
+  @Test
+  void aBusyDiskClearsTheSlotsOfAMergeAtItsEnd() throws Exception {
+    meter.wrote(1);
+
+    // The thread must not see the pool before the merge, or it could be clearing it already.
+    reclaimer.duringMerge(
+        () -> {
+          freeTheOnlySlot();
+          await().atMost(Duration.ofSeconds(10)).until(() -> spaceChecks.get() >= 3);
+          assertThat(waitingBytes()).isEqualTo(SLOT);
+          return true;
+        });
+
+    awaitCleared();
+  }
+
+  @Test
+  void aDiskThatFillsUpDoesNotWaitForTheEndOfAMerge() throws Exception {
+    meter.wrote(1);
+    checksUntilFull = 3;
+
+    awaitClearedDuringMerge();
+  }
+
+  @Test
+  void anIdleDiskDoesNotWaitForTheEndOfAMerge() throws Exception {
+    awaitClearedDuringMerge();
+  }
+
+  private void awaitClearedDuringMerge() {
+    reclaimer.duringMerge(
+        () -> {
+          freeTheOnlySlot();
+          awaitCleared();
+          return true;
+        });
+  }
+
+  private void freeTheOnlySlot() {
+    assertThatCode(() -> used(SLOT, 1).free(0)).doesNotThrowAnyException();
+    reclaimer.wake();
   }
 
   @Test

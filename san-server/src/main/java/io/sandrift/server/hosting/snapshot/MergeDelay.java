@@ -16,9 +16,6 @@ import java.util.function.Supplier;
 final class MergeDelay {
   static final Duration MAX_DELAY = Duration.ofMinutes(2);
 
-  /** A disk with a smaller share of free space is filling up, and needs its space at once. */
-  private static final double MIN_FREE_SHARE = 0.25;
-
   /** The lineage may grow by this share of a disk's free space between two passes. */
   private static final double MAX_GROWTH = 0.1;
 
@@ -69,7 +66,6 @@ final class MergeDelay {
   }
 
   private boolean hasSpareSpace(StoreUsage disk) {
-    double free = (double) (disk.free() - disk.reclaiming());
-    return free > MIN_FREE_SHARE * disk.capacity() && grownBytes < MAX_GROWTH * free;
+    return disk.hasAmpleSpace() && grownBytes < MAX_GROWTH * (disk.free() - disk.reclaiming());
   }
 }
