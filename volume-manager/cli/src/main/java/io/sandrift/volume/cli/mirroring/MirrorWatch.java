@@ -42,7 +42,7 @@ final class MirrorWatch {
   private String lastLine = "";
 
   MirrorWatch(MirrorApi api, String mirror, Consumer<String> progress) {
-    this(api, mirror, progress, System::nanoTime, MirrorWatch::sleep);
+    this(api, mirror, progress, System::nanoTime, time -> LockSupport.parkNanos(time.toNanos()));
   }
 
   MirrorWatch(
@@ -72,8 +72,14 @@ final class MirrorWatch {
             .plusSeconds(Objects.requireNonNullElse(copied.lagSeconds(), 0L))
             .plus(LAG_PRECISION);
     pause.accept(LAG_PRECISION);
-    api.sync(mirror);
-    return until(view -> view.syncedAt() != null && !view.syncedAt().isBefore(now));
+    // A round may still begin too early, as when the clocks of two servers differ.
+    MirrorView view = copied;
+    while (view.syncedAt() == null || view.syncedAt().isBefore(now)) {
+      Instant before = view.syncedAt();
+      api.sync(mirror);
+      view = until(next -> next.syncedAt() != null && !next.syncedAt().equals(before));
+    }
+    return view;
   }
 
   /**
@@ -133,13 +139,5 @@ final class MirrorWatch {
     return new CommandFailure(
         ExitCode.FAILURE,
         ControlCharacters.escapeLine("mirror '%s' %s; %s".formatted(mirror, what, advice)));
-  }
-
-  /** Parking may end early, and a round that is requested too soon would never count as new. */
-  private static void sleep(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
-      LockSupport.parkNanos(left);
-    }
   }
 }

@@ -80,6 +80,16 @@ class MirrorWatchTest {
     assertThat(watch.untilSynced().syncedAt()).isEqualTo(SYNCED.plusSeconds(23));
   }
 
+  @Test
+  void aSyncIsRequestedAgainAfterARoundThatBeganTooEarly() {
+    site.answer("POST /v1/mirrors/shop/sync", shop());
+    site.answer(SHOP, shop(), syncedAfter(20), syncedAfter(23));
+
+    watch.untilSynced();
+
+    assertThat(site.count("POST /v1/mirrors/shop/sync")).isEqualTo(2);
+  }
+
   private static ObjectNode shop() {
     return ScriptedSite.mirror("shop", STANDBY, ACTIVE);
   }

@@ -32,6 +32,7 @@ final class ScriptedSite implements AutoCloseable {
   private final HttpServer server;
   private final Map<String, Deque<Answer>> answers = new ConcurrentHashMap<>();
   private final Map<String, JsonNode> requests = new ConcurrentHashMap<>();
+  private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
   private record Answer(int status, Object body) {}
 
@@ -84,9 +85,14 @@ final class ScriptedSite implements AutoCloseable {
     return requests;
   }
 
+  int count(String route) {
+    return counts.getOrDefault(route, 0);
+  }
+
   private void serve(HttpExchange exchange) throws IOException {
     try (exchange) {
       String route = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
+      counts.merge(route, 1, Integer::sum);
       requests.put(route, Json.MAPPER.readTree(exchange.getRequestBody()));
       Deque<Answer> queue =
           answers.getOrDefault(route, new ArrayDeque<>(List.of(new Answer(404, Map.of()))));
