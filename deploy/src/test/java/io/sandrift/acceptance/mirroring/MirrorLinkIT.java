@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.OpenApiCheck;
-import io.sandrift.acceptance.backup.BackupSite;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.mirroring.link.Endpoint;
@@ -19,36 +18,20 @@ import io.sandrift.volume.text.TokenText;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Pairing, what the link's secrets open, and a link or a standby that can't take more. */
 @Tag("S11")
 @Tag("long")
-class MirrorLinkIT {
-
-  private static PairedSites sites;
-  private static BackupSite east;
-  private static BackupSite west;
-
-  @BeforeAll
-  static void start(@TempDir Path files) throws Exception {
-    sites = new PairedSites(files, "256MiB");
-    east = sites.east;
-    west = sites.west;
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    sites.close();
+class MirrorLinkIT extends PairedSitesFixture {
+  @Override
+  String capacityOfWest() {
+    return "256MiB";
   }
 
   @Test
@@ -174,7 +157,7 @@ class MirrorLinkIT {
   }
 
   /** Pairs as a site that doesn't exist, and returns its secret. */
-  private static String pairByHand(String name) throws Exception {
+  private String pairByHand(String name) throws Exception {
     String invitation =
         Json.MAPPER
             .readTree(TokenText.decode(sites.token().substring("sdp1_".length()), 1))

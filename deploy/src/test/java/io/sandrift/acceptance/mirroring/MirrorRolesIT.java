@@ -5,43 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.acceptance.RawLogin;
-import io.sandrift.acceptance.backup.BackupSite;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.DamageMarks;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.curator.framework.CuratorFramework;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Switch-overs, failovers and failbacks between two sites, and what a standby refuses. */
 @Tag("S11")
 @Tag("long")
-class MirrorRolesIT {
-
-  private static PairedSites sites;
-  private static BackupSite east;
-  private static BackupSite west;
-
-  @BeforeAll
-  static void start(@TempDir Path files) throws Exception {
-    sites = new PairedSites(files);
-    east = sites.east;
-    west = sites.west;
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    sites.close();
-  }
+class MirrorRolesIT extends PairedSitesFixture {
 
   @AfterEach
   void liftLimits() {

@@ -11,39 +11,19 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.load.ensemble.ZnodeTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.curator.framework.CuratorFramework;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a standby copies when its source's volumes, or its own, change in every way. */
 @Tag("S11")
 @Tag("long")
-class MirrorRoundsIT {
-
-  private static PairedSites sites;
-  private static BackupSite east;
-  private static BackupSite west;
-
-  @BeforeAll
-  static void start(@TempDir Path files) throws Exception {
-    sites = new PairedSites(files);
-    east = sites.east;
-    west = sites.west;
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    sites.close();
-  }
+class MirrorRoundsIT extends PairedSitesFixture {
 
   @Test
   void aRoundSendsOnlyTheChangedBlocks() throws Exception {
@@ -235,7 +215,7 @@ class MirrorRoundsIT {
   }
 
   /** Changes a standby in the middle of a round, as a fault of the product or of a disk might. */
-  private static void writeBehindTheMirrorsBack(String name) throws Exception {
+  private void writeBehindTheMirrorsBack(String name) throws Exception {
     east.write(name, 4 * MIB, 4 * MIB, 14);
     west.run("mirror limit east --rate 256KiB/s");
     west.run("mirror sync " + name + " --no-wait");
@@ -277,7 +257,7 @@ class MirrorRoundsIT {
         .contains("belongs to mirror 'single'");
   }
 
-  private static String newestPoint(BackupSite site, String mirror) throws IOException {
+  private String newestPoint(BackupSite site, String mirror) throws IOException {
     JsonNode points = site.json("mirror status " + mirror).path("points");
     return points.get(points.size() - 1).path("name").asText();
   }

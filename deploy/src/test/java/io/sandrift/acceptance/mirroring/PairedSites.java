@@ -27,10 +27,6 @@ final class PairedSites implements AutoCloseable {
   final BackupSite west;
   final CuttableProxy link;
 
-  PairedSites(Path files) throws Exception {
-    this(files, "0");
-  }
-
   PairedSites(Path files, String capacityOfWest) throws Exception {
     east = new BackupSite(files.resolve("east"));
     west = new BackupSite(files.resolve("west"), capacityOfWest);
