@@ -1,21 +1,15 @@
 package io.sandrift.server.mirroring.transfer;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import io.sandrift.server.block.IoCompletion;
-import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.InternalDisks;
+import io.sandrift.server.hosting.VolumeIo;
 import io.sandrift.server.mirroring.link.Pieces;
 import io.sandrift.server.mirroring.state.MirrorException;
-import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
 
 /**
  * Reads and writes many ranges of a volume or a snapshot at once, through a login of this server.
@@ -29,16 +23,14 @@ final class RangeDisk implements AutoCloseable {
   /** One request to zero a range must not occupy an event loop for long. */
   private static final long MAX_ZERO_BYTES = 64 << 20;
 
-  private final InternalDisks.Disk disk;
-  private final Volume volume;
+  private final VolumeIo io;
 
   RangeDisk(InternalDisks.Disk disk, Volume volume) {
-    this.disk = disk;
-    this.volume = volume;
+    this.io = new VolumeIo(disk, volume, reason -> MirrorException.refused("%s", reason));
   }
 
   long sizeBytes() {
-    return disk.device().length();
+    return io.sizeBytes();
   }
 
   /** Returns each piece's content, or nothing for a piece that has a damaged block. */
@@ -49,20 +41,9 @@ final class RangeDisk implements AutoCloseable {
   }
 
   private CompletableFuture<Optional<byte[]>> read(Pieces.Piece piece) {
-    int length = piece.length();
-    ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length, length);
-    return start(done -> disk.device().read(piece.offset(), buffer, 0, length, done))
-        .thenApply(
-            status -> {
-              if (status == IoStatus.MEDIUM_ERROR) {
-                return Optional.<byte[]>empty();
-              }
-              require(status, piece.offset());
-              byte[] content = new byte[length];
-              buffer.getBytes(0, content);
-              return Optional.of(content);
-            })
-        .whenComplete((content, failure) -> buffer.release());
+    byte[] content = new byte[piece.length()];
+    return io.read(piece.offset(), content, content.length)
+        .thenApply(isRead -> isRead ? Optional.of(content) : Optional.empty());
   }
 
   /** Blocks of zeros are freed instead of written, so that the volume stays thin. */
@@ -78,9 +59,7 @@ final class RangeDisk implements AutoCloseable {
             }
             long offset = piece.offset() + from;
             writes.add(
-                isZero
-                    ? startZeroing(offset, to - from)
-                    : startWriting(offset, content, from, to - from));
+                isZero ? io.zero(offset, to - from) : io.write(offset, content, from, to - from));
             from = to;
           }
         });
@@ -91,63 +70,22 @@ final class RangeDisk implements AutoCloseable {
     return Pieces.isZero(content, from, Math.min(content.length, from + BLOCK_BYTES));
   }
 
-  private CompletableFuture<?> startWriting(long offset, byte[] content, int from, int length) {
-    ByteBuf buffer =
-        ByteBufAllocator.DEFAULT.directBuffer(length, length).writeBytes(content, from, length);
-    return start(done -> disk.device().write(offset, buffer, 0, length, done))
-        .whenComplete((status, failure) -> buffer.release())
-        .thenAccept(status -> require(status, offset));
-  }
-
   void zero(long offset, long length) {
     for (long at = offset; at < offset + length; at += MAX_ZERO_BYTES) {
-      awaitAll(List.of(startZeroing(at, Math.min(MAX_ZERO_BYTES, offset + length - at))));
+      VolumeIo.await(io.zero(at, Math.min(MAX_ZERO_BYTES, offset + length - at)));
     }
-  }
-
-  private CompletableFuture<?> startZeroing(long offset, long length) {
-    return start(done -> disk.device().zero(offset, length, done))
-        .thenAccept(status -> require(status, offset));
   }
 
   void flush() {
-    require(start(disk.device()::flush).join(), 0);
-  }
-
-  /** Needs no timeout: the route completes every request. */
-  private static CompletableFuture<IoStatus> start(Consumer<IoCompletion> request) {
-    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
-    request.accept(ended::complete);
-    return ended;
+    io.flush();
   }
 
   private static void awaitAll(List<? extends CompletableFuture<?>> requests) {
-    try {
-      CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new)).join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
-  }
-
-  private void require(IoStatus status, long offset) {
-    switch (status) {
-      case OK -> {}
-      case NO_SPACE ->
-          throw MirrorException.refused(
-              "the servers have no space left for volume '%s'; delete something, or add space",
-              volume.name());
-      case MEDIUM_ERROR ->
-          throw MirrorException.refused(
-              "volume '%s' has a disk error near byte %d; see 'sandrift cluster status'",
-              volume.name(), offset);
-      default ->
-          throw new UnavailableException(
-              "volume '" + volume.name() + "' doesn't answer (" + status + ")");
-    }
+    VolumeIo.await(CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new)));
   }
 
   @Override
   public void close() {
-    disk.release().run();
+    io.close();
   }
 }
