@@ -314,11 +314,7 @@ public final class MirrorCommands {
                     point,
                     new NewClone(spec, VolumeId.randomOfSecondKind(), list),
                     any -> {});
-    VolumeCatalog.Creation made =
-        site.access().of(volume.id()).isGuarded()
-            ? site.access().createWithList(false, creation)
-            : creation.apply(CompanionZnodes.NONE);
-    if (!made.created()) {
+    if (!site.access().createCopy(site.access().of(volume.id()).isGuarded(), creation).created()) {
       throw nameTaken(spec.name());
     }
   }

@@ -44,11 +44,26 @@ public final class VolumeTransitions {
   private final CuratorFramework zookeeper;
   private final InstantSource clock;
   private final NameIndex index;
+  private final Precondition precondition;
 
   public VolumeTransitions(CuratorFramework zookeeper, InstantSource clock) {
+    this(zookeeper, clock, Precondition.NONE);
+  }
+
+  private VolumeTransitions(
+      CuratorFramework zookeeper, InstantSource clock, Precondition precondition) {
+    this.precondition = precondition;
     this.zookeeper = zookeeper;
     this.clock = clock;
     this.index = new NameIndex(zookeeper);
+  }
+
+  /**
+   * The same operations, but a volume's record changes only while a condition holds. Purges are not
+   * covered.
+   */
+  public VolumeTransitions onlyIf(Precondition condition) {
+    return new VolumeTransitions(zookeeper, clock, condition);
   }
 
   /** Gives a volume another name. Its target stays. */
@@ -169,7 +184,7 @@ public final class VolumeTransitions {
    * @throws VolumeRefusedException if it was trashed or restored since the caller saw it
    */
   public void purge(Volume seen, Runnable guard) {
-    ZooKeeperVolumeCatalog.retrying(
+    Znodes.retrying(
         "delete volume '" + seen.name() + "'",
         () -> {
           Optional<Volume> now = read(seen).map(ZooKeeperVolumeCatalog::decode);
@@ -207,7 +222,7 @@ public final class VolumeTransitions {
   }
 
   private Volume change(String verb, Volume seen, Change change) {
-    return ZooKeeperVolumeCatalog.retrying(
+    return Znodes.retrying(
         verb + " volume '" + seen.name() + "'",
         () -> {
           ChildData znode =
@@ -219,6 +234,7 @@ public final class VolumeTransitions {
             return before;
           }
           operations.addAll(index.changeOperations(before, after));
+          operations.addAll(precondition.checks());
           operations.add(write(znode, after));
           Znodes.commit(zookeeper, operations);
           return after.written();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.apache.curator.RetryLoop;
 import org.apache.curator.framework.CuratorFramework;
@@ -27,6 +28,8 @@ public final class Znodes {
 
   /** ZooKeeper drops a client that sends it more than a megabyte at once (jute.maxbuffer). */
   private static final int MAX_TRANSACTION_BYTES = 1_000_000;
+
+  private static final int MAX_ATTEMPTS = 20;
 
   private Znodes() {}
 
@@ -150,6 +153,33 @@ public final class Znodes {
     } catch (Exception e) {
       throw e.getCause() instanceof CatalogException explained ? explained : failure(action, e);
     }
+  }
+
+  /**
+   * As {@link #withZooKeeper}, but repeats the requests while concurrent changes make their
+   * transaction fail. A short random pause lets one of the competitors finish.
+   */
+  public static <T> T retrying(String action, Callable<T> requests) {
+    return withZooKeeper(
+        action,
+        () -> {
+          for (int attempt = 1; ; attempt++) {
+            try {
+              return requests.call();
+            } catch (KeeperException.BadVersionException
+                | KeeperException.NodeExistsException
+                | KeeperException.NoNodeException
+                | KeeperException.NotEmptyException conflict) {
+              if (attempt == MAX_ATTEMPTS) {
+                throw new UnavailableException(
+                    "could not %s: others changed it %d times meanwhile; repeat"
+                        .formatted(action, MAX_ATTEMPTS),
+                    conflict);
+              }
+              Thread.sleep(ThreadLocalRandom.current().nextInt(10 * attempt));
+            }
+          }
+        });
   }
 
   /** Creates the exception for a read that ZooKeeper did not answer. */

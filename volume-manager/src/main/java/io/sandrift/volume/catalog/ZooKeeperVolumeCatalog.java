@@ -1,7 +1,6 @@
 package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -52,8 +50,6 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
   public static final String SCHEDULES = ZnodeTree.SCHEDULES.path();
 
   /** Retry limit for a change that conflicts with a concurrent one. */
-  private static final int ATTEMPTS = 20;
-
   private static final Logger log = LoggerFactory.getLogger(ZooKeeperVolumeCatalog.class);
 
   private final CuratorFramework zookeeper;
@@ -104,7 +100,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
   public Creation create(VolumeSpec spec, CompanionZnodes records) {
     VolumeId id = newIds.get();
     spec.name().requireUnreserved();
-    return retrying(
+    return Znodes.retrying(
         "create volume '" + spec.name() + "'",
         () -> {
           Optional<Volume> found = read(spec.name());
@@ -150,12 +146,12 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
 
   @Override
   public Optional<Volume> find(VolumeName name) {
-    return retrying("read volume '" + name + "'", () -> read(name));
+    return Znodes.retrying("read volume '" + name + "'", () -> read(name));
   }
 
   @Override
   public List<Volume> list() {
-    return retrying(
+    return Znodes.retrying(
         "list the volumes",
         () -> {
           List<String> paths = children().stream().map(name -> path(new VolumeName(name))).toList();
@@ -168,14 +164,14 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
 
   @Override
   public Set<VolumeName> keys() {
-    return retrying(
+    return Znodes.retrying(
         "list the volumes",
         () -> children().stream().map(VolumeName::new).collect(Collectors.toUnmodifiableSet()));
   }
 
   @Override
   public long listVersion() {
-    return retrying(
+    return Znodes.retrying(
         "look at the list of volumes",
         () -> {
           Stat stat = zookeeper.checkExists().forPath(VOLUMES);
@@ -202,7 +198,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
   }
 
   private Optional<Volume> change(VolumeName name, Predicate<Volume> isMeant, JsonNode changes) {
-    return retrying(
+    return Znodes.retrying(
         "change volume '" + name + "'",
         () -> {
           Optional<ChildData> znode = index.recordOf(NameIndex.Claim.NAME, name);
@@ -242,7 +238,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
 
   @Override
   public Optional<Volume> delete(VolumeName name) {
-    return retrying(
+    return Znodes.retrying(
         "delete volume '" + name + "'",
         () -> {
           Optional<Volume> found = read(name);
@@ -255,7 +251,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
 
   @Override
   public boolean isDeleted(VolumeId id) {
-    return retrying(
+    return Znodes.retrying(
         "look for the deletion of volume " + id,
         () -> zookeeper.checkExists().forPath(deletedPath(id)) != null);
   }
@@ -359,32 +355,6 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
     } catch (RuntimeException e) {
       FaultHandler.reportIfBug("Applying a change of the catalog", e);
       log.error("Could not apply the change of {}", path, e);
-    }
-  }
-
-  /** Repeats an operation while concurrent changes make its transaction fail. */
-  static <T> T retrying(String what, Callable<T> operation) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return operation.call();
-      } catch (KeeperException.BadVersionException
-          | KeeperException.NodeExistsException
-          | KeeperException.NoNodeException
-          | KeeperException.NotEmptyException e) {
-        if (attempt == ATTEMPTS) {
-          throw new UnavailableException(
-              "could not " + what + ": others changed it " + ATTEMPTS + " times meanwhile; repeat",
-              e);
-        }
-      } catch (RuntimeException e) {
-        throw e;
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new UnavailableException("interrupted: could not " + what, e);
-      } catch (Exception e) {
-        throw new UnavailableException(
-            "could not " + what + " (" + e + "); " + ZnodeRequests.advice(), e);
-      }
     }
   }
 }

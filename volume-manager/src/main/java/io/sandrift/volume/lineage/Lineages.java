@@ -5,6 +5,7 @@ import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.PendingCopy;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;

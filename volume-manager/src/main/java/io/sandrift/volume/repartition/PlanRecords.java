@@ -4,7 +4,6 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
@@ -39,8 +37,6 @@ public final class PlanRecords implements AutoCloseable {
 
   /** How many finished plans are kept. */
   static final int HISTORY = 50;
-
-  private static final int ATTEMPTS = 20;
 
   /** The result of starting a plan. */
   public sealed interface Beginning {
@@ -106,7 +102,7 @@ public final class PlanRecords implements AutoCloseable {
 
   /** Records a plan that is to run, unless one of its volumes has another plan. */
   public Beginning begin(Plan plan, long bytesPerSecond, String by) {
-    return retrying(
+    return Znodes.retrying(
         "begin a plan",
         () -> {
           makeRoot();
@@ -152,7 +148,7 @@ public final class PlanRecords implements AutoCloseable {
 
   /** All plans, the newest first. */
   public List<PlanRecord> list() {
-    return retrying(
+    return Znodes.retrying(
         "list the plans",
         () -> {
           List<PlanRecord> records = new ArrayList<>();
@@ -182,7 +178,7 @@ public final class PlanRecords implements AutoCloseable {
   /** Publishes this server's progress. The report vanishes when the server's session ends. */
   public void report(long id, MoveReport report) {
     String path = path(id) + "/" + report.server();
-    retrying(
+    Znodes.retrying(
         "report on plan " + id,
         () -> {
           try {
@@ -203,7 +199,7 @@ public final class PlanRecords implements AutoCloseable {
 
   /** Removes this server's report, once it does nothing more for the plan. */
   public void withdrawReport(long id, ServerId server) {
-    retrying(
+    Znodes.retrying(
         "report on plan " + id,
         () -> {
           try {
@@ -217,7 +213,7 @@ public final class PlanRecords implements AutoCloseable {
 
   /** Returns the servers' current reports for a plan, by id. */
   public List<MoveReport> reports(long id) {
-    return retrying(
+    return Znodes.retrying(
         "read the reports on plan " + id,
         () -> {
           List<MoveReport> reports = new ArrayList<>();
@@ -279,24 +275,5 @@ public final class PlanRecords implements AutoCloseable {
 
   private static String path(long id) {
     return ROOT + "/" + id;
-  }
-
-  private static <T> T retrying(String what, Callable<T> work) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return work.call();
-      } catch (KeeperException.BadVersionException
-          | KeeperException.NodeExistsException
-          | KeeperException.NoNodeException e) {
-        if (attempt == ATTEMPTS) {
-          throw new UnavailableException(
-              "could not " + what + ": others change it all the time", e);
-        }
-      } catch (CatalogException e) {
-        throw e;
-      } catch (Exception e) {
-        throw Znodes.failure(what, e);
-      }
-    }
   }
 }

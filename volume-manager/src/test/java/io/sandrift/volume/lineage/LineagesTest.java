@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageMembers;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.LineageException.Reason;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.NameIndex;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -50,6 +51,27 @@ class VolumeLifeTest extends WithLineages {
     assertThat(renamed.id()).isEqualTo(db.id());
     assertThat(renamed.targetName()).isEqualTo(db.targetName());
     assertThat(zookeeper.checkExists().forPath(unit)).isNotNull();
+  }
+
+  @Test
+  void aVolumeStaysIfThePreconditionChangesBeforeItsTransaction() throws Exception {
+    zookeeper.create().forPath("/condition");
+    Precondition outdatedAtOnce =
+        () ->
+            Znodes.withZooKeeper(
+                "check",
+                () -> {
+                  if (zookeeper.checkExists().forPath("/condition") == null) {
+                    throw new IllegalStateException("the condition has ended");
+                  }
+                  zookeeper.delete().forPath("/condition");
+                  return List.of(zookeeper.transactionOp().check().forPath("/condition"));
+                });
+
+    assertThatThrownBy(() -> transitions.onlyIf(outdatedAtOnce).trash(db, DAY, false, 0))
+        .hasMessage("the condition has ended");
+
+    assertThat(catalog.find(DB)).contains(db);
   }
 
   @Test

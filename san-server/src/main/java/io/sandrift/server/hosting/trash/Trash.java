@@ -2,6 +2,8 @@ package io.sandrift.server.hosting.trash;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.snapshot.Holds;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeRefusedException;
@@ -93,10 +95,23 @@ public final class Trash {
     if (volume.isDeleted() || (bypasses && !keepsSnapshots)) {
       return end(volume, keepsSnapshots);
     }
-    long last = list().stream().mapToLong(each -> each.deletion().order()).max().orElse(0);
     Volume trashed =
-        transitions.trash(volume, bypasses ? Duration.ZERO : retention, keepsSnapshots, last + 1);
+        transitions.trash(
+            volume, bypasses ? Duration.ZERO : retention, keepsSnapshots, nextOrder());
     return bypasses ? end(trashed, true) : Optional.of(trashed);
+  }
+
+  /** Deletes a volume that is not in the trash, if a condition holds at that moment. */
+  public void deleteIf(Precondition condition, Volume volume, boolean keepsSnapshots) {
+    Volume trashed =
+        transitions.onlyIf(condition).trash(volume, retention, keepsSnapshots, nextOrder());
+    if (retention.isZero()) {
+      end(trashed, keepsSnapshots);
+    }
+  }
+
+  private long nextOrder() {
+    return list().stream().mapToLong(each -> each.deletion().order()).max().orElse(0) + 1;
   }
 
   /**

@@ -236,6 +236,12 @@ public final class AccessLists implements AutoCloseable {
     return creation;
   }
 
+  /** Creates a copy of a volume, which must be no way around the access list of its source. */
+  public VolumeCatalog.Creation createCopy(
+      boolean isSourceGuarded, Function<CompanionZnodes, VolumeCatalog.Creation> making) {
+    return isSourceGuarded ? createWithList(false, making) : making.apply(CompanionZnodes.NONE);
+  }
+
   /**
    * Changes a volume's list.
    *

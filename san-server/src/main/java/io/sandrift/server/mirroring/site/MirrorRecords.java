@@ -8,12 +8,11 @@ import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.UnavailableException;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
-import io.sandrift.volume.lineage.Precondition;
 import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -32,7 +30,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
-import org.apache.zookeeper.KeeperException;
 
 /**
  * Stores the mirrors at {@code /sandrift/mirrors/<id>}. A record says which volumes are closed, and
@@ -43,7 +40,8 @@ public final class MirrorRecords implements AutoCloseable {
 
   private static final String ROOT = ZnodeTree.MIRRORS.path();
   private static final int FORMAT = 1;
-  private static final int ATTEMPTS = 20;
+  private static final String ABANDONED = "former-standby";
+
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
 
   /** A change that is ready to be committed. */
@@ -172,6 +170,22 @@ public final class MirrorRecords implements AutoCloseable {
   }
 
   /**
+   * Holds while a volume that has left its mirror is still closed, and no user has taken it over.
+   */
+  public Precondition whileAbandoned(Volume volume) {
+    return () ->
+        site.imports()
+            .operations(
+                volume.id(),
+                found -> {
+                  if (found.filter(mark -> mark.id().equals(ABANDONED)).isEmpty()) {
+                    throw MirrorException.refused("volume '%s' is in use again", volume.name());
+                  }
+                  return found;
+                });
+  }
+
+  /**
    * Deletes a mirror. If it is opening, its volumes open. Others that are closed become incomplete
    * ones, which users can open or delete.
    */
@@ -187,26 +201,14 @@ public final class MirrorRecords implements AutoCloseable {
 
   private Optional<Mirror> commit(String id, UnaryOperator<Optional<Mirror>> change) {
     Prepared done =
-        Znodes.withZooKeeper(
+        Znodes.retrying(
             "change a mirror",
             () -> {
-              for (int attempt = 1; ; attempt++) {
-                try {
-                  Prepared prepared = prepare(id, change);
-                  if (prepared.isNeeded) {
-                    Znodes.commit(zookeeper, prepared.operations);
-                  }
-                  return prepared;
-                } catch (KeeperException.BadVersionException
-                    | KeeperException.NodeExistsException
-                    | KeeperException.NoNodeException conflict) {
-                  if (attempt == ATTEMPTS) {
-                    throw new UnavailableException(
-                        "others keep changing the mirrors; repeat", conflict);
-                  }
-                  Thread.sleep(ThreadLocalRandom.current().nextInt(10 * attempt));
-                }
+              Prepared prepared = prepare(id, change);
+              if (prepared.isNeeded) {
+                Znodes.commit(zookeeper, prepared.operations);
               }
+              return prepared;
             });
     if (done.isNeeded) {
       table.refresh(id);
@@ -282,7 +284,7 @@ public final class MirrorRecords implements AutoCloseable {
 
   /** A volume that leaves its mirror while it is closed may be half written. */
   private static ImportMark abandoned(ImportMark mark) {
-    return mark.withId("former-standby");
+    return mark.withId(ABANDONED);
   }
 
   /** Returns an operation that fails if another mirror has taken a name or a volume meanwhile. */

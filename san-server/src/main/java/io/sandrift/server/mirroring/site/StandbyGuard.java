@@ -5,11 +5,11 @@ import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.Names;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.Precondition;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.List;
 import java.util.Map;
@@ -161,11 +161,11 @@ public record StandbyGuard(Site site, MirrorRecords records) {
 
   private void trash(Mirror mirror, Volume volume, boolean keepsSnapshots) {
     try {
-      site.trash().delete(volume, false, keepsSnapshots);
+      site.trash().deleteIf(records.whileAbandoned(volume), volume, keepsSnapshots);
       log.info("Volume '{}' has left mirror '{}', and is deleted", volume.name(), mirror.name());
-    } catch (VolumeRefusedException | LineageException e) {
+    } catch (VolumeRefusedException | LineageException | MirrorException e) {
       log.warn(
-          "Volume '{}' has left mirror '{}', and stays closed: {}",
+          "Volume '{}' has left mirror '{}', and is not deleted: {}",
           volume.name(),
           mirror.name(),
           e.getMessage());

@@ -12,6 +12,7 @@ import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -19,7 +20,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.lineage.Precondition;
+import io.sandrift.volume.catalog.VolumeTransitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -125,12 +126,7 @@ final class StandbyProvisioner {
                           records.editing(mirror, draft -> draft.addInactive(member, mirror)));
                       return operations;
                     });
-    // A standby must be no way around its source's access list.
-    VolumeCatalog.Creation made =
-        part.isGuarded()
-            ? site.access().createWithList(false, creation)
-            : creation.apply(CompanionZnodes.NONE);
-    if (!made.created()) {
+    if (!site.access().createCopy(part.isGuarded(), creation).created()) {
       throw nameTaken(mirror, part);
     }
   }
@@ -150,17 +146,17 @@ final class StandbyProvisioner {
         site.catalog().change(volume, changes);
       }
       if (!volume.name().equals(part.name())) {
-        isNewest.checks();
-        rename(mirror, volume, part.name());
+        rename(site.transitions().onlyIf(isNewest), mirror, volume, part.name());
       }
     }
   }
 
-  private void rename(Mirror mirror, Volume volume, VolumeName name) {
+  private void rename(
+      VolumeTransitions transitions, Mirror mirror, Volume volume, VolumeName name) {
     Optional<Volume> holder = site.catalog().find(name);
     if (holder.isEmpty() || isMember(mirror, holder.get())) {
-      holder.ifPresent(other -> site.transitions().rename(other, name.substituteFor(other.id())));
-      site.transitions().rename(volume, name);
+      holder.ifPresent(other -> transitions.rename(other, name.substituteFor(other.id())));
+      transitions.rename(volume, name);
       site.catchUp();
     }
   }
