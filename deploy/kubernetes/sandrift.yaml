@@ -163,7 +163,7 @@ spec:
               mountPath: /run/sandrift
       containers:
         - name: server
-          image: sandrift:0.6.0
+          image: sandrift:0.7.0
           args: ["server"]
           env:
             - name: POD_NAME
