@@ -59,6 +59,22 @@ class MirrorLinkIT extends PairedSitesFixture {
   }
 
   @Test
+  void theMirrorsOfASiteThatWasShutOutNeedATokenThatWasMadeForThemAfterwards() throws Exception {
+    sites.mirrorNewVolume("orphan");
+    String earlier = sites.renewal();
+    east.run("mirror unpair west --force");
+
+    String ordinary = west.run(4, "mirror pair east " + sites.token() + " --as west");
+    String revoked = west.run(4, "mirror pair east " + earlier + " --as west");
+    west.run("mirror pair east " + sites.renewal() + " --as west");
+
+    assertThat(ordinary).contains("--replace west");
+    assertThat(revoked).contains("has been used");
+    east.write("orphan", 0, 4096, 1);
+    sites.assertSameAfterSync("orphan", "orphan");
+  }
+
+  @Test
   void theSecretOfALinkOpensNoRouteOfTheApi() throws Exception {
     String secret = pairByHand("north");
     assertThat(PairedSites.send(east, "POST", "/v1/mirror-link/state", secret, "{}").statusCode())

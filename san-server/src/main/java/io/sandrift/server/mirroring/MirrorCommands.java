@@ -167,13 +167,7 @@ public final class MirrorCommands {
    */
   public void unpair(String name, boolean isForced) {
     Pair pair = pairs.named(name);
-    site.catchUp();
-    List<String> mirrors =
-        records.readAll().stream()
-            .filter(its -> its.pair().equals(name))
-            .map(Mirror::name)
-            .sorted()
-            .toList();
+    List<String> mirrors = records.readOfPair(name).stream().map(Mirror::name).sorted().toList();
     if (!mirrors.isEmpty() && !isForced) {
       throw MirrorException.refused(
           "site '%s' still has the mirrors %s here; run 'sandrift mirror delete' first, or shut that site out with --force",

@@ -32,7 +32,9 @@ public final class Mirroring implements AutoCloseable {
   public Mirroring(Site site, CuratorFramework zookeeper, byte[] clusterSecret) {
     this.site = site;
     this.records = new MirrorRecords(zookeeper, site);
-    this.pairs = new Pairs(zookeeper, clusterSecret, site.clock());
+    this.pairs =
+        new Pairs(
+            zookeeper, clusterSecret, site.clock(), pair -> !records.readOfPair(pair).isEmpty());
     this.fetcher = new Fetcher(pairs, this::fetchingServers, site.runtime());
     this.source = new PointSource(site, records);
     this.roles = new RoleChanges(site, records, pairs);

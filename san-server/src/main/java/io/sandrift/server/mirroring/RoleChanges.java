@@ -294,7 +294,17 @@ public final class RoleChanges {
 
   /** Opens the volumes and ends the mirror at once, so that the other site never sees it active. */
   void openAndDelete(Mirror seen) {
-    records.delete(makeComplete(force(seen, true)));
+    Mirror opening = force(seen, true);
+    try {
+      records.delete(makeComplete(opening));
+    } catch (MirrorException e) {
+      // The mirror's leader finishes an opening that takes long, and may have come first.
+      Mirror now = records.current(opening);
+      if (!now.is(MirrorRole.ACTIVE) || now.site().epoch() != opening.site().epoch()) {
+        throw e;
+      }
+      records.delete(now);
+    }
     site.standbys().announceOpening();
   }
 

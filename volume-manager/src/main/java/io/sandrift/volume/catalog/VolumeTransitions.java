@@ -1,5 +1,6 @@
 package io.sandrift.volume.catalog;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.catalog.VolumeStatus.Deletion;
 import java.time.Duration;
@@ -77,6 +78,11 @@ public final class VolumeTransitions {
           requireFree(name, now, "choose another name, or rename that volume first");
           return now.with(name, now.status());
         });
+  }
+
+  /** Changes labels or limits, which concern no other volume. */
+  public Volume setLabelsAndLimits(Volume seen, JsonNode changes) {
+    return change("change", seen, (now, operations) -> now.requireLive().changed(changes));
   }
 
   public Volume protect(Volume seen, boolean isOn) {

@@ -4,12 +4,17 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
@@ -23,9 +28,11 @@ public final class DamageMarks implements AutoCloseable {
   private static final int FORMAT = 1;
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
 
+  private final CuratorFramework zookeeper;
   private final ZnodeTable<LineageDamage> table;
 
   public DamageMarks(CuratorFramework zookeeper) {
+    this.zookeeper = zookeeper;
     this.table =
         ZnodeTable.beneath(
             zookeeper,
@@ -58,12 +65,30 @@ public final class DamageMarks implements AutoCloseable {
     change(lineage.id(), damage -> damage.with(lineage, volume, isDamaged));
   }
 
+  void clearIf(Precondition condition, Lineage lineage, VolumeId volume) {
+    String key = lineage.id().toString();
+    Znodes.retrying(
+        "clear a damage mark",
+        () -> {
+          List<CuratorOp> operations = new ArrayList<>(condition.checks());
+          operations.addAll(
+              table.operations(key, ofStored(damage -> damage.with(lineage, volume, false))));
+          Znodes.commit(zookeeper, operations);
+          return operations;
+        });
+    table.refresh(key);
+  }
+
   void change(VolumeId lineage, UnaryOperator<LineageDamage> change) {
-    table.update(
-        lineage.toString(),
-        stored ->
-            Optional.of(change.apply(stored.orElse(LineageDamage.NONE)))
-                .filter(damage -> !damage.equals(LineageDamage.NONE)));
+    table.update(lineage.toString(), ofStored(change));
+  }
+
+  /** A lineage without damage has no record. */
+  private static UnaryOperator<Optional<LineageDamage>> ofStored(
+      UnaryOperator<LineageDamage> change) {
+    return stored ->
+        Optional.of(change.apply(stored.orElse(LineageDamage.NONE)))
+            .filter(damage -> !damage.equals(LineageDamage.NONE));
   }
 
   public static String path(VolumeId lineage) {

@@ -186,6 +186,11 @@ public final class Lineages {
     damage.set(read(volume.lineage()), volume.id(), isDamaged);
   }
 
+  /** Clears that mark, if a condition holds at that moment. */
+  public void clearDamageIf(Precondition condition, Volume volume) {
+    damage.clearIf(condition, read(volume.lineage()), volume.id());
+  }
+
   public SnapshotLabels labels() {
     return labels;
   }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 
@@ -48,10 +49,20 @@ public final class Pairs implements AutoCloseable {
   private final ZnodeTable<Invitation> invitations;
   private final SecretCipher cipher;
   private final InstantSource clock;
+  private final Predicate<String> hasMirrors;
   private final Map<String, LinkClient> links = new ConcurrentHashMap<>();
   private final LongAdder receivedBytes = new LongAdder();
 
-  public Pairs(CuratorFramework zookeeper, byte[] clusterSecret, InstantSource clock) {
+  /**
+   * @param hasMirrors whether some mirror belongs to a pair of that name, which may have been
+   *     removed; may block
+   */
+  public Pairs(
+      CuratorFramework zookeeper,
+      byte[] clusterSecret,
+      InstantSource clock,
+      Predicate<String> hasMirrors) {
+    this.hasMirrors = hasMirrors;
     this.pairs =
         ZnodeTable.beneath(
             zookeeper,
@@ -124,16 +135,10 @@ public final class Pairs implements AutoCloseable {
    * @param replaces the name of a pair that is to be renewed; empty for a new one
    */
   public Issued invite(Endpoint own, String user, String replaces) {
-    if (!replaces.isEmpty()) {
+    if (!replaces.isEmpty() && !hasMirrors.test(replaces)) {
       named(replaces);
     }
-    Map.copyOf(invitations.cached())
-        .forEach(
-            (hash, invitation) -> {
-              if (!isValid(invitation)) {
-                invitations.delete(hash);
-              }
-            });
+    deleteInvitations(invitation -> !isValid(invitation));
     if (invitations.cached().size() >= MAX_TOKENS) {
       throw MirrorException.refused(
           "%d pairing tokens are unused; use one, or let them expire", MAX_TOKENS);
@@ -142,6 +147,16 @@ public final class Pairs implements AutoCloseable {
     Instant expires = clock.instant().plus(TOKEN_LIFETIME).truncatedTo(ChronoUnit.SECONDS);
     invitations.put(Pair.hash(token.secret()), new Invitation(user, expires, replaces));
     return new Issued(token.text(), expires);
+  }
+
+  private void deleteInvitations(Predicate<Invitation> which) {
+    Map.copyOf(invitations.cached())
+        .forEach(
+            (hash, invitation) -> {
+              if (which.test(invitation)) {
+                invitations.delete(hash);
+              }
+            });
   }
 
   /** Pairs with the site that has made a token. Nothing changes here unless that site agrees. */
@@ -170,9 +185,9 @@ public final class Pairs implements AutoCloseable {
     requireSpaceFor(request.sender());
     request.endpoint().tls();
     String replaces = invitations.read(Pair.hash(secret)).map(Invitation::replaces).orElse("");
-    if (!replaces.equals(request.sender()) && pairs.read(request.sender()).isPresent()) {
+    if (!replaces.equals(request.sender()) && isTaken(request.sender())) {
       throw MirrorException.refused(
-          "there is a pair '%1$s' already; choose another name with --as, or renew that pair with a token from 'sandrift mirror token --replace %1$s'",
+          "the name '%1$s' belongs to another site already; choose another with --as, or take that site's place with a token from 'sandrift mirror token --replace %1$s'",
           request.sender());
     }
     if (!invitations.delete(Pair.hash(secret))) {
@@ -185,6 +200,11 @@ public final class Pairs implements AutoCloseable {
         request.endpoint(),
         request.sendersSecret(),
         request.receiversSecret());
+  }
+
+  /** Mirrors outlast a forced unpairing, and whoever gets their pair's name gets them. */
+  private boolean isTaken(String name) {
+    return pairs.read(name).isPresent() || hasMirrors.test(name);
   }
 
   private void requireSpaceFor(String name) {
@@ -241,7 +261,9 @@ public final class Pairs implements AutoCloseable {
     }
   }
 
+  /** Also revokes the tokens that would renew it. */
   public void remove(Pair pair) {
+    deleteInvitations(invitation -> invitation.replaces().equals(pair.name()));
     pairs.delete(pair.name());
     links.remove(pair.name());
   }

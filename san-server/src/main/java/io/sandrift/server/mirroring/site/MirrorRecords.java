@@ -103,6 +103,12 @@ public final class MirrorRecords implements AutoCloseable {
     return Znodes.children(zookeeper, ROOT).stream().flatMap(id -> read(id).stream()).toList();
   }
 
+  /** The current records of a pair's mirrors. */
+  public List<Mirror> readOfPair(String pair) {
+    site.catchUp();
+    return readAll().stream().filter(mirror -> mirror.pair().equals(pair)).toList();
+  }
+
   /** The current record of a mirror that a user names. */
   public Mirror named(String name) {
     site.catchUp();

@@ -12,7 +12,6 @@ import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Labels;
-import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -133,7 +132,9 @@ final class StandbyProvisioner {
 
   /** Gives the volumes their source's names, labels and limits. A name that is taken waits. */
   void applyProperties(Mirror mirror, Offer offer) {
-    Precondition isNewest = records.whileTrue(mirror, now -> now.points().equals(mirror.points()));
+    VolumeTransitions transitions =
+        site.transitions()
+            .onlyIf(records.whileTrue(mirror, now -> now.points().equals(mirror.points())));
     for (Offer.Part part : offer.parts()) {
       Volume volume = site.require(mirror, part.key());
       ObjectNode changes = VolumeProperties.write(part.spec());
@@ -142,11 +143,10 @@ final class StandbyProvisioner {
       volume.labels().values().keySet().forEach(labels::putNull);
       part.spec().labels().values().forEach(labels::put);
       if (!volume.changed(changes).equals(volume)) {
-        isNewest.checks();
-        site.catalog().change(volume, changes);
+        transitions.setLabelsAndLimits(volume, changes);
       }
       if (!volume.name().equals(part.name())) {
-        rename(site.transitions().onlyIf(isNewest), mirror, volume, part.name());
+        rename(transitions, mirror, volume, part.name());
       }
     }
   }

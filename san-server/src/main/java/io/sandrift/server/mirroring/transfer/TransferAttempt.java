@@ -225,8 +225,7 @@ final class TransferAttempt {
     if (volumes.stream().anyMatch(volume -> site.snapshot(volume, transfer.point()).isEmpty())) {
       for (Volume volume : volumes.stream().filter(site::isDamaged).toList()) {
         // It was compared, since a damaged volume has no trusted base.
-        isWriter.checks();
-        site.snapshots().lineages().setDamaged(volume, false);
+        site.snapshots().lineages().clearDamageIf(isWriter, volume);
       }
       site.snapshots().takeIf(isWriter, volumes, transfer.point(), Holds.MIRROR, volume -> {});
       site.catchUp();
