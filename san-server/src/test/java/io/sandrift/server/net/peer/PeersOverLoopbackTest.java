@@ -292,21 +292,20 @@ class PeersOverLoopbackTest {
     epochs.current = 2;
     PeerPrimary newer = owner(others, 2);
     CompletableFuture<Void> opening = onLoop(newer::open).thenCompose(future -> future);
-    ProbeRequest write =
-        new ProbeRequest(
-            Operation.WRITE, 0, 0, Unpooled.wrappedBuffer(new byte[] {2}), 1, () -> {});
-    loop.execute(() -> newer.submit(write));
+    // Through a route, which repeats a write whose short wait for the login has timed out.
+    CompletableFuture<IoStatus> write = new CompletableFuture<>();
+    ByteBuf data = Unpooled.wrappedBuffer(new byte[] {2});
+    routed(newer).submit(Requests.write(0, 0, data, 0, 1, write::complete));
     // A call over the same connection has its answer: the login's has not come before it.
     CallLinks ping = new CallLinks(server, others, loop);
     ping.serve("ping", (from, request) -> CompletableFuture.completedFuture(request));
     ping.call(B, "ping", new byte[0], Duration.ofSeconds(60)).get(60, TimeUnit.SECONDS);
     assertThat(opening).isNotDone();
-    assertThat(write.ends()).isEmpty();
+    assertThat(write).isNotDone();
 
     store.release();
     opening.get(60, TimeUnit.SECONDS);
-    await(() -> !write.ends().isEmpty());
-    assertThat(write.ends()).containsExactly(IoStatus.OK);
+    assertThat(write.get(60, TimeUnit.SECONDS)).isEqualTo(IoStatus.OK);
     assertThat(old.get(60, TimeUnit.SECONDS)).isEqualTo(IoStatus.OK);
     assertThat(byteAt(0)).isEqualTo((byte) 2);
     others.close();
