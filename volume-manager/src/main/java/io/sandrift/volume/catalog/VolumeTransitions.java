@@ -80,8 +80,8 @@ public final class VolumeTransitions {
         });
   }
 
-  /** Changes labels or limits, which concern no other volume. */
-  public Volume setLabelsAndLimits(Volume seen, JsonNode changes) {
+  /** Changes the size, labels or limits, which concern no other volume. */
+  public Volume setOwnProperties(Volume seen, JsonNode changes) {
     return change("change", seen, (now, operations) -> now.requireLive().changed(changes));
   }
 

@@ -106,7 +106,8 @@ public final class Trash {
     Volume trashed =
         transitions.onlyIf(condition).trash(volume, retention, keepsSnapshots, nextOrder());
     if (retention.isZero()) {
-      end(trashed, keepsSnapshots);
+      // If a user has deleted it meanwhile, that user's choice holds.
+      end(trashed, trashed.deletion().keepsSnapshots());
     }
   }
 

@@ -48,8 +48,9 @@ final class StandbyProvisioner {
       if (volume.isEmpty()) {
         create(mirror, part);
       } else if (volume.get().sizeBytes() < part.sizeBytes()) {
-        site.catalog()
-            .change(
+        site.transitions()
+            .onlyIf(records.whileTrue(mirror, any -> true))
+            .setOwnProperties(
                 volume.get(), Json.MAPPER.createObjectNode().put("sizeBytes", part.sizeBytes()));
       }
     }
@@ -143,7 +144,7 @@ final class StandbyProvisioner {
       volume.labels().values().keySet().forEach(labels::putNull);
       part.spec().labels().values().forEach(labels::put);
       if (!volume.changed(changes).equals(volume)) {
-        transitions.setLabelsAndLimits(volume, changes);
+        transitions.setOwnProperties(volume, changes);
       }
       if (!volume.name().equals(part.name())) {
         rename(transitions, mirror, volume, part.name());

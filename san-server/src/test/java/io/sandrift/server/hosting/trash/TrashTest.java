@@ -10,6 +10,7 @@ import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
@@ -166,6 +167,28 @@ class TrashTest {
     Volume last = elsewhere.delete(placed("last"), false, false).orElseThrow();
 
     assertThat(trash.list()).containsExactly(db, clone, last);
+  }
+
+  @Test
+  void aLateDeletionSparesTheSnapshotsThatAUserHasKeptMeanwhile() {
+    Lineages lineages = new Lineages(zookeeper, CLOCK);
+    Trash off =
+        new Trash(
+            new VolumeTransitions(zookeeper, CLOCK),
+            lineages,
+            mirror,
+            Duration.ZERO,
+            () -> {},
+            id -> {},
+            List::of);
+    Volume seen = placed("log");
+    SnapshotName kept = SnapshotName.parse("log:kept");
+    lineages.finish(lineages.begin(List.of(kept), "", any -> {}), List.of(), Labels.NONE);
+    off.delete(seen, false, true);
+
+    off.deleteIf(Precondition.NONE, seen, false);
+
+    assertThat(lineages.read(seen.lineage()).snapshotsOf(seen.id())).hasSize(1);
   }
 
   private void purgeOnce() {
