@@ -149,7 +149,26 @@ class MirrorDashboardIT {
 
   @Test
   @Order(10)
+  void aSiteThatWasShutOutPairsAgain() throws Exception {
+    west.open("/mirrors");
+    west.act("unpair", "force=true");
+    west.awaitCount("[data-action=unpair]", 0);
+    west.plan("pair-token", "replace=east");
+    west.submit();
+    west.awaitCount("#progress pre", 1);
+    String token = west.text("#progress pre");
+
+    east.open("/mirrors");
+    east.act("pair", "token=" + token, "name=west", "as=east", "replace=true");
+
+    east.awaitText("td", "shop standby active west ok");
+  }
+
+  @Test
+  @Order(11)
   void aDeletedMirrorLeavesItsVolume() throws Exception {
+    west.open("/mirrors/shop");
+
     west.act("delete-mirror");
 
     west.awaitText("#page", "There is no mirror yet");

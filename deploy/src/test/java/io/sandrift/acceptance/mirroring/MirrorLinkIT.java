@@ -38,9 +38,9 @@ class MirrorLinkIT extends PairedSitesFixture {
   void aTokenWorksOnceAndAWrongOneChangesNothing() throws Exception {
     sites.mirrorNewVolume("paired");
     String token = sites.renewal();
-    west.run("mirror pair east " + token + " --as west");
+    west.run(renewalWith(token));
 
-    assertThat(west.run(4, "mirror pair east " + token + " --as west")).contains("has been used");
+    assertThat(west.run(4, renewalWith(token))).contains("has been used");
     assertThat(
             west.run(
                 2, "mirror pair east " + token.substring(0, token.length() - 3) + " --as west"))
@@ -54,8 +54,30 @@ class MirrorLinkIT extends PairedSitesFixture {
 
   @Test
   void anOrdinaryTokenCannotTakeAPairOver() throws Exception {
-    assertThat(west.run(4, "mirror pair east " + sites.token() + " --as west"))
-        .contains("--replace west");
+    assertThat(west.run(4, renewalWith(sites.token()))).contains("--replace west");
+  }
+
+  @Test
+  void pairingUnderATakenNameNeedsReplaceAndLeavesTheTokenUnused() throws Exception {
+    String token = sites.renewal();
+
+    assertThat(west.run(4, "mirror pair east " + token + " --as west")).contains("add --replace");
+    west.run(renewalWith(token));
+  }
+
+  @Test
+  void mirrorsKeepTheNameOfAnUnpairedSiteTaken() throws Exception {
+    sites.mirrorNewVolume("kept");
+    west.run("mirror unpair east --force");
+
+    String refusal = west.run(4, "mirror pair east " + sites.token() + " --as other");
+    west.run(renewalWith(sites.renewal()));
+
+    assertThat(refusal).contains("add --replace");
+  }
+
+  private static String renewalWith(String token) {
+    return "mirror pair east " + token + " --as west --replace";
   }
 
   @Test
@@ -64,9 +86,9 @@ class MirrorLinkIT extends PairedSitesFixture {
     String earlier = sites.renewal();
     east.run("mirror unpair west --force");
 
-    String ordinary = west.run(4, "mirror pair east " + sites.token() + " --as west");
-    String revoked = west.run(4, "mirror pair east " + earlier + " --as west");
-    west.run("mirror pair east " + sites.renewal() + " --as west");
+    String ordinary = west.run(4, renewalWith(sites.token()));
+    String revoked = west.run(4, renewalWith(earlier));
+    west.run(renewalWith(sites.renewal()));
 
     assertThat(ordinary).contains("--replace west");
     assertThat(revoked).contains("has been used");

@@ -167,8 +167,11 @@ public final class MirrorCommands {
    */
   public void unpair(String name, boolean isForced) {
     Pair pair = pairs.named(name);
-    List<String> mirrors = records.readOfPair(name).stream().map(Mirror::name).sorted().toList();
-    if (!mirrors.isEmpty() && !isForced) {
+    List<String> mirrors =
+        isForced
+            ? List.of()
+            : records.readOfPair(name).stream().map(Mirror::name).sorted().toList();
+    if (!mirrors.isEmpty()) {
       throw MirrorException.refused(
           "site '%s' still has the mirrors %s here; run 'sandrift mirror delete' first, or shut that site out with --force",
           name, Words.listed(mirrors));

@@ -69,7 +69,8 @@ public final class PairsResource implements AdminResource {
     coordination.require();
     mirroring.requireUpgraded();
     RequestBody body =
-        exchange.body("name", "token", "as", "addresses", "quotaBytes", "bytesPerSecond");
+        exchange.body(
+            "name", "token", "as", "replace", "addresses", "quotaBytes", "bytesPerSecond");
     // An invalid limit must not use the token up.
     limits(body, Pair.Limits.NONE);
     Pair pair =
@@ -79,7 +80,8 @@ public final class PairsResource implements AdminResource {
                 body.text("name"),
                 body.text("token"),
                 body.text("as"),
-                own.at(body.texts("addresses")));
+                own.at(body.texts("addresses")),
+                body.bool("replace", false));
     exchange.answer(201, limited(pair, body));
   }
 

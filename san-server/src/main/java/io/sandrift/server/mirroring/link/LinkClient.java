@@ -184,7 +184,7 @@ public final class LinkClient {
               "the token has been used, or has expired; run 'sandrift mirror token' at site '%s' again",
               site)
           : MirrorException.refused(
-              "site '%s' refuses this site's secret; run 'sandrift mirror token' there (with --replace if it still has the pair), and 'sandrift mirror pair' here",
+              "site '%s' refuses this site's secret; run 'sandrift mirror token' there (with --replace if it still has the pair or its mirrors), and 'sandrift mirror pair --replace' here",
               site);
     }
     throw new IOException(detail.isEmpty() ? "HTTP " + status : detail);

@@ -135,7 +135,7 @@ public final class Pairs implements AutoCloseable {
    * @param replaces the name of a pair that is to be renewed; empty for a new one
    */
   public Issued invite(Endpoint own, String user, String replaces) {
-    if (!replaces.isEmpty() && !hasMirrors.test(replaces)) {
+    if (!replaces.isEmpty() && pairs.cached(replaces).isEmpty() && !hasMirrors.test(replaces)) {
       named(replaces);
     }
     deleteInvitations(invitation -> !isValid(invitation));
@@ -159,8 +159,13 @@ public final class Pairs implements AutoCloseable {
             });
   }
 
-  /** Pairs with the site that has made a token. Nothing changes here unless that site agrees. */
-  public Pair join(String name, String typedToken, String localName, Endpoint own) {
+  /**
+   * Pairs with the site that has made a token. Nothing changes here unless that site agrees.
+   *
+   * @param mayReplace whether that site may take over a pair of this name, with all its mirrors
+   */
+  public Pair join(
+      String name, String typedToken, String localName, Endpoint own, boolean mayReplace) {
     Messages.Pairing request =
         new Messages.Pairing(
             Names.requireName("site name", localName),
@@ -172,6 +177,11 @@ public final class Pairs implements AutoCloseable {
     if (invitations.read(Pair.hash(token.secret())).isPresent()) {
       throw MirrorException.invalid(
           "this cluster has made the token itself; run 'sandrift mirror pair' at the other site");
+    }
+    if (!mayReplace && isTaken(name)) {
+      throw MirrorException.refused(
+          "this site already has a pair or mirrors with a site '%s'; if the token is from that site, add --replace; otherwise choose another name",
+          name);
     }
     requireSpaceFor(name);
     new LinkClient(name, token.endpoint(), token.secret(), receivedBytes::add)
@@ -187,7 +197,7 @@ public final class Pairs implements AutoCloseable {
     String replaces = invitations.read(Pair.hash(secret)).map(Invitation::replaces).orElse("");
     if (!replaces.equals(request.sender()) && isTaken(request.sender())) {
       throw MirrorException.refused(
-          "the name '%1$s' belongs to another site already; choose another with --as, or take that site's place with a token from 'sandrift mirror token --replace %1$s'",
+          "a pair or mirrors with a site '%1$s' exist already; to renew that pair, make a token there with 'sandrift mirror token --replace %1$s'; for a new pair, choose another name with --as",
           request.sender());
     }
     if (!invitations.delete(Pair.hash(secret))) {
@@ -277,7 +287,7 @@ public final class Pairs implements AutoCloseable {
     } catch (GeneralSecurityException e) {
       throw new MirrorException(
           MirrorException.Reason.REFUSED,
-          "the secret for site '%s' can't be read, since the cluster's secret has changed; pair again"
+          "the secret for site '%s' can't be read, since the cluster's secret has changed; pair again, with --replace at both sites"
               .formatted(name),
           e);
     }

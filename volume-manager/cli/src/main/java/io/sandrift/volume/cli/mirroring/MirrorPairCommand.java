@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Pair this cluster with the one that printed a token.",
       "",
-      "Either site can then mirror volumes to the other. To renew the secrets and addresses, pair again under the same names, with a token of 'mirror token --replace'. The mirrors stay."
+      "Either site can then mirror volumes to the other. To renew the secrets and addresses, pair again under the same names, with --replace at both sites. The mirrors stay."
     },
     footer = {
       "  sandrift mirror pair east TOKEN --as west",
@@ -50,6 +50,11 @@ final class MirrorPairCommand implements Runnable {
       description = "The name by which the other site will know this one.")
   private String localName = "";
 
+  @Option(
+      names = "--replace",
+      description = "Renew the pair of this name: the site that made the token gets its mirrors.")
+  private boolean mayReplace;
+
   @Mixin private AddressOption addresses = new AddressOption();
   @Mixin private PairLimitOptions limits = new PairLimitOptions();
   @Mixin private MirrorMixin shared = new MirrorMixin();
@@ -60,7 +65,8 @@ final class MirrorPairCommand implements Runnable {
         MirrorApi.request()
             .put("name", pair)
             .put("token", PastedToken.unwrapped(pastedToken()))
-            .put("as", localName);
+            .put("as", localName)
+            .put("replace", mayReplace);
     PairView made = shared.api().pair(limits.addTo(addresses.addTo(request)));
     shared.printResult(
         made,

@@ -1,7 +1,6 @@
 package io.sandrift.volume.cli.mirroring;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +43,7 @@ final class MirrorTokenCommand implements Runnable {
           "Valid once, until " + MirrorWords.time(made.expires()) + ". At the other site, run:");
       shared.note(
           "  sandrift mirror pair NAME-OF-THIS-SITE TOKEN --as "
-              + Objects.requireNonNullElse(replaced, "NAME-OF-THAT-SITE"));
+              + (replaced == null ? "NAME-OF-THAT-SITE" : replaced + " --replace"));
     }
   }
 }

@@ -33,11 +33,11 @@ export const createPairToken = {
   id: "pair-token",
   label: "Make a token",
   role: "admin",
-  /** @param {Pair[]} pairs */
-  open: (pairs) => ({
+  /** @param {string[]} sites those that have a pair or mirrors here */
+  open: (sites) => ({
     title: "Make a token for another cluster",
     fields: [
-      pairs.length > 0 && choiceField("replace", "Purpose", { "": "A new pair", ...Object.fromEntries(pairs.map(({ name }) => [name, `Renew the pair with ${name}`])) }),
+      sites.length > 0 && choiceField("replace", "Purpose", { "": "A new pair", ...Object.fromEntries(sites.map((name) => [name, `Renew the pair with ${name}`])) }),
       addressField(),
     ],
     /** @param {{ replace?: string, address: string }} fields */
@@ -56,20 +56,23 @@ export const pair = {
   id: "pair",
   label: "Pair",
   role: "admin",
-  open: () => ({
+  /** @param {string[]} sites those that have a pair or mirrors here */
+  open: (sites) => ({
     title: "Pair with another cluster",
     fields: [
       textField("token", "The other site's token", { type: "lines" }),
       textField("name", "Name of the other site", { placeholder: "east" }),
       textField("as", "Name of this site", { placeholder: "west" }),
+      sites.length > 0 && checkField("replace", "Renew the pair of that name"),
       addressField(),
     ],
-    /** @param {{ token: string, name: string, as: string, address: string }} fields */
-    plan: ({ token, name, as, address }) => ({
-      notes: ["Either site can then mirror volumes to the other. A token that renews a pair keeps its mirrors."],
-      command: ["mirror", "pair", name, "-", { as, address }],
+    /** @param {{ token: string, name: string, as: string, replace?: boolean, address: string }} fields */
+    plan: ({ token, name, as, replace, address }) => ({
+      warnings: [replace && `The site that made the token gets all mirrors with ${name}.`],
+      notes: ["Either site can then mirror volumes to the other."],
+      command: ["mirror", "pair", name, "-", { as, replace, address }],
       async run() {
-        await send("POST", "/v1/pairs", { name, as, token: token.replace(WRAPPING, ""), addresses: addresses(address) });
+        await send("POST", "/v1/pairs", { name, as, replace, token: token.replace(WRAPPING, ""), addresses: addresses(address) });
         return { text: `Paired with ${name}. Create a mirror at the site that has the volumes.` };
       },
     }),

@@ -51,8 +51,14 @@ const matches = ({ name, volumes }) => [name, ...volumes].some((each) => each.in
 /** @param {Mirror} mirror */
 const urgency = ({ state }) => ["ok", "copying", "switching", "behind", "split"].indexOf(state);
 
-/** @param {Pair[]} pairs */
-const pairingButtons = (pairs) => [actionButton(createPairToken, pairs), actionButton(pair)];
+/**
+ * Mirrors outlast a forced unpairing, so they may name a site that has no pair.
+ * @param {MirrorList} all
+ */
+const knownSites = ({ pairs, mirrors }) => [...new Set([...pairs.map(({ name }) => name), ...mirrors.map((mirror) => mirror.pair)])];
+
+/** @param {string[]} sites */
+const pairingButtons = (sites) => [actionButton(createPairToken, sites), actionButton(pair, sites)];
 
 const howToBegin = () =>
   empty(
@@ -82,6 +88,6 @@ export function mirrorsPage() {
   return [
     pageHead("Mirrors", { about, actions: actionButton(createMirror, all.pairs, "primary") }),
     mirrorsPanel(all),
-    panel("Paired clusters", pairingButtons(all.pairs), table(PAIRS, all.pairs, { key })),
+    panel("Paired clusters", pairingButtons(knownSites(all)), table(PAIRS, all.pairs, { key })),
   ];
 }
