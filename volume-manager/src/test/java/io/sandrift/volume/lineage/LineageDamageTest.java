@@ -1,8 +1,10 @@
 package io.sandrift.volume.lineage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.volume.catalog.CompanionZnodes;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
@@ -57,6 +59,17 @@ class LineageDamageTest extends WithLineages {
     Lineage folded = lineages.fold(db.id(), FoldRules.foldable(lineage()));
 
     assertThat(folded.branches()).hasSize(2);
+    assertThat(lineages.isDamaged(db)).isTrue();
+  }
+
+  @Test
+  void aMarkStaysIfThePreconditionOfClearingItChangesBeforeTheTransaction() throws Exception {
+    lineages.setDamaged(db, true);
+    Precondition condition = outdatedAtOnce();
+
+    assertThatThrownBy(() -> lineages.clearDamageIf(condition, db))
+        .hasMessage("the condition has ended");
+
     assertThat(lineages.isDamaged(db)).isTrue();
   }
 

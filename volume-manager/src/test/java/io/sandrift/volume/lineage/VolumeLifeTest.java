@@ -3,6 +3,7 @@ package io.sandrift.volume.lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.NameIndex;
@@ -55,20 +56,20 @@ class VolumeLifeTest extends WithLineages {
 
   @Test
   void aVolumeStaysIfThePreconditionChangesBeforeItsTransaction() throws Exception {
-    zookeeper.create().forPath("/condition");
-    Precondition outdatedAtOnce =
-        () ->
-            Znodes.withZooKeeper(
-                "check",
-                () -> {
-                  if (zookeeper.checkExists().forPath("/condition") == null) {
-                    throw new IllegalStateException("the condition has ended");
-                  }
-                  zookeeper.delete().forPath("/condition");
-                  return List.of(zookeeper.transactionOp().check().forPath("/condition"));
-                });
+    Precondition outdatedAtOnce = outdatedAtOnce();
 
     assertThatThrownBy(() -> transitions.onlyIf(outdatedAtOnce).trash(db, DAY, false, 0))
+        .hasMessage("the condition has ended");
+
+    assertThat(catalog.find(DB)).contains(db);
+  }
+
+  @Test
+  void aVolumeKeepsItsSizeIfThePreconditionChangesBeforeItsTransaction() throws Exception {
+    VolumeTransitions guarded = transitions.onlyIf(outdatedAtOnce());
+    JsonNode growth = Json.MAPPER.createObjectNode().put("sizeBytes", 2 * db.sizeBytes());
+
+    assertThatThrownBy(() -> guarded.setOwnProperties(db, growth))
         .hasMessage("the condition has ended");
 
     assertThat(catalog.find(DB)).contains(db);

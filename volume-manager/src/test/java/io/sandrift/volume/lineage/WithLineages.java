@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.LineageException.Reason;
 import io.sandrift.volume.partition.WithZooKeeper;
 import java.time.Duration;
@@ -51,6 +53,21 @@ abstract class WithLineages extends WithZooKeeper {
 
   Lineage lineage() {
     return lineages.read(db.id());
+  }
+
+  /** Holds when it is first checked, but ends before the transaction that relies on it. */
+  Precondition outdatedAtOnce() throws Exception {
+    zookeeper.create().forPath("/condition");
+    return () ->
+        Znodes.withZooKeeper(
+            "check",
+            () -> {
+              if (zookeeper.checkExists().forPath("/condition") == null) {
+                throw new IllegalStateException("the condition has ended");
+              }
+              zookeeper.delete().forPath("/condition");
+              return List.of(zookeeper.transactionOp().check().forPath("/condition"));
+            });
   }
 
   static VolumeSpec spec(String name) {
