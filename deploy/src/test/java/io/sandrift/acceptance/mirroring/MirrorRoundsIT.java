@@ -3,6 +3,7 @@ package io.sandrift.acceptance.mirroring;
 import static io.sandrift.acceptance.backup.BackupSite.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.load.ensemble.ZnodeTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -212,6 +214,32 @@ class MirrorRoundsIT extends PairedSitesFixture {
     west.eventually("mirror status differs -o json", "\"differingBytes\" ?: ?[1-9]");
 
     sites.assertSameAfterSync("differs", "differs");
+  }
+
+  @Test
+  void aVerificationEndsAlthoughEveryRoundTakesLongerThanTheInterval() throws Exception {
+    sites.mirrorNewVolume("busy");
+    Random seeds = new Random(15);
+    east.write("busy", 0, MIB, seeds.nextLong());
+    west.run("mirror limit east --rate 64KiB/s"); // 16 s for each round
+    try {
+      east.run("mirror set busy --every 10s");
+      west.eventually("mirror status busy -o json", "\"bytes\" ?: ?[1-9]");
+
+      west.run("mirror verify busy --no-wait");
+
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .pollInterval(Duration.ofSeconds(1))
+          .until(
+              () -> {
+                east.write("busy", 0, MIB, seeds.nextLong());
+                return west.json("mirror status busy").has("verified");
+              });
+    } finally {
+      west.run("mirror limit east --rate none");
+    }
+    sites.assertSameAfterSync("busy", "busy");
   }
 
   /** Changes a standby in the middle of a round, as a fault of the product or of a disk might. */

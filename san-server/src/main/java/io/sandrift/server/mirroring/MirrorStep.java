@@ -63,6 +63,7 @@ final class MirrorStep {
   private List<Object> lastTriggers = List.of();
   private long dueAtNanos;
   private boolean hasFailed;
+  private boolean wasRoundLast;
 
   MirrorStep(Tools tools) {
     this.tools = tools;
@@ -153,15 +154,16 @@ final class MirrorStep {
   private void work(Mirror mirror, BooleanSupplier shouldYield) {
     long began = site.runtime().nanoTime();
     Verification verification = mirror.verification();
-    if (canFollow(mirror)
-        && began - dueAtNanos < 0
-        && verification != null
-        && mirror.transfer() == null) {
+    // If rounds take longer than the interval, one is always due, so a verification takes turns.
+    boolean mayVerify = began - dueAtNanos < 0 || wasRoundLast;
+    wasRoundLast = false;
+    if (canFollow(mirror) && mayVerify && verification != null && mirror.transfer() == null) {
       tools.verifier().run(mirror, verification);
     } else if (canFollow(mirror)) {
       boolean isCurrent = tools.round().run(mirror, shouldYield) == Round.Outcome.CURRENT;
       dueAtNanos = began + (isCurrent ? mirror.settings().interval().toNanos() : 0);
-      if (isCurrent && verification == null && isVerificationDue(mirror)) {
+      wasRoundLast = true;
+      if (verification == null && isVerificationDue(mirror)) {
         tools.records().edit(mirror, draft -> draft.verification = Verifier.begin(mirror));
       }
     } else {
