@@ -155,7 +155,7 @@ final class MirrorStep {
     long began = site.runtime().nanoTime();
     Verification verification = mirror.verification();
     // If rounds take longer than the interval, one is always due, so a verification takes turns.
-    boolean mayVerify = began - dueAtNanos < 0 || wasRoundLast;
+    boolean mayVerify = began - dueAtNanos < 0 || (wasRoundLast && canRoundWait(mirror));
     wasRoundLast = false;
     if (canFollow(mirror) && mayVerify && verification != null && mirror.transfer() == null) {
       tools.verifier().run(mirror, verification);
@@ -176,6 +176,19 @@ final class MirrorStep {
         tools.roles().finish(mirror);
       }
     }
+  }
+
+  /**
+   * Not in a switch-over, where hosts wait for it. Nor after a very long round: a nearly full
+   * active site would take the pause for a standstill, and delete its points.
+   */
+  private boolean canRoundWait(Mirror mirror) {
+    MirrorReport peer = mirror.peer();
+    Instant syncedAt = mirror.syncedAt();
+    return peer != null
+        && peer.site().is(MirrorRole.ACTIVE)
+        && syncedAt != null
+        && !hasPassed(syncedAt, MAX_STANDSTILL);
   }
 
   private boolean isVerificationDue(Mirror mirror) {
