@@ -91,6 +91,7 @@ with cleaning_up():
         Drive(server, server)
     settings.append("--peer-patience=3m")  # so that the flushes outlast a slow start
     boot("abc")
+    do("PUT", "policies/default", {"policy": "round-robin"})  # moves no session, however busy the machine is
     do("POST", "disks", {"server": "b", "paths": [added.path]})
     do("POST", "disks/b/data-dir/drain", {})
     # The drive fails the flush, and the read of a copy's source if that comes late.
