@@ -112,7 +112,16 @@ final class VolumeChanges {
         site.name() + " completes " + route + " " + request,
         () -> {
           if (job[0] == null) {
-            job[0] = site.insist("POST", BACKUP_TARGET + route, request);
+            FaultySite.Answer answer = site.call("POST", BACKUP_TARGET + route, request);
+            if (!answer.isOk()) {
+              // A kill before a restore has written anything leaves the volume closed.
+              if (request.containsKey("into")
+                  && answer.body().path("detail").asText().contains("if none runs, end it")) {
+                site.call("DELETE", "/v1/volumes/" + request.get("into") + "/import", null);
+              }
+              return false;
+            }
+            job[0] = answer.body();
           }
           JsonNode operation =
               site.insist("GET", "/v1/operations/" + job[0].required("id").asText(), null);
