@@ -88,6 +88,18 @@ static int open_undo_log(int fd, int flags) {
   return open(path, O_WRONLY | O_CLOEXEC | flags, 0600);
 }
 
+/* Opens the file again, since fd may be write-only, or may need aligned buffers. */
+static void read_replaced(int fd, struct undo_record *record) {
+  char link[32];
+  snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+  int readable = open(link, O_RDONLY | O_CLOEXEC);
+  if (syscall(SYS_pread64, readable, record->replaced, record->length, record->offset) < 0) {
+    perror("faulty-disk: the bytes that a write replaces can't be read");
+    abort();
+  }
+  close(readable);
+}
+
 static void log_replaced(int fd, off_t offset, size_t length) {
   int log = open_undo_log(fd, O_CREAT | O_APPEND);
   if (log < 0) {
@@ -96,7 +108,7 @@ static void log_replaced(int fd, off_t offset, size_t length) {
   struct undo_record *record = calloc(1, sizeof *record + length);
   record->offset = offset;
   record->length = length;
-  syscall(SYS_pread64, fd, record->replaced, length, offset);
+  read_replaced(fd, record);
   syscall(SYS_write, log, record, sizeof *record + length);
   free(record);
   close(log);

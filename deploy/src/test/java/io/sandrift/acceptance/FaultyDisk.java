@@ -115,6 +115,12 @@ public final class FaultyDisk {
    * @return how many pages were reverted
    */
   public int losePower(double share, Random random) throws IOException {
+    int pages = revertUnsynced(share, random);
+    ResyncBitmapFile.wipe(data);
+    return pages;
+  }
+
+  int revertUnsynced(double share, Random random) throws IOException {
     int pages = 0;
     try (Stream<Path> paths = Files.walk(data)) {
       for (Path file : paths.filter(Files::isRegularFile).sorted().toList()) {
@@ -125,7 +131,6 @@ public final class FaultyDisk {
       }
     }
     delete(control.resolve("undo"));
-    ResyncBitmapFile.wipe(data);
     return pages;
   }
 
