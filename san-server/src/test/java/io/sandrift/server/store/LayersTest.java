@@ -295,6 +295,34 @@ class LayersTest {
   }
 
   @Test
+  void aBusyDiskKeepsFreedSlotsUntilThePassEnds() {
+    store.write(View.PLAIN, UNIT, filled(BLOCK, 1));
+    store.write(now(), 0, filled(BLOCK, 2));
+    lineage.delete(snapshot);
+    AtomicInteger steps = new AtomicInteger();
+
+    store.volume.collect(
+        lineage.views().values(),
+        lineage.number(),
+        () -> {
+          steps.incrementAndGet();
+          assertThat(store.volume.erase(1)).isEqualTo(IoStatus.OK);
+          await()
+              .pollInterval(Duration.ofMillis(10))
+              .during(Duration.ofMillis(300))
+              .until(
+                  () -> {
+                    store.read(now(), BLOCK); // keeps the disk busy
+                    return store.store.usage().reclaiming() > 0;
+                  });
+          return false;
+        });
+
+    assertThat(steps).hasValue(1);
+    await().atMost(Duration.ofSeconds(10)).until(() -> store.store.usage().reclaiming() == 0);
+  }
+
+  @Test
   void layersThatAreNewerThanTheViewsAreLeftAlone() {
     store.write(now(), 0, filled(BLOCK, 2));
 
