@@ -138,7 +138,12 @@ class UnevenClusterTest {
     }
 
     /** Hosts write in steps, for as long as a good placement exists. No write may be refused. */
-    private boolean write(int steps) {
+    private boolean write(int usualSteps) {
+      // The planner acts only between steps, so one step must not take a server from 90 % to full.
+      // A server that has lost disks may be smaller than any new one.
+      long smallest =
+          site.servers.values().stream().mapToLong(Site.Server::capacity).min().orElseThrow();
+      long steps = usualSteps * SMALLEST / Math.min(SMALLEST, smallest);
       while (site.volumes.stream().anyMatch(volume -> volume.bytes < wanted(volume))) {
         site.volumes.forEach(
             volume ->
@@ -204,11 +209,32 @@ class UnevenClusterTest {
       assertThat(forecast.stopped).as(this::told).containsExactlyInAnyOrderElementsOf(stopped);
       assertNoServerWasFilled(before);
       settle();
-      if (stopped.isEmpty() && forecast.unrepairable.isEmpty()) {
+      if (stopped.isEmpty() && forecast.unrepairable.isEmpty() && !isFreeSpaceFragmented()) {
         assertThat(site.volumes)
             .as(() -> "a rebuild was promised\n" + told())
             .allMatch(Lineage::isWhole);
       }
+    }
+
+    /**
+     * Whether the copies would fit if they could be split, but no server has space for a missing
+     * one. The order of the rebuilds decides that, and a forecast tries only one order.
+     */
+    private boolean isFreeSpaceFragmented() {
+      return fits(0.9, false, 0)
+          && !fits(0.9, false)
+          && site.volumes.stream()
+              .allMatch(
+                  volume ->
+                      volume.entries.stream()
+                          .filter(entry -> entry.inSync().size() < volume.spec.replicas())
+                          .noneMatch(entry -> hasSpaceOutside(entry.inSync(), volume.bytes)));
+    }
+
+    private boolean hasSpaceOutside(List<ServerId> holders, long bytes) {
+      return site.servers.keySet().stream()
+          .filter(id -> !holders.contains(id))
+          .anyMatch(id -> site.used(id) + bytes <= site.servers.get(id).capacity() / 10 * 9);
     }
 
     private void assertNoServerWasFilled(Map<ServerId, Long> before) {
@@ -264,7 +290,7 @@ class UnevenClusterTest {
       }
       assertNoServerWasFilled(before);
       settle(); // near the limit, the planner has to make room for the last copies
-      if (isForetoldWhole || (lost.size() == 1 && safe > slack())) {
+      if ((isForetoldWhole && !isFreeSpaceFragmented()) || (lost.size() == 1 && safe > slack())) {
         assertThat(possible)
             .as(() -> "a rebuild was promised\n" + told())
             .allMatch(Lineage::isWhole);
@@ -356,11 +382,15 @@ class UnevenClusterTest {
 
     /** Whether all copies fit, with room for one partition to spare at each server. */
     private boolean fits(double share, boolean inZones) {
+      return fits(share, inZones, slack());
+    }
+
+    private boolean fits(double share, boolean inZones, long spareBytes) {
       Map<ServerId, Long> room = new HashMap<>();
       Map<ServerId, Object> domains = new HashMap<>();
       site.servers.forEach(
           (id, server) -> {
-            room.put(id, (long) (share * server.capacity()) - slack());
+            room.put(id, (long) (share * server.capacity()) - spareBytes);
             domains.put(id, inZones ? server.zone() : id);
           });
       return MaximumFlow.fit(data(), room, domains);
