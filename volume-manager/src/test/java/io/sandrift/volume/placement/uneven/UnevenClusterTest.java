@@ -209,11 +209,19 @@ class UnevenClusterTest {
       assertThat(forecast.stopped).as(this::told).containsExactlyInAnyOrderElementsOf(stopped);
       assertNoServerWasFilled(before);
       settle();
-      if (stopped.isEmpty() && forecast.unrepairable.isEmpty() && !isFreeSpaceFragmented()) {
-        assertThat(site.volumes)
-            .as(() -> "a rebuild was promised\n" + told())
-            .allMatch(Lineage::isWhole);
+      if (promisesRebuild(forecast)) {
+        assertRebuilt(site.volumes);
       }
+    }
+
+    private boolean promisesRebuild(LossForecast forecast) {
+      return forecast.stopped.isEmpty()
+          && forecast.unrepairable.isEmpty()
+          && !isFreeSpaceFragmented();
+    }
+
+    private void assertRebuilt(List<Lineage> volumes) {
+      assertThat(volumes).as(() -> "a rebuild was promised\n" + told()).allMatch(Lineage::isWhole);
     }
 
     /**
@@ -234,7 +242,12 @@ class UnevenClusterTest {
     private boolean hasSpaceOutside(List<ServerId> holders, long bytes) {
       return site.servers.keySet().stream()
           .filter(id -> !holders.contains(id))
-          .anyMatch(id -> site.used(id) + bytes <= site.servers.get(id).capacity() / 10 * 9);
+          .anyMatch(id -> site.used(id) + bytes <= rebuildLimit(id));
+    }
+
+    /** A rebuild may fill a server up to this many bytes. */
+    private long rebuildLimit(ServerId id) {
+      return site.servers.get(id).capacity() / 10 * 9;
     }
 
     private void assertNoServerWasFilled(Map<ServerId, Long> before) {
@@ -243,8 +256,7 @@ class UnevenClusterTest {
               (id, bytes) ->
                   assertThat(bytes)
                       .as(this::told)
-                      .isLessThanOrEqualTo(
-                          Math.max(before.get(id), site.servers.get(id).capacity() / 10 * 9)));
+                      .isLessThanOrEqualTo(Math.max(before.get(id), rebuildLimit(id))));
     }
 
     private void lose() {
@@ -290,10 +302,8 @@ class UnevenClusterTest {
       }
       assertNoServerWasFilled(before);
       settle(); // near the limit, the planner has to make room for the last copies
-      if ((isForetoldWhole && !isFreeSpaceFragmented()) || (lost.size() == 1 && safe > slack())) {
-        assertThat(possible)
-            .as(() -> "a rebuild was promised\n" + told())
-            .allMatch(Lineage::isWhole);
+      if (promisesRebuild(forecast) || (lost.size() == 1 && safe > slack())) {
+        assertRebuilt(possible);
       }
       // An administrator who sees copies missing gives up a volume at a time.
       while (random.nextBoolean() && !site.volumes.stream().allMatch(Lineage::isWhole)) {
@@ -329,11 +339,7 @@ class UnevenClusterTest {
       used()
           .forEach(
               (id, bytes) ->
-                  assertThat(
-                          isAnyFull
-                              || bytes
-                                  <= Math.max(
-                                      before.get(id), site.servers.get(id).capacity() / 10 * 9))
+                  assertThat(isAnyFull || bytes <= Math.max(before.get(id), rebuildLimit(id)))
                       .as(() -> id + " was filled\n" + told())
                       .isTrue());
     }
