@@ -59,8 +59,11 @@ import java.util.stream.Stream;
  */
 final class Site {
   static final int PARTITIONS = 16;
+
+  /** How many new copies a server accepts in one step. */
+  static final int AT_ONCE = 4;
+
   private static final int ROUND_SECONDS = 40;
-  private static final int AT_ONCE = 4;
   private static final int QUIET_ROUNDS = 4;
 
   record Server(String zone, long capacity, int disks) {

@@ -288,6 +288,8 @@ class UnevenClusterTest {
             .as(this::told)
             .isGreaterThanOrEqualTo(
                 forecast.arriving.values().stream().mapToLong(Long::longValue).sum());
+        // The forecast counts each copy before it chooses the next. Primaries choose several at
+        // once and at random, so one server may get all that it accepts at a time.
         used()
             .forEach(
                 (id, bytes) ->
@@ -298,7 +300,7 @@ class UnevenClusterTest {
                         .as(() -> id + " " + told())
                         .isBetween(
                             -0.1 * site.servers.get(id).capacity() - 2 * slack(),
-                            0.1 * site.servers.get(id).capacity() + 2 * slack()));
+                            0.1 * site.servers.get(id).capacity() + Site.AT_ONCE * slack()));
       }
       assertNoServerWasFilled(before);
       settle(); // near the limit, the planner has to make room for the last copies
