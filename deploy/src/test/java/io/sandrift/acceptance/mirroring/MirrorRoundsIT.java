@@ -242,6 +242,37 @@ class MirrorRoundsIT extends PairedSitesFixture {
     sites.assertSameAfterSync("busy", "busy");
   }
 
+  @Test
+  void theLastRoundOfASwitchOverDoesNotWaitForAVerification() throws Exception {
+    sites.mirrorNewVolume("urgent");
+    east.write("urgent", 0, MIB, 16);
+    west.run("mirror limit east --rate 64KiB/s"); // 16 s for each round
+    try {
+      east.run("mirror set urgent --every 10s");
+      west.eventually("mirror status urgent -o json", "\"bytes\" ?: ?[1-9]");
+      east.write("urgent", 0, MIB, 17);
+      east.run("mirror demote urgent");
+      west.eventually("mirror status urgent -o json", "\"state\" ?: ?\"switching\"");
+
+      west.run("mirror verify urgent --no-wait");
+
+      JsonNode whenVerified =
+          await()
+              .atMost(Duration.ofMinutes(2))
+              .pollInterval(Duration.ofSeconds(1))
+              .until(() -> west.json("mirror status urgent"), status -> status.has("verified"));
+      assertThat(newestPoint(whenVerified))
+          .isEqualTo(newestPoint(east.json("mirror status urgent")));
+    } finally {
+      west.run("mirror limit east --rate none");
+    }
+  }
+
+  private static String newestPoint(JsonNode status) {
+    JsonNode points = status.get("points");
+    return points.get(points.size() - 1).get("name").asText();
+  }
+
   /** Changes a standby in the middle of a round, as a fault of the product or of a disk might. */
   private void writeBehindTheMirrorsBack(String name) throws Exception {
     east.write(name, 4 * MIB, 4 * MIB, 14);
