@@ -88,8 +88,12 @@ static int open_undo_log(int fd, int flags) {
   return open(path, O_WRONLY | O_CLOEXEC | flags, 0600);
 }
 
-/* Opens the file again, since fd may be write-only, or may need aligned buffers. */
+/* Opens the file again only if fd is write-only, or needs aligned buffers, since closing any
+ * descriptor releases the process's locks on the file. */
 static void read_replaced(int fd, struct undo_record *record) {
+  if (syscall(SYS_pread64, fd, record->replaced, record->length, record->offset) >= 0) {
+    return;
+  }
   char link[32];
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   int readable = open(link, O_RDONLY | O_CLOEXEC);
