@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Fills clusters with volumes of two copies until one copy finds no space. The production code
@@ -72,7 +71,6 @@ class FillSimulationTest {
 
   @ParameterizedTest
   @MethodSource("smallClusters")
-  @ValueSource(strings = SIXTEEN_SERVERS)
   void volumesThatAreFilledOneAfterTheOtherUseNineTenths(String servers) {
     Seeds.each(
         SEEDS,
@@ -120,6 +118,27 @@ class FillSimulationTest {
             }
           }
           assertThat(cluster.usedShare()).isGreaterThan(0.9);
+        });
+  }
+
+  /** Without rebalancing, about one cluster in fifty has a full server at 87 %. */
+  @Test
+  void rebalancingDuringTheAlertLetsFullVolumesUseNineTenthsOfALargeCluster() {
+    Seeds.each(
+        SEEDS,
+        seed -> {
+          Cluster cluster = new Cluster(SIXTEEN_SERVERS, seed);
+          List<Volume> volumes = new ArrayList<>();
+          while (cluster.usedShare() <= 0.9) {
+            if (cluster.hasFillingServer()) {
+              cluster.rebalance(volumes);
+            }
+            Volume volume = cluster.create();
+            volumes.add(volume);
+            assertThat(cluster.write(volume, 1) || cluster.usedShare() > 0.9)
+                .as(() -> "a write found no space at a share of " + cluster.usedShare())
+                .isTrue();
+          }
         });
   }
 
