@@ -54,6 +54,19 @@ class InitialPlacementTest {
   }
 
   @Test
+  void aVolumeUsesAllServersOnlyIfSixLackTheSpace() {
+    Map<ServerId, PlacementTopology.Site> sites =
+        sites(16, i -> new PlacementTopology.Site("", TIB / 4));
+
+    assertThat(
+            copies(
+                InitialPlacement.byFreeSpace(volume(1, TIB / 2), 2, sites, ClusterSpace.UNKNOWN)))
+        .hasSize(6);
+    assertThat(copies(InitialPlacement.byFreeSpace(volume(1, TIB), 2, sites, ClusterSpace.UNKNOWN)))
+        .hasSize(16);
+  }
+
+  @Test
   void copiesAreInDifferentZonesEvenIfOneZoneHasNearlyAllServers() {
     Map<ServerId, PlacementTopology.Site> sites =
         sites(30, i -> new PlacementTopology.Site(i < 2 ? "x" : "y", 1));
