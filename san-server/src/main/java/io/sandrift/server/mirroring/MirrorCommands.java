@@ -16,35 +16,19 @@ import io.sandrift.server.mirroring.state.MirrorReport;
 import io.sandrift.server.mirroring.state.MirrorSettings;
 import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.Names;
-import io.sandrift.server.mirroring.state.PointRules;
 import io.sandrift.server.mirroring.state.RecoveryPoint;
 import io.sandrift.server.mirroring.state.SiteRole;
 import io.sandrift.server.mirroring.transfer.Round;
 import io.sandrift.server.mirroring.transfer.Verifier;
-import io.sandrift.volume.catalog.CompanionZnodes;
-import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.catalog.VolumeCatalog;
-import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.catalog.VolumeProperties;
-import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.lineage.NewClone;
-import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirroring.MirrorDrill;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Carries out an administrator's requests about mirrors, other than changes of role. Safe for all
@@ -235,94 +219,7 @@ public final class MirrorCommands {
     }
   }
 
-  /**
-   * Clones all volumes of a point, for a drill.
-   *
-   * @param pointName empty for the newest
-   */
-  public MirrorDrill test(String name, String pointName, String suffix) {
-    Mirror seen = require(records.named(name), MirrorRole.STANDBY, "tested");
-    AtomicReference<MirrorView.Point> chosen = new AtomicReference<>();
-    // It is kept first, since the next round would delete it between two clones.
-    Mirror mirror =
-        records.change(
-            seen,
-            now -> {
-              String wanted = pointName.isEmpty() ? newestPoint(now).name() : pointName;
-              chosen.set(
-                  MirrorViews.points(now).stream()
-                      .filter(point -> point.name().equals(wanted))
-                      .findAny()
-                      .orElseThrow(
-                          () ->
-                              new MirrorException(
-                                  MirrorException.Reason.NOT_FOUND,
-                                  "mirror '%1$s' has no such recovery point here; 'sandrift mirror status %1$s' shows all"
-                                      .formatted(name))));
-              return now.change(
-                  draft ->
-                      draft.kept =
-                          PointRules.keeping(now.kept(), new MirrorView.Point(wanted, site.now())));
-            });
-    MirrorView.Point point = Objects.requireNonNull(chosen.get());
-    site.catchUp();
-    Map<Volume, VolumeSpec> clones = new LinkedHashMap<>();
-    for (Volume volume : site.findAll(mirror.allVolumes().toList())) {
-      site.snapshot(volume, point.name())
-          .ifPresent(snapshot -> clones.put(volume, cloneSpec(volume, snapshot, suffix)));
-    }
-    clones.forEach((volume, spec) -> cloneVolume(volume, point.name(), spec));
-    site.catchUp();
-    site.standbys().announceOpening();
-    return new MirrorDrill(
-        name, point, clones.values().stream().map(spec -> spec.name().value()).toList());
-  }
-
-  /** A clone gets no labels, by which a mirror or a platform would take it for the volume. */
-  private VolumeSpec cloneSpec(Volume volume, SnapshotPoint snapshot, String suffix) {
-    if (site.isDamaged(volume, snapshot)) {
-      throw MirrorException.refused(
-          "snapshot '%1$s:%2$s' may have lost data; wait for the next recovery point, or use it as it is with 'sandrift volume create NAME --from %1$s:%2$s --accept-loss'",
-          volume.name(), snapshot.name());
-    }
-    VolumeName name;
-    try {
-      name = new VolumeName(volume.name() + suffix).requireUnreserved();
-    } catch (IllegalArgumentException e) {
-      throw new MirrorException(
-          MirrorException.Reason.INVALID, e.getMessage() + "; choose another suffix", e);
-    }
-    if (site.catalog().find(name).isPresent()) {
-      throw nameTaken(name);
-    }
-    return VolumeProperties.read(
-        name,
-        VolumeProperties.write(volume.spec())
-            .put("sizeBytes", snapshot.sizeBytes())
-            .without(Labels.FIELD));
-  }
-
-  private void cloneVolume(Volume volume, String point, VolumeSpec spec) {
-    Function<CompanionZnodes, VolumeCatalog.Creation> creation =
-        list ->
-            site.snapshots()
-                .clone(
-                    volume.name(),
-                    point,
-                    new NewClone(spec, VolumeId.randomOfSecondKind(), list),
-                    any -> {});
-    if (!site.access().createCopy(site.access().of(volume.id()).isGuarded(), creation).created()) {
-      throw nameTaken(spec.name());
-    }
-  }
-
-  private static MirrorException nameTaken(VolumeName name) {
-    return MirrorException.refused(
-        "there is a volume '%s' already; delete the clones of the last test, or choose another suffix",
-        name);
-  }
-
-  private static RecoveryPoint newestPoint(Mirror mirror) {
+  static RecoveryPoint newestPoint(Mirror mirror) {
     return mirror
         .newestPoint()
         .orElseThrow(
@@ -332,7 +229,7 @@ public final class MirrorCommands {
                     mirror.name()));
   }
 
-  private static Mirror require(Mirror mirror, MirrorRole role, String action) {
+  static Mirror require(Mirror mirror, MirrorRole role, String action) {
     if (!mirror.is(role)) {
       throw MirrorException.refused(
           "mirror '%s' is %s here, and can be %s only at the %s site",

@@ -22,6 +22,7 @@ public final class Mirroring implements AutoCloseable {
   private final PointSource source;
   private final RoleChanges roles;
   private final MirrorCommands commands;
+  private final Drills drills;
   private final MirrorViews views;
   private final LinkServer link;
   private final MirrorScheduler scheduler;
@@ -40,6 +41,7 @@ public final class Mirroring implements AutoCloseable {
     this.roles = new RoleChanges(site, records, pairs);
     Round round = new Round(site, records, pairs, fetcher);
     this.commands = new MirrorCommands(site, records, pairs, roles, round);
+    this.drills = new Drills(site, records, new PointCommands(site, records));
     this.views = new MirrorViews(site, records, pairs);
     this.link = new LinkServer(site, records, pairs, source, roles);
     this.scheduler =
@@ -85,6 +87,10 @@ public final class Mirroring implements AutoCloseable {
 
   public MirrorCommands commands() {
     return commands;
+  }
+
+  public Drills drills() {
+    return drills;
   }
 
   public MirrorViews views() {

@@ -133,7 +133,7 @@ public final class MirrorsResource implements AdminResource {
     RequestBody body = exchange.optionalBody("suffix", "point");
     MirrorDrill drill =
         mirroring
-            .commands()
+            .drills()
             .test(name(exchange), body.text("point", ""), body.text("suffix", "-test"));
     drill.clones().forEach(exchange::concerns);
     exchange.answer(201, Json.MAPPER.valueToTree(drill));
