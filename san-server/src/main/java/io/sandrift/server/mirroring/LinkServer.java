@@ -6,6 +6,7 @@ import io.sandrift.server.mirroring.link.Messages;
 import io.sandrift.server.mirroring.link.Pair;
 import io.sandrift.server.mirroring.link.Pairs;
 import io.sandrift.server.mirroring.site.MirrorRecords;
+import io.sandrift.server.mirroring.site.ReadinessCheck;
 import io.sandrift.server.mirroring.site.Site;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
@@ -85,10 +86,14 @@ public final class LinkServer {
   private Messages.State state(Pair pair, Messages.StateRequest request) {
     // A server that is cut off from ZooKeeper must not answer from its cache.
     site.catchUp();
+    ReadinessCheck check = new ReadinessCheck(site, records, pair.localName());
     String id = request.mirror();
     Stream<Mirror> mirrors = id == null ? records.cached().stream() : records.read(id).stream();
     return new Messages.State(
-        mirrors.filter(mirror -> mirror.pair().equals(pair.name())).map(Mirror::report).toList());
+        mirrors
+            .filter(mirror -> mirror.pair().equals(pair.name()))
+            .map(mirror -> mirror.report(check.of(mirror)))
+            .toList());
   }
 
   /** What this server has sent to other sites, as it crossed the link. */

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Carries out an administrator's requests about mirrors, other than changes of role. Safe for all
@@ -40,15 +41,23 @@ public final class MirrorCommands {
   private final MirrorRecords records;
   private final Pairs pairs;
   private final RoleChanges roles;
+  private final PointCommands points;
   private final Round round;
   private final PeerWatch peer;
   private final SourceVolumes source;
 
-  MirrorCommands(Site site, MirrorRecords records, Pairs pairs, RoleChanges roles, Round round) {
+  MirrorCommands(
+      Site site,
+      MirrorRecords records,
+      Pairs pairs,
+      RoleChanges roles,
+      PointCommands points,
+      Round round) {
     this.site = site;
     this.records = records;
     this.pairs = pairs;
     this.roles = roles;
+    this.points = points;
     this.round = round;
     this.peer = new PeerWatch(site, records, pairs);
     this.source = new SourceVolumes(site, records);
@@ -85,9 +94,16 @@ public final class MirrorCommands {
     return same.orElseGet(() -> records.create(wanted));
   }
 
-  /** Changes the interval, the named volumes, or both. */
-  public Mirror set(String name, OptionalLong intervalSeconds, Optional<List<Volume>> volumes) {
-    Mirror seen = require(records.named(name), MirrorRole.ACTIVE, "changed");
+  /** Changes the interval and the named volumes at the active site, and the keep time at either. */
+  public Mirror set(
+      String name,
+      OptionalLong intervalSeconds,
+      Optional<List<Volume>> volumes,
+      OptionalLong keepSeconds) {
+    Mirror seen = records.named(name);
+    if (intervalSeconds.isPresent() || volumes.isPresent()) {
+      require(seen, MirrorRole.ACTIVE, "changed");
+    }
     if (volumes.isPresent() && !seen.settings().label().isEmpty()) {
       throw MirrorException.invalid(
           "mirror '%s' has the volumes with the label %s; change their labels instead",
@@ -101,13 +117,21 @@ public final class MirrorCommands {
       MarkRules.require(
           volume.requireLive().name(), site.imports().read(volume.id()), MarkRules.Action.COPY);
     }
-    MirrorSettings settings =
-        new MirrorSettings(
-            intervalSeconds.orElse(seen.settings().intervalSeconds()), seen.settings().label());
+
     return records.change(
         seen,
         now -> {
-          Mirror changed = now.requireGenerationOf(seen).change(draft -> draft.settings = settings);
+          Mirror changed =
+              now.requireGenerationOf(seen)
+                  .change(
+                      draft -> {
+                        intervalSeconds.ifPresent(
+                            seconds ->
+                                draft.settings =
+                                    new MirrorSettings(seconds, now.settings().label()));
+                        keepSeconds.ifPresent(
+                            seconds -> draft.retention = now.retention().keeping(seconds));
+                      });
           return volumes.map(wanted -> source.withVolumes(changed, wanted)).orElse(changed);
         });
   }
@@ -116,8 +140,10 @@ public final class MirrorCommands {
    * Ends a mirror at this site, and erases no volume. A standby's volumes open at their last point.
    *
    * @param isForced whether the other site needn't confirm that it has ended the mirror
+   * @param deletesPoints whether the points that it has received go too, or become ordinary
+   *     snapshots
    */
-  public void delete(String name, boolean isForced) {
+  public void delete(String name, boolean isForced, boolean deletesPoints) {
     Mirror mirror = records.named(name);
     if (!mirror.is(MirrorRole.ACTIVE)) {
       Optional<Mirror> refreshed = peer.tryRefresh(mirror);
@@ -136,13 +162,17 @@ public final class MirrorCommands {
             mirror.pair(), name);
       }
     }
+    String received = mirror.is(MirrorRole.STANDBY) ? mirror.newestPointName() : "";
+    UnaryOperator<Mirror> releasing = last -> points.releaseAll(last, received, deletesPoints);
     if (mirror.is(MirrorRole.ACTIVE)
         || (mirror.is(MirrorRole.STANDBY) && mirror.points().isEmpty())) {
-      records.delete(new StandbyGuard(site, records).saveUsersData(mirror));
+      records.delete(releasing.apply(new StandbyGuard(site, records).saveUsersData(mirror)));
     } else {
-      roles.openAndDelete(mirror);
+      roles.openAndDelete(mirror, releasing);
     }
-    site.findAll(mirror.inactive()).forEach(site.standbys()::fence);
+    site.findAll(mirror.inactive()).stream()
+        .filter(volume -> site.imports().cached(volume.id()).isPresent())
+        .forEach(site.standbys()::fence);
   }
 
   /**
@@ -192,10 +222,10 @@ public final class MirrorCommands {
       Volume volume = site.catalog().find(part.name()).orElse(null);
       if (volume != null
           && mirror.volume(part.key()).flatMap(member -> site.find(member.id())).isEmpty()
-          && !mirror.closedVolumes().contains(volume.id())) {
+          && records.closing(volume).isEmpty()) {
         requireAdoptable(volume, part);
         vacate.accept(volume);
-        adopted.add(new MirroredVolume(part.key(), volume.id(), snapshot));
+        adopted.add(MirroredVolume.of(part.key(), volume.id()).savingAs(snapshot));
       }
     }
     Mirror closed =

@@ -1,13 +1,19 @@
 package io.sandrift.server.mirroring;
 
 import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.DepartedVolumes;
+import io.sandrift.server.mirroring.site.KeptSnapshots;
 import io.sandrift.server.mirroring.site.MirrorRecords;
 import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.site.SourceVolumes;
 import io.sandrift.server.mirroring.site.StandbyGuard;
+import io.sandrift.server.mirroring.site.StandbyNames;
+import io.sandrift.server.mirroring.state.KeepRules;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirrorReport;
-import io.sandrift.server.mirroring.state.PointRules;
+import io.sandrift.server.mirroring.state.PointContents;
+import io.sandrift.server.mirroring.state.Readiness;
 import io.sandrift.server.mirroring.state.Verification;
 import io.sandrift.server.mirroring.transfer.Round;
 import io.sandrift.server.mirroring.transfer.Verifier;
@@ -22,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -61,6 +68,7 @@ final class MirrorStep {
 
   // Written by the thread that has set isRunning.
   private List<Object> lastTriggers = List.of();
+  private List<Object> lastChanges = List.of();
   private long dueAtNanos;
   private boolean hasFailed;
   private boolean wasRoundLast;
@@ -81,6 +89,11 @@ final class MirrorStep {
       lastTriggers = triggers;
       dueAtNanos = now + (mirror.is(MirrorRole.STANDBY) ? 0 : ROLE_CHANGE_GRACE.toNanos());
     }
+    List<Object> changes = pendingChanges(mirror);
+    if (!changes.isEmpty() && !changes.equals(lastChanges)) {
+      dueAtNanos = now;
+    }
+    lastChanges = changes;
     boolean isDue =
         now - dueAtNanos >= 0 || (!hasFailed && mirror.verification() != null && canFollow(mirror));
     isRunning.set(isDue);
@@ -98,6 +111,21 @@ final class MirrorStep {
             peer.site(),
             peer.syncRequests())
         : List.of(mirror.generation());
+  }
+
+  /** What a promotion would lack, and a round would bring. That doesn't wait for the interval. */
+  private List<Object> pendingChanges(Mirror mirror) {
+    MirrorReport peer = mirror.peer();
+    if (peer == null || !canFollow(mirror)) {
+      return List.of();
+    }
+    StandbyNames names = new StandbyNames(site, tools.records());
+    return Stream.<Object>concat(
+            Stream.of(peer.readiness())
+                .filter(its -> its.differsFrom(mirror.receivedOutline()))
+                .map(Readiness::outline),
+            names.missing(mirror).stream().filter(name -> names.obstacle(mirror, name).isEmpty()))
+        .toList();
   }
 
   private static boolean canFollow(Mirror mirror) {
@@ -172,6 +200,10 @@ final class MirrorStep {
         new StandbyGuard(site, tools.records()).saveUsersData(mirror);
       } else if (mirror.is(MirrorRole.ACTIVE)) {
         freeSpace(mirror);
+        // Frees a volume that has lost the label for another mirror, even if no standby asks.
+        tools
+            .records()
+            .change(mirror, new SourceVolumes(site, tools.records())::withCurrentVolumes);
       } else {
         tools.roles().finish(mirror);
       }
@@ -211,6 +243,7 @@ final class MirrorStep {
                 .isPresent();
     boolean mustDrop =
         !isCopying
+            && hasPassed(mirror.since(), MAX_STANDSTILL)
             && mirror
                 .newestPoint()
                 .filter(
@@ -237,12 +270,19 @@ final class MirrorStep {
                             .filter(point -> !mirror.points().contains(point))
                             .toList();
                   }
-                  if (hasPassed(mirror.since(), PointRules.KEPT_AFTER_PROMOTION)) {
-                    draft.kept = List.of();
-                  }
+
                   draft.health = draft.health.succeeded();
                 });
-    new StandbyGuard(site, tools.records()).removeUnneeded(rest);
+    PointContents contents = new KeptSnapshots(site).contents(rest);
+    new DepartedVolumes(site, tools.records())
+        .removeExpired(
+            tools
+                .records()
+                .change(
+                    rest,
+                    now ->
+                        KeepRules.afterPromotion(
+                            now.requireGenerationOf(rest), contents, site.clock().earliest())));
   }
 
   private boolean hasPassed(Instant start, Duration time) {

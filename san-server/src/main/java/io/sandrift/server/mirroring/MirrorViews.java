@@ -1,14 +1,23 @@
 package io.sandrift.server.mirroring;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.mirroring.link.Pair;
 import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.KeptSnapshots;
 import io.sandrift.server.mirroring.site.MirrorRecords;
+import io.sandrift.server.mirroring.site.ReadinessCheck;
 import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.site.SourceVolumes;
+import io.sandrift.server.mirroring.state.KeepRules;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorDiagnosis;
 import io.sandrift.server.mirroring.state.MirrorReport;
 import io.sandrift.server.mirroring.state.MirroredVolume;
+import io.sandrift.server.mirroring.state.PointContents;
 import io.sandrift.server.mirroring.state.Position;
+import io.sandrift.server.mirroring.state.PromotionRules;
+import io.sandrift.server.mirroring.state.Readiness;
 import io.sandrift.server.mirroring.state.Verification;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -16,20 +25,33 @@ import io.sandrift.volume.mirroring.MirrorList;
 import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.mirroring.PairView;
+import io.sandrift.volume.mirroring.VolumeMirror;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes mirrors and pairs for the admin API, the alerts and the metrics. Safe for all threads;
  * only {@link #named} blocks.
  */
 public final class MirrorViews {
+
+  /** What the alerts and the metrics need to know of a mirror. */
+  public record Summary(
+      String name,
+      MirrorRole role,
+      List<String> volumes,
+      @Nullable Long lagSeconds,
+      MirrorDiagnosis diagnosis) {}
 
   private final Site site;
   private final MirrorRecords records;
@@ -55,7 +77,7 @@ public final class MirrorViews {
   }
 
   /** Sorted by name. */
-  public List<MirrorView> all() {
+  private List<MirrorView> all() {
     return records.cached().stream()
         .sorted(Comparator.comparing(Mirror::name))
         .map(this::of)
@@ -71,6 +93,28 @@ public final class MirrorViews {
         asksPeer ? new PeerWatch(site, records, pairs).tryRefresh(mirror).orElse(mirror) : mirror);
   }
 
+  /** Extends {@code others} with the field {@code mirror} for the volumes that have one. */
+  public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
+    Map<VolumeId, Mirror> mirrors = new HashMap<>();
+    records
+        .cached()
+        .forEach(mirror -> mirror.allVolumes().forEach(member -> mirrors.put(member.id(), mirror)));
+    return volume -> {
+      ObjectNode fields = others.apply(volume);
+      Mirror mirror = mirrors.get(volume.id());
+      return mirror == null
+          ? fields
+          : fields.set(
+              VolumeMirror.FIELD,
+              Json.MAPPER.valueToTree(
+                  new VolumeMirror(
+                      mirror.name(),
+                      mirror.pair(),
+                      mirror.site().role(),
+                      mirror.hasDeparted(volume.id()))));
+    };
+  }
+
   public PairView of(Pair pair) {
     return new PairView(
         pair.name(),
@@ -82,59 +126,121 @@ public final class MirrorViews {
         pair.failure().isEmpty() ? pair.refusal() : pair.failure());
   }
 
+  /** The state of each mirror, without the rest of its view, which costs much more. */
+  public List<Summary> summaries() {
+    return records.cached().stream()
+        .sorted(Comparator.comparing(Mirror::name))
+        .map(
+            mirror ->
+                new Summary(
+                    mirror.name(),
+                    mirror.site().role(),
+                    volumeNames(mirror),
+                    lagSeconds(mirror),
+                    diagnosis(mirror)))
+        .toList();
+  }
+
   public MirrorView of(Mirror mirror) {
-    Instant now = site.now();
-    String linkFailure =
-        pairs
-            .cached(mirror.pair())
-            .map(Pair::failure)
-            .orElse("site '" + mirror.pair() + "' isn't paired");
-    MirrorDiagnosis diagnosis = MirrorDiagnosis.of(mirror, linkFailure, now);
+    MirrorDiagnosis diagnosis = diagnosis(mirror);
     MirrorReport peer = mirror.peer();
     // The standby does the work, so the active site shows what that reports.
-    MirrorReport standby = mirror.is(MirrorRole.STANDBY) || peer == null ? mirror.report() : peer;
+    MirrorReport standby =
+        mirror.is(MirrorRole.STANDBY) || peer == null ? mirror.report(Readiness.UNKNOWN) : peer;
     Position transfer = standby.transfer();
     Verification verification = mirror.verification();
-    Instant syncedAt = mirror.syncedAt();
+    PointContents contents = new KeptSnapshots(site).contents(mirror);
     return new MirrorView(
         mirror.name(),
+        pairs.cached(mirror.pair()).map(Pair::localName).orElse(""),
         mirror.pair(),
         mirror.site().role(),
-        peer == null || !linkFailure.isEmpty() ? null : peer.site().role(),
+        peer == null || !linkFailure(mirror).isEmpty() ? null : peer.site().role(),
         mirror.site().epoch(),
+        peer == null ? null : peer.site().epoch(),
         diagnosis.state(),
+        diagnosis.problems().stream().findFirst().map(MirrorView.Problem::cause).orElse(null),
         diagnosis.advice(),
-        syncedAt,
-        syncedAt == null ? null : Math.max(0, Duration.between(syncedAt, now).toSeconds()),
+        diagnosis.problems(),
+        mirror.syncedAt(),
+        lagSeconds(mirror),
         mirror.settings().intervalSeconds(),
+        mirror.retention().keepSeconds(),
         mirror.settings().label(),
-        site.findAll(mirror.volumes().isEmpty() ? mirror.inactive() : mirror.volumes()).stream()
-            .map(volume -> volume.name().value())
-            .toList(),
-        points(mirror),
+        volumeNames(mirror),
+        departed(mirror),
+        points(mirror, contents),
+        mirror.is(MirrorRole.STANDBY)
+            ? PromotionRules.usualPoint(mirror, contents).orElse(null)
+            : null,
         transfer == null ? null : transfer.view(),
         verification == null ? null : verification.position().view(),
         standby.health().verified(),
         standby.health().differingBytes());
   }
 
-  static List<MirrorView.Point> points(Mirror mirror) {
-    return Stream.concat(
-            mirror.kept().stream().filter(point -> mirror.point(point.name()).isEmpty()),
-            mirror.points().stream().map(point -> new MirrorView.Point(point.name(), point.asOf())))
+  private MirrorDiagnosis diagnosis(Mirror mirror) {
+    String name = pairs.cached(mirror.pair()).map(Pair::localName).orElse("this site");
+    Readiness readiness = new ReadinessCheck(site, records, name).of(mirror);
+    return MirrorDiagnosis.of(
+        mirror, new MirrorDiagnosis.Facts(name, linkFailure(mirror), readiness, site.now()));
+  }
+
+  private String linkFailure(Mirror mirror) {
+    return pairs
+        .cached(mirror.pair())
+        .map(Pair::failure)
+        .orElseGet(
+            () ->
+                "site '%1$s' isn't paired; to pair again, at %1$s, run 'sandrift mirror token --replace NAME', and at this site, run 'sandrift mirror pair %1$s TOKEN --as NAME --replace', with this site's name"
+                    .formatted(mirror.pair()));
+  }
+
+  private @Nullable Long lagSeconds(Mirror mirror) {
+    Instant syncedAt = mirror.syncedAt();
+    return syncedAt == null
+        ? null
+        : Math.max(0, Duration.between(syncedAt, site.now()).toSeconds());
+  }
+
+  /** Before its first point, a standby shows the volumes that are arriving. */
+  private List<String> volumeNames(Mirror mirror) {
+    boolean isFilling = mirror.is(MirrorRole.STANDBY) && mirror.points().isEmpty();
+    List<Volume> volumes =
+        isFilling
+            ? site.findAll(mirror.inactive())
+            : new SourceVolumes(site, records).chosen(mirror);
+    return volumes.stream().map(volume -> volume.name().value()).toList();
+  }
+
+  private List<MirrorView.Departed> departed(Mirror mirror) {
+    return mirror.departed().stream()
+        .flatMap(
+            member ->
+                site
+                    .find(member.id())
+                    .map(
+                        volume ->
+                            new MirrorView.Departed(
+                                volume.name().value(), member.staysUntilReleased()))
+                    .stream())
         .toList();
   }
 
-  /** Why a volume must get no new host: its site has the lower epoch in a split brain. */
-  public Optional<String> attachmentRefusal(Volume volume) {
-    return records.cached().stream()
-        .filter(Mirror::hasLostSplitBrain)
-        .filter(
-            mirror -> mirror.volumes().stream().anyMatch(member -> member.id().equals(volume.id())))
-        .findAny()
-        .map(
-            mirror ->
-                "site '%1$s' has taken volume '%2$s' over; run 'sandrift mirror demote %3$s' here, or keep this site with 'sandrift mirror promote %3$s --force'"
-                    .formatted(mirror.pair(), volume.name(), mirror.name()));
+  /** Leaves out the kept points whose snapshots have all been deleted. */
+  static List<MirrorView.Point> points(Mirror mirror, PointContents contents) {
+    Set<String> held = KeepRules.held(mirror, contents);
+    BiFunction<String, Instant, MirrorView.Point> view =
+        (name, taken) ->
+            new MirrorView.Point(name, taken, contents.of(name).size(), held.contains(name));
+    return Stream.concat(
+            mirror.kept().stream()
+                .filter(
+                    point ->
+                        mirror.point(point.name()).isEmpty()
+                            && !contents.of(point.name()).isEmpty())
+                .map(point -> view.apply(point.name(), point.taken())),
+            mirror.points().stream().map(point -> view.apply(point.name(), point.asOf())))
+        .toList();
   }
 }

@@ -22,7 +22,9 @@ public final class Mirroring implements AutoCloseable {
   private final PointSource source;
   private final RoleChanges roles;
   private final MirrorCommands commands;
+  private final PointCommands points;
   private final Drills drills;
+  private final VolumeGuards guards;
   private final MirrorViews views;
   private final LinkServer link;
   private final MirrorScheduler scheduler;
@@ -40,8 +42,10 @@ public final class Mirroring implements AutoCloseable {
     this.source = new PointSource(site, records);
     this.roles = new RoleChanges(site, records, pairs);
     Round round = new Round(site, records, pairs, fetcher);
-    this.commands = new MirrorCommands(site, records, pairs, roles, round);
-    this.drills = new Drills(site, records, new PointCommands(site, records));
+    this.points = new PointCommands(site, records);
+    this.commands = new MirrorCommands(site, records, pairs, roles, points, round);
+    this.drills = new Drills(site, records, points);
+    this.guards = new VolumeGuards(records);
     this.views = new MirrorViews(site, records, pairs);
     this.link = new LinkServer(site, records, pairs, source, roles);
     this.scheduler =
@@ -87,6 +91,14 @@ public final class Mirroring implements AutoCloseable {
 
   public MirrorCommands commands() {
     return commands;
+  }
+
+  public PointCommands points() {
+    return points;
+  }
+
+  public VolumeGuards guards() {
+    return guards;
   }
 
   public Drills drills() {

@@ -4,7 +4,9 @@ import io.sandrift.server.mirroring.link.LinkCall;
 import io.sandrift.server.mirroring.link.Messages;
 import io.sandrift.server.mirroring.link.Pair;
 import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.KeptSnapshots;
 import io.sandrift.server.mirroring.site.MirrorRecords;
+import io.sandrift.server.mirroring.site.ReadinessCheck;
 import io.sandrift.server.mirroring.site.Site;
 import io.sandrift.server.mirroring.site.SourceVolumes;
 import io.sandrift.server.mirroring.site.StandbyGuard;
@@ -12,13 +14,9 @@ import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirrorReport;
 import io.sandrift.server.mirroring.state.MirrorRules;
-import io.sandrift.server.mirroring.state.RecoveryPoint;
+import io.sandrift.server.mirroring.state.PromotionRules;
 import io.sandrift.server.mirroring.state.SiteRole;
-import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.lineage.DamageMarks;
-import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.time.Duration;
 import java.util.List;
@@ -48,12 +46,14 @@ public final class RoleChanges {
   private final MirrorRecords records;
   private final Pairs pairs;
   private final PeerWatch peer;
+  private final Opening opening;
 
   RoleChanges(Site site, MirrorRecords records, Pairs pairs) {
     this.site = site;
     this.records = records;
     this.pairs = pairs;
     this.peer = new PeerWatch(site, records, pairs);
+    this.opening = new Opening(site, records);
   }
 
   /**
@@ -182,28 +182,33 @@ public final class RoleChanges {
   }
 
   /**
-   * Makes this site active, whatever the other does. A standby opens its newest point.
+   * Makes this site active, whatever the other does. A standby opens a recovery point.
    *
+   * @param point empty for {@link PromotionRules#usualPoint}
    * @param acceptsLoss whether that point may be marked as damaged
    */
-  public Mirror force(String name, boolean acceptsLoss) {
+  public Mirror force(String name, String point, boolean acceptsLoss) {
     site.requireUpgraded();
     Mirror seen = records.named(name);
+    if (!point.isEmpty() && !seen.is(MirrorRole.STANDBY) && !point.equals(seen.newestPointName())) {
+      throw MirrorException.refused(
+          "mirror '%s' is %s here, and only a standby opens a chosen point; stop the hosts, and return each volume to it with 'sandrift snapshot rollback VOLUME:POINT'",
+          name, seen.site().role());
+    }
     boolean isLinkDown = !pairs.cached(seen.pair()).map(Pair::failure).orElse("").isEmpty();
     // A demoted site stays as it is: it would become a standby by asking.
     Mirror mirror =
         isLinkDown || seen.is(MirrorRole.DEMOTED) ? seen : peer.tryRefresh(seen).orElse(seen);
-    return requireActive(finish(force(mirror, acceptsLoss)));
+    return requireActive(finish(force(mirror, point, acceptsLoss)));
   }
 
   /** Returns the record in the role opening, or active. */
-  private Mirror force(Mirror mirror, boolean acceptsLoss) {
+  private Mirror force(Mirror mirror, String point, boolean acceptsLoss) {
     return apply(
         mirror,
-        now -> {
-          if (now.is(MirrorRole.STANDBY)) {
-            requireUsablePoint(now, acceptsLoss);
-          }
+        found -> {
+          Mirror now =
+              found.is(MirrorRole.STANDBY) ? opening.choosing(found, point, acceptsLoss) : found;
           MirrorReport report = now.peer();
           SiteRole next = MirrorRules.force(now.site(), report == null ? 0 : report.site().epoch());
           // The last report would show a split brain with a site that is gone.
@@ -211,36 +216,6 @@ public final class RoleChanges {
               ? now.in(next, site.now())
               : now.in(next, site.now()).change(draft -> draft.peer = null);
         });
-  }
-
-  /** A mere count of losses doesn't refuse it, since any power cut may raise that. */
-  private void requireUsablePoint(Mirror mirror, boolean acceptsLoss) {
-    site.catchUp();
-    RecoveryPoint point =
-        mirror
-            .newestPoint()
-            .orElseThrow(
-                () ->
-                    MirrorException.refused(
-                        "mirror '%s' has no complete recovery point here yet, so there is nothing to open",
-                        mirror.name()));
-    for (Volume volume : volumesOf(mirror, point)) {
-      SnapshotName name = new SnapshotName(volume.name(), point.name());
-      SnapshotPoint snapshot =
-          site.snapshot(volume, point.name())
-              .orElseThrow(
-                  () ->
-                      MirrorException.refused(
-                          "snapshot '%s' is missing; clone another one of 'sandrift snapshot list'",
-                          name));
-      if (!acceptsLoss && site.isDamaged(volume, snapshot)) {
-        throw DamageMarks.refusal(name);
-      }
-    }
-  }
-
-  private List<Volume> volumesOf(Mirror mirror, RecoveryPoint point) {
-    return site.findAll(point.keys().stream().flatMap(key -> mirror.volume(key).stream()).toList());
   }
 
   /** Answers the other site's request for the active role. */
@@ -254,7 +229,8 @@ public final class RoleChanges {
                     MirrorRules.handOver(now.site(), request.epoch(), request.point()),
                     site.now()));
     logChange(seen, after);
-    return new Messages.State(List.of(after.report()));
+    return new Messages.State(
+        List.of(after.report(new ReadinessCheck(site, records, pair.localName()).of(after))));
   }
 
   /** Does the work of a mirror that is closing or opening, and returns its record afterwards. */
@@ -283,7 +259,7 @@ public final class RoleChanges {
   }
 
   private Mirror open(Mirror seen) {
-    Mirror mirror = makeComplete(seen);
+    Mirror mirror = opening.complete(seen);
     Mirror opened =
         records.change(
             mirror,
@@ -292,47 +268,28 @@ public final class RoleChanges {
     return opened;
   }
 
-  /** Opens the volumes and ends the mirror at once, so that the other site never sees it active. */
-  void openAndDelete(Mirror seen) {
-    Mirror opening = force(seen, true);
+  /**
+   * Opens the volumes and ends the mirror at once, so that the other site never sees it active.
+   *
+   * @param beforeDeletion runs once the volumes are complete, and returns the new record
+   */
+  void openAndDelete(Mirror seen, UnaryOperator<Mirror> beforeDeletion) {
+    String point =
+        PromotionRules.usualPoint(seen, new KeptSnapshots(site).contents(seen)).isPresent()
+            ? ""
+            : seen.newestPointName();
+    Mirror forced = force(seen, point, true);
     try {
-      records.delete(makeComplete(opening));
+      records.delete(beforeDeletion.apply(opening.complete(forced)));
     } catch (MirrorException e) {
       // The mirror's leader finishes an opening that takes long, and may have come first.
-      Mirror now = records.current(opening);
-      if (!now.is(MirrorRole.ACTIVE) || now.site().epoch() != opening.site().epoch()) {
+      Mirror now = records.current(forced);
+      if (!now.is(MirrorRole.ACTIVE) || now.site().epoch() != forced.site().epoch()) {
         throw e;
       }
-      records.delete(now);
+      records.delete(beforeDeletion.apply(now));
     }
     site.standbys().announceOpening();
-  }
-
-  /** Makes a former standby's volumes equal its newest point. */
-  private Mirror makeComplete(Mirror seen) {
-    site.catchUp();
-    Mirror mirror = new StandbyGuard(site, records).saveUsersData(seen);
-    if (!mirror.site().wasStandby()) {
-      return mirror;
-    }
-    RecoveryPoint point = mirror.newestPoint().orElseThrow();
-    discardHalfCopiedPoint(mirror, point);
-    return records.edit(
-        mirror,
-        draft -> {
-          draft.settleOn(point.currentAt(site.now()));
-          draft.syncedAt = null;
-        });
-  }
-
-  private void discardHalfCopiedPoint(Mirror mirror, RecoveryPoint point) {
-    if (mirror.transfer() != null) {
-      site.findAll(mirror.allVolumes().toList()).forEach(site.standbys()::fence);
-    }
-    Precondition isOpening = records.whileTrue(mirror, any -> true);
-    for (Volume volume : volumesOf(mirror, point)) {
-      site.standbys().discardSince(volume, point.name(), isOpening);
-    }
   }
 
   private static Mirror requireActive(Mirror mirror) {

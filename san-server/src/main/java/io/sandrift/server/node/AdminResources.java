@@ -19,7 +19,6 @@ import io.sandrift.server.admin.cluster.ServersResource;
 import io.sandrift.server.admin.cluster.UsersResource;
 import io.sandrift.server.admin.cluster.ZonesResource;
 import io.sandrift.server.admin.http.AdminResource;
-import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.mirrors.LinkResource;
 import io.sandrift.server.admin.mirrors.MirrorsResource;
 import io.sandrift.server.admin.mirrors.PairsResource;
@@ -55,10 +54,10 @@ import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.snapshots.TargetSessions;
 import io.sandrift.server.admin.volumes.AccessResource;
 import io.sandrift.server.admin.volumes.AttachmentsResource;
+import io.sandrift.server.admin.volumes.ChangeGuard;
 import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.DeletionRequests;
-import io.sandrift.server.admin.volumes.Growth;
 import io.sandrift.server.admin.volumes.HostTokensResource;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
@@ -254,7 +253,10 @@ final class AdminResources {
                     cacheMode, settings.get(ServerSettings.VOLUME_LOCALITY))),
             admission,
             lineageLookup,
-            new Growth(quotas, volumes.access().imports()::requireManageable),
+            new ChangeGuard(
+                quotas,
+                volumes.access().imports()::requireManageable,
+                jobs.mirroring().guards()::requireChangeable),
             new DeletionRequests(usageQuery, lineageLookup, mounts::requireNone, quotas, deletions),
             link),
         new VolumeStatusResource(
@@ -262,6 +264,7 @@ final class AdminResources {
             transitions,
             detachments,
             volumes.access().imports()::requireManageable,
+            jobs.mirroring().guards()::requireUnprotectable,
             views::settledView,
             link),
         new TrashResource(
@@ -301,7 +304,10 @@ final class AdminResources {
         classes,
         all ->
             RecoveryResource.addedTo(
-                clones.addedTo(imports.addedTo(use.fieldsOf(all))), damage(), storage.mirror()),
+                clones.addedTo(
+                    imports.addedTo(jobs.mirroring().views().addedTo(use.fieldsOf(all)))),
+                damage(),
+                storage.mirror()),
         new VolumeDiskQuery(
             volumes.data().disks().service()::sharesOf,
             volumes.data().online()::mapOf,
@@ -384,10 +390,7 @@ final class AdminResources {
 
   private void requireAttachable(Volume volume) {
     volumes.access().imports().requireManageable(volume);
-    Optional<String> refusal = jobs.mirroring().views().attachmentRefusal(volume);
-    if (refusal.isPresent()) {
-      throw new Problem(409, "mirror-refused", refusal.get());
-    }
+    jobs.mirroring().guards().requireAttachable(volume);
   }
 
   private List<AdminResource> limits() {
@@ -398,7 +401,8 @@ final class AdminResources {
                 new WatchedNode(storage, cluster, volumes), cluster.peers().calls()));
     watches.start();
     return List.of(
-        new LimitsResource(catalog, qos.classes(), use, link),
+        new LimitsResource(
+            catalog, qos.classes(), use, jobs.mirroring().guards()::requireChangeable, link),
         new WhyResource(
             catalog,
             qos.classes(),

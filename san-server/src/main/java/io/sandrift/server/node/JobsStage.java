@@ -90,7 +90,7 @@ record JobsStage(
             () ->
                 Stream.concat(
                         NodeBackups.findings(backups.health()).stream(),
-                        NodeMirroring.findings(mirroring.views()).stream())
+                        MirrorFindings.of(mirroring.views().summaries()).stream())
                     .toList(),
             machine,
             balancing.data().balancer(),

@@ -3,12 +3,12 @@ package io.sandrift.server.node;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
+import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.mirroring.MirrorViews;
 import io.sandrift.server.mirroring.Mirroring;
+import io.sandrift.server.mirroring.site.HostAccess;
 import io.sandrift.server.mirroring.site.Site;
 import io.sandrift.server.mirroring.state.MirrorException;
-import io.sandrift.server.monitoring.alert.AlertType;
-import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.node.setup.ClusterSecret;
@@ -22,10 +22,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.mirroring.MirrorView;
-import io.sandrift.volume.text.Words;
-import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /** Starts mirroring, and connects it to the server's volumes, metrics and alerts. */
 final class NodeMirroring {
@@ -51,6 +48,10 @@ final class NodeMirroring {
             volumes.internalDisks(cluster),
             volumes.standbys(storage, cluster),
             volumes.access().lists(),
+            new HostAccess(
+                volumes.access().lists(),
+                volumes.access().authentication() instanceof Authentication.Chap,
+                volumes.access()::prefixes),
             volumes.access().imports(),
             volumes.upkeep().trash(),
             spec -> withDefaults(spec, settings, admission),
@@ -98,51 +99,21 @@ final class NodeMirroring {
     metrics.register(
         ServerMetrics.MIRROR_LAG,
         () ->
-            views.all().stream()
-                .map(MirrorView::lagSeconds)
+            views.summaries().stream()
+                .map(MirrorViews.Summary::lagSeconds)
                 .filter(Objects::nonNull)
                 .mapToLong(Long::longValue)
                 .max()
                 .orElse(0));
-    metrics.register(
-        ServerMetrics.MIRRORS_BEHIND, () -> inState(views.all(), MirrorView.State.BEHIND).size());
-    metrics.register(
-        ServerMetrics.MIRRORS_SPLIT, () -> inState(views.all(), MirrorView.State.SPLIT).size());
+    metrics.register(ServerMetrics.MIRRORS_BEHIND, () -> count(views, MirrorView.State.BEHIND));
+    metrics.register(ServerMetrics.MIRRORS_SPLIT, () -> count(views, MirrorView.State.SPLIT));
     metrics.register(ServerMetrics.MIRROR_RECEIVED, mirroring.pairs()::receivedBytes);
     metrics.register(ServerMetrics.MIRROR_SENT, mirroring.link()::sentBytes);
     metrics.register(ServerMetrics.MIRROR_COPIED, mirroring::copiedBytes);
   }
 
-  static List<Finding> findings(MirrorViews views) {
-    List<MirrorView> all = views.all();
-    return Stream.concat(
-            finding(
-                AlertType.MIRROR_BEHIND,
-                "mirrors have fallen behind",
-                inState(all, MirrorView.State.BEHIND)),
-            finding(
-                AlertType.MIRROR_SPLIT,
-                "mirrors have a split brain",
-                inState(all, MirrorView.State.SPLIT)))
-        .toList();
-  }
-
-  private static List<MirrorView> inState(List<MirrorView> mirrors, MirrorView.State state) {
-    return mirrors.stream().filter(mirror -> mirror.state() == state).toList();
-  }
-
-  private static Stream<Finding> finding(AlertType type, String words, List<MirrorView> mirrors) {
-    return mirrors.stream()
-        .limit(1)
-        .map(
-            first ->
-                new Finding(
-                    type,
-                    "%s: %s (%s); see 'sandrift mirror status'"
-                        .formatted(
-                            words,
-                            Words.listed(mirrors.stream().map(MirrorView::name).toList()),
-                            first.advice()),
-                    mirrors.stream().flatMap(mirror -> mirror.volumes().stream()).toList()));
+  private static int count(MirrorViews views, MirrorView.State state) {
+    return (int)
+        views.summaries().stream().filter(mirror -> mirror.diagnosis().state() == state).count();
   }
 }

@@ -149,6 +149,13 @@ public final class LineageRules {
         point -> point.with(SnapshotPoint.State.READY, isPublished));
   }
 
+  static Lineage handToUser(Lineage lineage, Predicate<SnapshotPoint> which) {
+    return replace(
+        lineage,
+        which.and(point -> point.state() == SnapshotPoint.State.READY),
+        SnapshotPoint::ownedByUser);
+  }
+
   static Lineage rollBack(Lineage lineage, Volume volume, String name, Instant now) {
     requireNoCut(lineage, volume);
     return branch(endBranches(lineage, Set.of(volume.id())), volume, name, volume.id(), now);

@@ -264,6 +264,16 @@ public final class Lineages {
         name, (lineage, volume) -> LineageRules.publish(lineage, volume, name.name(), isPublished));
   }
 
+  /** Makes some of a volume's snapshots ordinary ones, which only a user deletes. */
+  public Lineage handToUser(Volume volume, Predicate<SnapshotPoint> which) {
+    return znodes.change(
+        transaction ->
+            transaction.put(
+                LineageRules.handToUser(
+                    transaction.get(volume.lineage()),
+                    which.and(point -> point.volume().equals(volume.id())))));
+  }
+
   /**
    * Gives the volume a new branch from its snapshot. It keeps its size and all its snapshots.
    *

@@ -29,6 +29,11 @@ public record SnapshotPoint(
         number, branch, volume, name, taken, sizeBytes, newState, published, schedule, 0);
   }
 
+  SnapshotPoint ownedByUser() {
+    return new SnapshotPoint(
+        number, branch, volume, name, taken, sizeBytes, state, isPublished, "", coordinator);
+  }
+
   SnapshotPoint nameless() {
     return new SnapshotPoint(
         number, branch, volume, "", taken, sizeBytes, State.NAMELESS, false, "", 0);

@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.mirrors;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -66,6 +67,8 @@ public final class MirrorsResource implements AdminResource {
             withoutFields(
                 name ->
                     mirroring.commands().adopt(name, volume -> consumers.vacate(volume, false))))
+        .post(ONE + "/release", Role.ADMIN, this::release)
+        .post(ONE + "/prune", Role.ADMIN, this::prune)
         .post(ONE + "/sync", Role.OPERATOR, withoutFields(mirroring.commands()::sync))
         .post(ONE + "/verify", Role.OPERATOR, withoutFields(mirroring.commands()::verify))
         .post(ONE + "/test", Role.OPERATOR, this::test);
@@ -89,24 +92,40 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void set(Exchange exchange) {
-    RequestBody body = exchange.body("intervalSeconds", "volumes");
-    if (!body.has("intervalSeconds") && !body.has("volumes")) {
-      throw new Problem(422, "say what to change: intervalSeconds, volumes");
+    RequestBody body = exchange.body("intervalSeconds", "volumes", "keepSeconds");
+    if (!body.has("intervalSeconds") && !body.has("volumes") && !body.has("keepSeconds")) {
+      throw new Problem(422, "say what to change: intervalSeconds, volumes, keepSeconds");
     }
     Mirror mirror =
         mirroring
             .commands()
             .set(
                 name(exchange),
-                body.has("intervalSeconds")
-                    ? OptionalLong.of(body.integer("intervalSeconds"))
-                    : OptionalLong.empty(),
-                body.has("volumes") ? Optional.of(volumes(body)) : Optional.empty());
+                number(body, "intervalSeconds"),
+                body.has("volumes") ? Optional.of(volumes(body)) : Optional.empty(),
+                number(body, "keepSeconds"));
     exchange.answer(view(exchange, mirror));
   }
 
+  private static OptionalLong number(RequestBody body, String field) {
+    return body.has(field) ? OptionalLong.of(body.integer(field)) : OptionalLong.empty();
+  }
+
+  private void release(Exchange exchange) {
+    String name = name(exchange);
+    List<Volume> named = volumes(exchange.optionalBody("volumes"));
+    exchange.answer(view(exchange, mirroring.points().release(name, named)));
+  }
+
+  private void prune(Exchange exchange) {
+    String through = exchange.optionalBody("through").text("through", "");
+    exchange.answer(view(exchange, mirroring.points().prune(name(exchange), through)));
+  }
+
   private void delete(Exchange exchange) {
-    mirroring.commands().delete(name(exchange), exchange.flag("force"));
+    mirroring
+        .commands()
+        .delete(name(exchange), exchange.flag("force"), exchange.flag("deletePoints"));
     exchange.done();
   }
 
@@ -121,11 +140,24 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void promote(Exchange exchange) {
-    RequestBody body = exchange.optionalBody("force", "acceptLoss");
+    RequestBody body = exchange.optionalBody("force", "acceptLoss", "point");
+    if (!body.bool("force", false)) {
+      if (body.has("point")) {
+        throw new Problem(422, "point needs force, since the writes after that point are left out");
+      }
+      exchange.answer(view(exchange, mirroring.roles().promote(name(exchange))));
+      return;
+    }
     Mirror mirror =
-        body.bool("force", false)
-            ? mirroring.roles().force(name(exchange), body.bool("acceptLoss", false))
-            : mirroring.roles().promote(name(exchange));
+        mirroring
+            .roles()
+            .force(name(exchange), body.text("point", ""), body.bool("acceptLoss", false));
+    ObjectNode opened = Json.MAPPER.createObjectNode();
+    mirror
+        .newestPoint()
+        .ifPresent(
+            point -> opened.put("point", point.name()).put("dataAsOf", point.asOf().toString()));
+    exchange.changed(Json.MAPPER.createObjectNode(), opened);
     exchange.answer(view(exchange, mirror));
   }
 

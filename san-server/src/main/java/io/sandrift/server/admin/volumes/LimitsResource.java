@@ -17,6 +17,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
+import java.util.function.BiConsumer;
 
 /**
  * Serves the QoS limits on IOPS and throughput: {@code /v1/volumes/{name}/limits} for one volume,
@@ -31,16 +32,19 @@ public final class LimitsResource implements AdminResource {
   private final VolumeCatalog catalog;
   private final ClassLimits classes;
   private final VolumeTrafficQuery use;
+  private final BiConsumer<Volume, Volume> requireChangeable;
   private final ZooKeeperStatus coordination;
 
   public LimitsResource(
       VolumeCatalog catalog,
       ClassLimits classes,
       VolumeTrafficQuery use,
+      BiConsumer<Volume, Volume> requireChangeable,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.classes = classes;
     this.use = use;
+    this.requireChangeable = requireChangeable;
     this.coordination = coordination;
   }
 
@@ -68,6 +72,7 @@ public final class LimitsResource implements AdminResource {
 
   private void changeVolume(Exchange exchange, ObjectNode changes) {
     Volume before = volume(exchange);
+    requireChangeable.accept(before, Problem.checked(422, () -> before.changed(changes)));
     Volume after =
         Problem.checked(422, () -> catalog.change(before.name(), changes))
             .orElseThrow(() -> new Problem(404, "volume '" + before.name() + "' was deleted"));

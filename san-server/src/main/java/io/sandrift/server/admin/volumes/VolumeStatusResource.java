@@ -26,6 +26,7 @@ public final class VolumeStatusResource implements AdminResource {
   private final VolumeTransitions transitions;
   private final Detachments detachments;
   private final Consumer<Volume> requireManageable;
+  private final Consumer<Volume> requireUnprotectable;
   private final Function<Volume, ObjectNode> views;
   private final ZooKeeperStatus coordination;
 
@@ -37,12 +38,14 @@ public final class VolumeStatusResource implements AdminResource {
       VolumeTransitions transitions,
       Detachments detachments,
       Consumer<Volume> requireManageable,
+      Consumer<Volume> requireUnprotectable,
       Function<Volume, ObjectNode> views,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.transitions = transitions;
     this.detachments = detachments;
     this.requireManageable = requireManageable;
+    this.requireUnprotectable = requireUnprotectable;
     this.views = views;
     this.coordination = coordination;
   }
@@ -70,6 +73,9 @@ public final class VolumeStatusResource implements AdminResource {
     coordination.require();
     exchange.expectNoFields();
     Volume before = VolumesResource.find(exchange, catalog);
+    if (!isOn) {
+      requireUnprotectable.accept(before);
+    }
     answer(exchange, before, transitions.protect(before, isOn));
   }
 

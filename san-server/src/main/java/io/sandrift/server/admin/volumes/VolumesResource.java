@@ -35,7 +35,7 @@ public final class VolumesResource implements AdminResource {
   private final VolumeCreation creations;
   private final ReplicaAdmission admission;
   private final LineageLookup lineageLookup;
-  private final Growth growth;
+  private final ChangeGuard changeGuard;
   private final DeletionRequests deletions;
   private final ZooKeeperStatus coordination;
 
@@ -45,7 +45,7 @@ public final class VolumesResource implements AdminResource {
       VolumeCreation creations,
       ReplicaAdmission admission,
       LineageLookup lineageLookup,
-      Growth growth,
+      ChangeGuard changeGuard,
       DeletionRequests deletions,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
@@ -53,7 +53,7 @@ public final class VolumesResource implements AdminResource {
     this.creations = creations;
     this.admission = admission;
     this.lineageLookup = lineageLookup;
-    this.growth = growth;
+    this.changeGuard = changeGuard;
     this.deletions = deletions;
     this.coordination = coordination;
   }
@@ -166,10 +166,7 @@ public final class VolumesResource implements AdminResource {
       admitChange(exchange.caller(), before, after);
       Supplier<Volume> change =
           () -> catalog.change(before, body.object()).orElseThrow(() -> missing(name));
-      volume =
-          after.sizeBytes() > before.sizeBytes()
-              ? growth.within(exchange.caller(), before, after.sizeBytes(), change)
-              : change.get();
+      volume = changeGuard.within(exchange.caller(), before, after, change);
       exchange.changed(
           VolumeProperties.write(before.spec()), VolumeProperties.write(volume.spec()));
     } catch (IllegalArgumentException e) {

@@ -20,7 +20,9 @@ public record Hold(Kind kind, String holder) {
     MIRROR("mirror '%s', whose recovery point it is", "the mirror deletes it by itself"),
 
     /** Saves only time, too. */
-    MIRROR_BASE("mirror '%s', which compares the whole volume without it", "");
+    MIRROR_BASE("mirror '%s', which compares the whole volume without it", ""),
+    /** An older recovery point, which the administrator may delete to free space. */
+    MIRROR_KEPT("mirror '%s', which can't be promoted at this point without it", "");
 
     private final String words;
     private final String remedy;
@@ -32,7 +34,7 @@ public record Hold(Kind kind, String holder) {
   }
 
   public boolean refusesDeletion() {
-    return kind != Kind.BASE && kind != Kind.MIRROR_BASE;
+    return !kind.remedy.isEmpty();
   }
 
   /** Completes "it is held by". */

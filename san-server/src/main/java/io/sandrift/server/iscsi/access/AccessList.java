@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param tied the initiator patterns that each CHAP user is restricted to; a user without an entry
  *     is unrestricted
  * @param attachments while there is any, only they may log in, unless a rule denies them
+ * @param isInherited whether {@code isOpen} comes from the cluster's default or from a mirror's
+ *     source, and no administrator has chosen it for this volume
  */
 public record AccessList(
     boolean isOpen,
@@ -29,7 +31,8 @@ public record AccessList(
     SortedMap<String, String> chapUsers,
     @Nullable Mutual mutual,
     SortedMap<String, List<InitiatorPattern>> tied,
-    Attachments attachments) {
+    Attachments attachments,
+    boolean isInherited) {
 
   /** More would make the list's znode, and each login, heavy. */
   public static final int MAX_RULES = 256;
@@ -50,7 +53,7 @@ public record AccessList(
   public record Mutual(String name, String sealed) {}
 
   private AccessList(boolean isOpen) {
-    this(isOpen, List.of(), new TreeMap<>(), null, new TreeMap<>(), Attachments.NONE);
+    this(isOpen, List.of(), new TreeMap<>(), null, new TreeMap<>(), Attachments.NONE, false);
   }
 
   public AccessList {
@@ -108,18 +111,33 @@ public record AccessList(
   }
 
   public AccessList attached(UnaryOperator<Attachments> change) {
-    return new AccessList(isOpen, rules, chapUsers, mutual, tied, change.apply(attachments));
+    return new AccessList(
+        isOpen, rules, chapUsers, mutual, tied, change.apply(attachments), isInherited);
   }
 
   public AccessList opened(boolean open) {
-    return new AccessList(open, rules, chapUsers, mutual, tied, attachments);
+    return new AccessList(open, rules, chapUsers, mutual, tied, attachments, false);
+  }
+
+  AccessList inheriting(boolean open) {
+    return new AccessList(open, rules, chapUsers, mutual, tied, attachments, true);
+  }
+
+  /** Whether it has no rule, no user and no attachment. */
+  boolean isBare() {
+    return rules.isEmpty() && chapUsers.isEmpty() && attachments.isEmpty();
+  }
+
+  /** Whether some host may log in without being attached first. */
+  public boolean admitsUnattached() {
+    return isOpen || rules.stream().anyMatch(AccessRule::isAllowed);
   }
 
   /** Adds a rule, replacing any rule with the same initiator and network. */
   public AccessList with(AccessRule rule) {
     List<AccessRule> changed = new ArrayList<>(without(rule).rules);
     changed.add(rule);
-    return new AccessList(isOpen, changed, chapUsers, mutual, tied, attachments);
+    return new AccessList(isOpen, changed, chapUsers, mutual, tied, attachments, isInherited);
   }
 
   /** Removes the rule with the same initiator and network, if there is one. */
@@ -130,7 +148,8 @@ public record AccessList(
         chapUsers,
         mutual,
         tied,
-        attachments);
+        attachments,
+        isInherited);
   }
 
   /** Sets this user's secret, or removes the user if no secret is given. */
@@ -141,7 +160,7 @@ public record AccessList(
     } else {
       changed.put(name, sealed);
     }
-    return new AccessList(isOpen, rules, changed, mutual, tied, attachments);
+    return new AccessList(isOpen, rules, changed, mutual, tied, attachments, isInherited);
   }
 
   /**
@@ -160,10 +179,10 @@ public record AccessList(
     } else {
       changed.put(name, List.copyOf(initiators));
     }
-    return new AccessList(isOpen, rules, chapUsers, mutual, changed, attachments);
+    return new AccessList(isOpen, rules, chapUsers, mutual, changed, attachments, isInherited);
   }
 
   AccessList withMutual(@Nullable Mutual changed) {
-    return new AccessList(isOpen, rules, chapUsers, changed, tied, attachments);
+    return new AccessList(isOpen, rules, chapUsers, changed, tied, attachments, isInherited);
   }
 }

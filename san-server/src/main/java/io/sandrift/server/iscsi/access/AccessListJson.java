@@ -29,7 +29,8 @@ final class AccessListJson {
       @Nullable SortedMap<String, String> chapUsers,
       @Nullable SortedMap<String, List<String>> chapInitiators,
       AccessList.@Nullable Mutual mutual,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<Attachment> attachments) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<Attachment> attachments,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean inherited) {}
 
   private record Rule(boolean allow, String initiator, String network) {}
 
@@ -48,7 +49,13 @@ final class AccessListJson {
     return Json.stored(
         list.attachments().isEmpty() ? FORMAT : FORMAT_WITH_ATTACHMENTS,
         new Stored(
-            list.isOpen(), rules, list.chapUsers(), tied, list.mutual(), list.attachments().all()));
+            list.isOpen(),
+            rules,
+            list.chapUsers(),
+            tied,
+            list.mutual(),
+            list.attachments().all(),
+            list.isInherited()));
   }
 
   /**
@@ -75,7 +82,8 @@ final class AccessListJson {
           requireNonNullElse(stored.chapUsers(), new TreeMap<>()),
           stored.mutual(),
           tied,
-          new Attachments(requireNonNullElse(stored.attachments(), List.of())));
+          new Attachments(requireNonNullElse(stored.attachments(), List.of())),
+          stored.inherited());
     } catch (RuntimeException e) {
       throw new IOException(e.toString(), e);
     }

@@ -225,7 +225,31 @@ public final class AccessLists implements AutoCloseable {
   /** Creates a volume in one transaction with an access list that admits everybody, or nobody. */
   public VolumeCatalog.Creation createWithList(
       boolean isOpen, Function<CompanionZnodes, VolumeCatalog.Creation> making) {
-    byte[] list = AccessListJson.encode(AccessList.CLOSED.opened(isOpen));
+    return create(AccessList.CLOSED.opened(isOpen), making);
+  }
+
+  /** Creates a standby volume, whose list then {@linkplain #inherit follows} that of its source. */
+  public VolumeCatalog.Creation createInheriting(
+      boolean isOpen, Function<CompanionZnodes, VolumeCatalog.Creation> making) {
+    return create(AccessList.CLOSED.inheriting(isOpen), making);
+  }
+
+  /**
+   * Closes or opens a standby volume as its source is, unless an administrator has chosen either. A
+   * volume with rules or users of its own is never opened.
+   */
+  public void inherit(VolumeId volume, boolean isOpen) {
+    UnaryOperator<AccessList> following =
+        list -> list.isInherited() && (list.isBare() || !isOpen) ? list.inheriting(isOpen) : list;
+    AccessList known = lists.get(volume);
+    if (known == null || !following.apply(known).equals(known)) {
+      change(volume, following);
+    }
+  }
+
+  private VolumeCatalog.Creation create(
+      AccessList first, Function<CompanionZnodes, VolumeCatalog.Creation> making) {
+    byte[] list = AccessListJson.encode(first);
     VolumeCatalog.Creation creation =
         making.apply(
             id -> {
@@ -252,7 +276,11 @@ public final class AccessLists implements AutoCloseable {
   public AccessList change(VolumeId volume, UnaryOperator<AccessList> change) {
     AccessList changed =
         table
-            .update(volume.toString(), before -> Optional.of(change.apply(before.orElse(unlisted))))
+            .update(
+                volume.toString(),
+                before ->
+                    Optional.of(
+                        change.apply(before.orElse(unlisted.inheriting(unlisted.isOpen())))))
             .orElseThrow();
     reread(volume);
     return changed;
@@ -378,7 +406,7 @@ public final class AccessLists implements AutoCloseable {
     if (passes.isFor(volume, initiator)) {
       return attachments.exclusive().isEmpty();
     }
-    if (list.equals(AccessList.CLOSED)) {
+    if (list.isBare() && !list.isOpen()) {
       // This server's copy of the list may be behind.
       throw new UnavailableException("the volume is closed");
     }

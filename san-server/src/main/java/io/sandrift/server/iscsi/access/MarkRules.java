@@ -111,7 +111,7 @@ public final class MarkRules {
                   : "delete the volume");
       case BACKUP_STANDBY -> "is a standby; run 'sandrift backup promote' first";
       case MIRROR ->
-          "is a standby of %s; do this at the active site, or run 'sandrift mirror promote' first"
+          "is a standby of %s, and only that mirror changes it; 'sandrift mirror status' shows whether a promotion would open it, or whether it has left and needs 'sandrift mirror release'"
               .formatted(mark.source());
     };
   }

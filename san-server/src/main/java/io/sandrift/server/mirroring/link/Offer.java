@@ -3,6 +3,7 @@ package io.sandrift.server.mirroring.link;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.Names;
+import io.sandrift.server.mirroring.state.SourceTraits;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -12,14 +13,17 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The point that a standby is to copy next. It is the base itself if nothing has changed.
  *
  * @param base the newest point that both sites have; empty if there is none
  * @param isCurrent whether the point has every write from before the request
+ * @param isAhead see {@link PointRules#isAhead}; a site of 0.7 never says so
  */
-public record Offer(String point, String base, boolean isCurrent, List<Part> parts) {
+public record Offer(
+    String point, String base, boolean isCurrent, boolean isAhead, List<Part> parts) {
 
   /** The properties that are the same at both sites. The others belong to each site. */
   private static final List<String> SHARED =
@@ -33,10 +37,18 @@ public record Offer(String point, String base, boolean isCurrent, List<Part> par
    *
    * @param properties as {@link VolumeProperties} writes them, with the snapshot's size
    * @param hasBase whether its snapshot in the base is intact
-   * @param isGuarded whether its access list keeps anybody out
+   * @param isGuarded whether it keeps anybody out
+   * @param access null from a site of 0.7, which doesn't send the two after it either
    */
   public record Part(
-      VolumeId key, VolumeName name, ObjectNode properties, boolean hasBase, boolean isGuarded) {
+      VolumeId key,
+      VolumeName name,
+      ObjectNode properties,
+      boolean hasBase,
+      boolean isGuarded,
+      SourceTraits.@Nullable Access access,
+      boolean isMultipath,
+      boolean isProtected) {
 
     public Part {
       Objects.requireNonNull(key, "key");
@@ -45,6 +57,19 @@ public record Offer(String point, String base, boolean isCurrent, List<Part> par
       SHARED.stream().filter(all::has).forEach(field -> shared.set(field, all.get(field)));
       properties = shared;
       VolumeProperties.read(name.requireUnreserved(), properties);
+    }
+
+    /**
+     * @param before what was known of the volume, which stands in for what a site of 0.7 leaves out
+     */
+    public SourceTraits traits(@Nullable SourceTraits before) {
+      return access != null
+          ? new SourceTraits(name, access, isMultipath, isProtected)
+          : new SourceTraits(
+              name,
+              isGuarded ? SourceTraits.Access.ATTACHED : SourceTraits.Access.OPEN,
+              before != null && before.isMultipath(),
+              before != null && before.isProtected());
     }
 
     public VolumeSpec spec() {

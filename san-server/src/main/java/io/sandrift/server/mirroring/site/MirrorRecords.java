@@ -86,6 +86,18 @@ public final class MirrorRecords implements AutoCloseable {
     return cached().stream().filter(mirror -> mirror.pair().equals(pair)).toList();
   }
 
+  /** The mirror that a volume belongs to, or that it has left and is closed by. Doesn't block. */
+  public Optional<Mirror> having(Volume volume) {
+    return cached().stream()
+        .filter(mirror -> mirror.allVolumes().anyMatch(member -> member.id().equals(volume.id())))
+        .findAny();
+  }
+
+  /** The mirror that keeps a volume closed. Doesn't block. */
+  public Optional<Mirror> closing(Volume volume) {
+    return having(volume).filter(mirror -> mirror.closedVolumes().contains(volume.id()));
+  }
+
   /** The total size of the volumes that this site keeps closed for a pair. Doesn't block. */
   public long standbyBytes(String pair) {
     return cachedOfPair(pair).stream()
@@ -139,14 +151,23 @@ public final class MirrorRecords implements AutoCloseable {
 
   /** Adds a mirror, or returns the one that has its id. */
   public Mirror create(Mirror mirror) {
-    return commit(mirror.id(), found -> found.or(() -> Optional.of(mirror))).orElseThrow();
+    return commit(mirror.id(), Set.of(), found -> found.or(() -> Optional.of(mirror)))
+        .orElseThrow();
   }
 
   /**
    * @param change may throw to refuse; may be called again, even with its own result
    */
   public Mirror change(Mirror seen, UnaryOperator<Mirror> change) {
-    return commit(seen.id(), existing(seen, change)).orElseThrow();
+    return changeOpening(seen, Set.of(), change);
+  }
+
+  /**
+   * @param complete the closed volumes that open if they leave the record; others that leave it
+   *     become incomplete ones
+   */
+  Mirror changeOpening(Mirror seen, Set<VolumeId> complete, UnaryOperator<Mirror> change) {
+    return commit(seen.id(), complete, existing(seen, change)).orElseThrow();
   }
 
   /** Changes a mirror, unless its role has changed since it was seen. */
@@ -156,7 +177,8 @@ public final class MirrorRecords implements AutoCloseable {
 
   /** The operations of {@link #edit}, for the transaction that creates a volume. */
   public List<CuratorOp> editing(Mirror seen, Consumer<Mirror.Draft> edit) throws Exception {
-    return prepare(seen.id(), existing(seen, now -> now.requireGenerationOf(seen).change(edit)))
+    return prepare(
+            seen.id(), Set.of(), existing(seen, now -> now.requireGenerationOf(seen).change(edit)))
         .operations;
   }
 
@@ -197,7 +219,9 @@ public final class MirrorRecords implements AutoCloseable {
    */
   public void delete(Mirror seen) {
     commit(
-        seen.id(), found -> found.map(now -> now.requireGenerationOf(seen)).filter(any -> false));
+        seen.id(),
+        Set.of(),
+        found -> found.map(now -> now.requireGenerationOf(seen)).filter(any -> false));
   }
 
   private static UnaryOperator<Optional<Mirror>> existing(
@@ -205,12 +229,13 @@ public final class MirrorRecords implements AutoCloseable {
     return found -> Optional.of(change.apply(found.orElseThrow(() -> missing(seen.name()))));
   }
 
-  private Optional<Mirror> commit(String id, UnaryOperator<Optional<Mirror>> change) {
+  private Optional<Mirror> commit(
+      String id, Set<VolumeId> complete, UnaryOperator<Optional<Mirror>> change) {
     Prepared done =
         Znodes.retrying(
             "change a mirror",
             () -> {
-              Prepared prepared = prepare(id, change);
+              Prepared prepared = prepare(id, complete, change);
               if (prepared.isNeeded) {
                 Znodes.commit(zookeeper, prepared.operations);
               }
@@ -223,7 +248,8 @@ public final class MirrorRecords implements AutoCloseable {
     return done.result;
   }
 
-  private Prepared prepare(String id, UnaryOperator<Optional<Mirror>> change) throws Exception {
+  private Prepared prepare(
+      String id, Set<VolumeId> complete, UnaryOperator<Optional<Mirror>> change) throws Exception {
     Prepared prepared = new Prepared();
     AtomicReference<Optional<Mirror>> read = new AtomicReference<>();
     prepared.operations.addAll(
@@ -240,11 +266,11 @@ public final class MirrorRecords implements AutoCloseable {
         && (before.isEmpty() || !volumeIds(before).containsAll(volumeIds(prepared.result)))) {
       prepared.operations.add(requireNoOverlap(prepared.result.get()));
     }
-    prepareMarks(before, prepared);
+    prepareMarks(before, complete, prepared);
     return prepared;
   }
 
-  private void prepareMarks(Optional<Mirror> before, Prepared prepared) {
+  private void prepareMarks(Optional<Mirror> before, Set<VolumeId> complete, Prepared prepared) {
     Set<VolumeId> wereClosed = before.map(Mirror::closedVolumes).orElse(Set.of());
     Set<VolumeId> closed = prepared.result.map(Mirror::closedVolumes).orElse(Set.of());
     Set<VolumeId> opening =
@@ -273,7 +299,8 @@ public final class MirrorRecords implements AutoCloseable {
                               closed.contains(id)
                                   ? Optional.of(
                                       closingMark(prepared.result.orElseThrow(), id, mark))
-                                  : mark.filter(its -> !opening.contains(id))
+                                  : mark.filter(
+                                          its -> !opening.contains(id) && !complete.contains(id))
                                       .map(MirrorRecords::abandoned)));
             });
   }

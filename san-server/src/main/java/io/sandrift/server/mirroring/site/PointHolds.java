@@ -4,11 +4,13 @@ import io.sandrift.server.hosting.snapshot.Hold;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorReport;
+import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.Names;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reports a hold on each snapshot that a mirror's record names. The snapshot sweeper deletes the
@@ -24,20 +26,35 @@ public record PointHolds(MirrorRecords records) implements Holds.Holders {
     }
     return Names.mirrorOfPoint(snapshot.name())
         .flatMap(id -> isFresh ? records.read(id) : records.cached(id))
-        .filter(mirror -> mirror.holds(snapshot.name()))
-        .filter(mirror -> mirror.allVolumes().anyMatch(its -> its.id().equals(volume.id())))
-        .map(mirror -> new Hold(kind(mirror, snapshot.name()), mirror.name()))
+        .flatMap(
+            mirror ->
+                kind(mirror, volume, snapshot.name()).map(kind -> new Hold(kind, mirror.name())))
         .stream()
         .toList();
   }
 
-  /** At the active site, a point that the standby has already only saves time. */
-  private static Hold.Kind kind(Mirror mirror, String point) {
+  private static Optional<Hold.Kind> kind(Mirror mirror, Volume volume, String point) {
+    MirroredVolume member =
+        mirror.allVolumes().filter(its -> its.id().equals(volume.id())).findAny().orElse(null);
+    if (member == null) {
+      return Optional.empty();
+    }
+    if (member.lastPoint().equals(point)) {
+      return Optional.of(Hold.Kind.MIRROR);
+    }
+    if (mirror.uses(point)) {
+      return Optional.of(isOnlyBase(mirror, point) ? Hold.Kind.MIRROR_BASE : Hold.Kind.MIRROR);
+    }
+    return Optional.of(Hold.Kind.MIRROR_KEPT).filter(any -> mirror.holds(point));
+  }
+
+  /** At the active site, a point that no standby is waiting for only saves time. */
+  private static boolean isOnlyBase(Mirror mirror, String point) {
     MirrorReport peer = mirror.peer();
-    boolean isBase =
-        mirror.point(point).isPresent()
-            && (!point.equals(mirror.newestPointName())
-                || (peer != null && peer.newestPoint().equals(point)));
-    return mirror.is(MirrorRole.ACTIVE) && isBase ? Hold.Kind.MIRROR_BASE : Hold.Kind.MIRROR;
+    return mirror.is(MirrorRole.ACTIVE)
+        && mirror.point(point).isPresent()
+        && (!point.equals(mirror.newestPointName())
+            || peer == null
+            || peer.newestPoint().equals(point));
   }
 }

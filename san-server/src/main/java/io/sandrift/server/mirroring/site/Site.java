@@ -52,6 +52,7 @@ public record Site(
     InternalDisks disks,
     StandbyVolumes standbys,
     AccessLists access,
+    HostAccess hosts,
     ImportMarks imports,
     Trash trash,
     UnaryOperator<VolumeSpec> admission,

@@ -10,6 +10,7 @@ import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.Names;
 import io.sandrift.server.mirroring.state.PointRules;
 import io.sandrift.server.mirroring.state.RecoveryPoint;
+import io.sandrift.server.mirroring.state.SourceTraits;
 import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -18,7 +19,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,35 +26,82 @@ import java.util.stream.Stream;
 /** Chooses the volumes of an active mirror, and takes its recovery points. */
 public record SourceVolumes(Site site, MirrorRecords records) {
 
-  /** The mirror without its deleted volumes, and with those that have its label now. */
+  /** The mirror with the volumes that are {@linkplain #chosen chosen} now. */
   public Mirror withCurrentVolumes(Mirror mirror) {
     if (!mirror.is(MirrorRole.ACTIVE)) {
       return mirror;
     }
-    return mirror.settings().label().isEmpty()
-        ? withVolumes(mirror, site.findAll(mirror.volumes()))
-        : withVolumes(mirror, labelled(mirror));
+    List<MirroredVolume> trashed =
+        known(mirror)
+            .filter(member -> mirror.settings().label().isEmpty())
+            .filter(
+                member -> site.cache().volume(member.id()).filter(Volume::isInTrash).isPresent())
+            .limit(Mirror.MAX_VOLUMES)
+            .toList();
+    return withVolumes(mirror, chosen(mirror)).change(draft -> draft.trashed = trashed);
   }
 
-  /** A volume joins once it is complete, and only if it has no other mirror. */
+  /**
+   * The named volumes that aren't deleted, or those that have the label. A volume joins once it is
+   * complete, and only if it has no other mirror. Doesn't block.
+   */
+  public List<Volume> chosen(Mirror mirror) {
+    if (!mirror.is(MirrorRole.ACTIVE)) {
+      return site.findAll(mirror.volumes());
+    }
+    boolean isNamed = mirror.settings().label().isEmpty();
+    return (isNamed ? site.findAll(known(mirror).toList()) : labelled(mirror))
+        .stream()
+            .filter(volume -> canBeIn(mirror, volume))
+            .limit(isNamed ? Mirror.MAX_VOLUMES : Long.MAX_VALUE)
+            .toList();
+  }
+
+  /** The volumes that have the label and can't join, apart from standbys. Doesn't block. */
+  List<Volume> leftOut(Mirror mirror) {
+    return mirror.settings().label().isEmpty() || !mirror.is(MirrorRole.ACTIVE)
+        ? List.of()
+        : labelled(mirror).stream()
+            .filter(volume -> !canBeIn(mirror, volume))
+            .filter(
+                volume ->
+                    site.imports().cached(volume.id()).filter(ImportMark::isOfStandby).isEmpty())
+            .toList();
+  }
+
+  /** See {@link SourceTraits#outline}. Doesn't block. */
+  String outline(Mirror mirror, List<Volume> chosen) {
+    return SourceTraits.outline(
+        chosen.stream()
+            .collect(
+                Collectors.toMap(
+                    volume -> member(mirror, volume.id()).key(), site.hosts()::traitsOf)));
+  }
+
   private List<Volume> labelled(Mirror mirror) {
     LabelSelector selector = LabelSelector.parse(mirror.settings().label());
-    Set<VolumeId> own = ids(mirror.volumes().stream());
-    Set<VolumeId> taken = ids(records.cached().stream().flatMap(Mirror::allVolumes));
     return site.cache().volumes().stream()
         .filter(volume -> !volume.isDeleted() && selector.matches(volume.labels()))
-        .filter(
-            volume ->
-                own.contains(volume.id())
-                    || (!taken.contains(volume.id())
-                        && !volume.isBeingCopied()
-                        && site.imports().cached(volume.id()).isEmpty()))
         .sorted(Comparator.comparing(Volume::name))
         .toList();
   }
 
-  private static Set<VolumeId> ids(Stream<MirroredVolume> volumes) {
-    return volumes.map(MirroredVolume::id).collect(Collectors.toSet());
+  private boolean canBeIn(Mirror mirror, Volume volume) {
+    return mirror.volumes().stream().anyMatch(member -> member.id().equals(volume.id()))
+        || (records.having(volume).isEmpty()
+            && !volume.isBeingCopied()
+            && site.imports().cached(volume.id()).isEmpty());
+  }
+
+  private static Stream<MirroredVolume> known(Mirror mirror) {
+    return Stream.concat(mirror.volumes().stream(), mirror.trashed().stream());
+  }
+
+  private static MirroredVolume member(Mirror mirror, VolumeId id) {
+    return known(mirror)
+        .filter(member -> member.id().equals(id))
+        .findFirst()
+        .orElseGet(() -> MirroredVolume.of(id, id));
   }
 
   /** Volumes that stay keep their keys and their order. */
@@ -65,15 +112,19 @@ public record SourceVolumes(Site site, MirrorRecords records) {
           mirror.name(), wanted.size(), Mirror.MAX_VOLUMES);
     }
     List<VolumeId> ids = wanted.stream().map(Volume::id).toList();
-    Set<VolumeId> known = ids(mirror.volumes().stream());
     List<MirroredVolume> volumes =
         Stream.concat(
-                mirror.volumes().stream().filter(volume -> ids.contains(volume.id())),
-                ids.stream()
-                    .filter(id -> !known.contains(id))
-                    .map(id -> new MirroredVolume(id, id, "")))
+                mirror.volumes().stream().map(MirroredVolume::id).filter(ids::contains),
+                ids.stream())
+            .distinct()
+            .map(id -> member(mirror, id))
             .toList();
-    return mirror.change(draft -> draft.volumes = volumes);
+    return mirror.change(
+        draft -> {
+          draft.volumes = volumes;
+          draft.trashed =
+              mirror.trashed().stream().filter(member -> !ids.contains(member.id())).toList();
+        });
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.sandrift.server.mirroring.site;
 
-import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
@@ -8,26 +7,19 @@ import io.sandrift.server.mirroring.state.Names;
 import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.SnapshotPoint;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a standby from destroying what users wrote. It saves such data as snapshots before they are
- * overwritten, and lets a volume that has left its mirror go only when no point needs it.
+ * overwritten.
  */
 public record StandbyGuard(Site site, MirrorRecords records) {
-
-  private static final Logger log = LoggerFactory.getLogger(StandbyGuard.class);
 
   /**
    * Takes the snapshots that {@link MirroredVolume#saveAs} asks for, and returns the new record.
@@ -125,50 +117,5 @@ public record StandbyGuard(Site site, MirrorRecords records) {
         .read(volume.lineage())
         .snapshot(volume.id(), name)
         .isPresent();
-  }
-
-  /** Moves the inactive volumes that no point has into the trash. Users' snapshots outlive that. */
-  public void removeUnneeded(Mirror mirror) {
-    for (MirroredVolume member : mirror.inactive()) {
-      Optional<Volume> volume = site.find(member.id());
-      List<SnapshotPoint> snapshots =
-          volume
-              .map(its -> site.cache().lineage(its.lineage()).snapshotsOf(its.id()))
-              .orElse(List.of());
-      Predicate<Mirror> isUnneeded =
-          now ->
-              now.inactive().contains(member)
-                  && member.saveAs().isEmpty()
-                  && now.transfer() == null
-                  && now.points().equals(mirror.points())
-                  && snapshots.stream().map(SnapshotPoint::name).noneMatch(now::holds);
-      if (isUnneeded.test(mirror)) {
-        records.change(
-            mirror,
-            now -> {
-              if (!isUnneeded.test(now.requireGenerationOf(mirror))) {
-                throw MirrorException.superseded(now.name());
-              }
-              return now.change(
-                  draft ->
-                      draft.inactive =
-                          now.inactive().stream().filter(its -> !its.equals(member)).toList());
-            });
-        volume.ifPresent(its -> trash(mirror, its, !snapshots.stream().allMatch(Holds::isHelper)));
-      }
-    }
-  }
-
-  private void trash(Mirror mirror, Volume volume, boolean keepsSnapshots) {
-    try {
-      site.trash().deleteIf(records.whileAbandoned(volume), volume, keepsSnapshots);
-      log.info("Volume '{}' has left mirror '{}', and is deleted", volume.name(), mirror.name());
-    } catch (VolumeRefusedException | LineageException | MirrorException e) {
-      log.warn(
-          "Volume '{}' has left mirror '{}', and is not deleted: {}",
-          volume.name(),
-          mirror.name(),
-          e.getMessage());
-    }
   }
 }

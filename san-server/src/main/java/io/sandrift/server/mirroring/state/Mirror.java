@@ -2,9 +2,11 @@ package io.sandrift.server.mirroring.state;
 
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirroring.MirrorRole;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param volumes at a standby, those of its newest point
  * @param inactive the standby volumes that the newest point lacks, because they are just joining or
  *     have left. They stay closed in every role
+ * @param trashed at the active site, the named volumes that are in the trash. They join again if
+ *     they are restored
  * @param points the points that may serve as a base, oldest first
  * @param kept further points that a standby keeps against mistakes, oldest first
  * @param pendingPoint the point that is being taken; else empty
@@ -45,8 +49,10 @@ public record Mirror(
     Instant since,
     List<MirroredVolume> volumes,
     List<MirroredVolume> inactive,
+    List<MirroredVolume> trashed,
     List<RecoveryPoint> points,
-    List<MirrorView.Point> kept,
+    List<KeptPoint> kept,
+    Retention retention,
     String pendingPoint,
     String appliedPoint,
     String requestedPoint,
@@ -71,8 +77,10 @@ public record Mirror(
     public Instant since;
     public List<MirroredVolume> volumes;
     public List<MirroredVolume> inactive;
+    public List<MirroredVolume> trashed;
     public List<RecoveryPoint> points;
-    public List<MirrorView.Point> kept;
+    public List<KeptPoint> kept;
+    public Retention retention;
     public String pendingPoint;
     public String appliedPoint;
     public String requestedPoint;
@@ -90,8 +98,10 @@ public record Mirror(
       since = mirror.since;
       volumes = mirror.volumes;
       inactive = mirror.inactive;
+      trashed = mirror.trashed;
       points = mirror.points;
       kept = mirror.kept;
+      retention = mirror.retention;
       pendingPoint = mirror.pendingPoint;
       appliedPoint = mirror.appliedPoint;
       requestedPoint = mirror.requestedPoint;
@@ -117,8 +127,8 @@ public record Mirror(
       }
       if (all.size() >= MAX_STANDBY_VOLUMES) {
         throw MirrorException.refused(
-            "mirror '%s' has %d standby volumes, which is the limit; delete the mirror, and create it again",
-            seen.name, MAX_STANDBY_VOLUMES);
+            "mirror '%s' has %d standby volumes, which is the limit; at the standby, open those that have left with 'sandrift mirror release %s NAME'",
+            seen.name, MAX_STANDBY_VOLUMES, seen.name);
       }
       Predicate<MirroredVolume> isOther = each -> !each.key().equals(volume.key());
       volumes = volumes.stream().filter(isOther).toList();
@@ -136,10 +146,24 @@ public record Mirror(
       volumes =
           point.keys().stream()
               .flatMap(key -> all.stream().filter(each -> each.key().equals(key)))
+              .map(each -> each.with(null))
               .toList();
-      inactive = all.stream().filter(each -> !point.keys().contains(each.key())).toList();
+      inactive =
+          all.stream()
+              .filter(each -> !point.keys().contains(each.key()))
+              .map(this::departing)
+              .toList();
       points = List.of(point);
       transfer = null;
+    }
+
+    private MirroredVolume departing(MirroredVolume volume) {
+      String lastPoint =
+          points.stream()
+              .filter(point -> point.part(volume.key()).isPresent())
+              .map(RecoveryPoint::name)
+              .reduce("", (older, newer) -> newer);
+      return volume.departure() == null ? volume.with(new Departure(lastPoint, 0, false)) : volume;
     }
   }
 
@@ -148,6 +172,9 @@ public record Mirror(
     inactive = List.copyOf(inactive);
     points = List.copyOf(points);
     kept = List.copyOf(kept);
+    // The records of 0.7 lack these.
+    trashed = List.copyOf(Objects.requireNonNullElse(trashed, List.of()));
+    retention = Objects.requireNonNullElse(retention, Retention.DEFAULT);
   }
 
   /** A mirror without volumes. Its generation is above any that a deleted namesake had. */
@@ -165,6 +192,8 @@ public record Mirror(
         List.of(),
         List.of(),
         List.of(),
+        List.of(),
+        Retention.DEFAULT,
         "",
         "",
         "",
@@ -189,8 +218,10 @@ public record Mirror(
         draft.since,
         draft.volumes,
         draft.inactive,
+        draft.trashed,
         draft.points,
         draft.kept,
+        draft.retention,
         draft.pendingPoint,
         draft.appliedPoint,
         draft.requestedPoint,
@@ -218,10 +249,15 @@ public record Mirror(
           draft.health = health.succeeded();
           if (next.is(MirrorRole.STANDBY)) {
             draft.syncedAt = next.hasHandedOver() ? now : null;
+            draft.trashed = List.of();
+            draft.appliedPoint = "";
           }
           if (next.is(MirrorRole.STANDBY) && !next.hasHandedOver()) {
             String diverged = Names.stamped("diverged", now);
             draft.volumes = volumes.stream().map(volume -> volume.savingAs(diverged)).toList();
+          }
+          if (next.is(MirrorRole.ACTIVE)) {
+            draft.changeVolumes(volume -> volume.following(null));
           }
         });
   }
@@ -250,6 +286,43 @@ public record Mirror(
     return allVolumes().filter(volume -> volume.key().equals(key)).findAny();
   }
 
+  /** The inactive volumes, apart from those that are just joining or returning. */
+  public List<MirroredVolume> departed() {
+    Set<VolumeId> arriving =
+        transfer == null
+            ? Set.of()
+            : transfer.parts().stream().map(Transfer.Part::id).collect(Collectors.toSet());
+    return inactive.stream()
+        .filter(
+            volume ->
+                !is(MirrorRole.STANDBY)
+                    || (volume.departure() != null && !arriving.contains(volume.id())))
+        .toList();
+  }
+
+  public boolean hasDeparted(VolumeId volume) {
+    return departed().stream().anyMatch(member -> member.id().equals(volume));
+  }
+
+  /** The keys of the departed volumes that stay until an administrator releases them. */
+  public Set<VolumeId> heldKeys() {
+    return inactive.stream()
+        .filter(MirroredVolume::staysUntilReleased)
+        .map(MirroredVolume::key)
+        .collect(Collectors.toSet());
+  }
+
+  /** At a standby, the {@linkplain SourceTraits#outline outline} of the newest point's volumes. */
+  public String receivedOutline() {
+    Map<VolumeId, SourceTraits> sources = new HashMap<>();
+    for (MirroredVolume volume : volumes) {
+      if (volume.source() != null) {
+        sources.put(volume.key(), volume.source());
+      }
+    }
+    return SourceTraits.outline(sources);
+  }
+
   /** The volumes that have this mirror's import mark. */
   public Set<VolumeId> closedVolumes() {
     return (is(MirrorRole.ACTIVE) ? inactive.stream() : allVolumes())
@@ -272,8 +345,12 @@ public record Mirror(
 
   /** Whether the snapshots of this name are needed. A point that was dropped never returns. */
   public boolean holds(String pointName) {
+    return uses(pointName) || kept.stream().anyMatch(point -> point.name().equals(pointName));
+  }
+
+  /** Whether a round or a promotion needs the snapshots of this name. */
+  public boolean uses(String pointName) {
     return point(pointName).isPresent()
-        || kept.stream().anyMatch(point -> point.name().equals(pointName))
         || pendingPoint.equals(pointName)
         || (transfer != null && transfer.point().equals(pointName));
   }
@@ -288,7 +365,7 @@ public record Mirror(
     return peer != null && hasSplitBrain() && site.epoch() < peer.site().epoch();
   }
 
-  public MirrorReport report() {
+  public MirrorReport report(Readiness readiness) {
     boolean isStandby = is(MirrorRole.STANDBY);
     return new MirrorReport(
         id,
@@ -299,7 +376,8 @@ public record Mirror(
         isStandby && syncedAt != null,
         isStandby && transfer != null ? transfer.position() : null,
         health,
-        syncRequests);
+        syncRequests,
+        readiness);
   }
 
   /** This mirror after the other site's report; null says that it lacks the mirror. */

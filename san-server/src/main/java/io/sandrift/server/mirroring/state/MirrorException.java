@@ -45,6 +45,13 @@ public final class MirrorException extends RuntimeException {
     return new MirrorException(Reason.UNAVAILABLE, format.formatted(arguments));
   }
 
+  public static MirrorException noPoint(Mirror mirror) {
+    return new MirrorException(
+        Reason.NOT_FOUND,
+        "mirror '%1$s' has no such recovery point here; 'sandrift mirror status %1$s' shows all"
+            .formatted(mirror.name()));
+  }
+
   public static MirrorException superseded(String mirror) {
     return new MirrorException(
         Reason.SUPERSEDED,

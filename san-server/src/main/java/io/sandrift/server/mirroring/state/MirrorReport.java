@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasCopy whether a standby knows its lag: its newest point is of the other site's data, and
  *     isn't damaged
  * @param syncRequests how often an administrator has asked for a round at that site
+ * @param readiness that of a site of 0.7 is {@link Readiness#UNKNOWN}
  */
 public record MirrorReport(
     String id,
@@ -21,7 +22,8 @@ public record MirrorReport(
     boolean hasCopy,
     @Nullable Position transfer,
     Health health,
-    long syncRequests) {
+    long syncRequests,
+    Readiness readiness) {
 
   public MirrorReport {
     Names.requireMirrorId(id);
@@ -29,9 +31,27 @@ public record MirrorReport(
     Objects.requireNonNull(settings, "settings");
     Objects.requireNonNull(site, "site");
     Objects.requireNonNull(health, "health");
+    readiness = Objects.requireNonNullElse(readiness, Readiness.UNKNOWN);
     if (Stream.of(newestPoint, site.finalPoint())
         .anyMatch(point -> !point.isEmpty() && Names.mirrorOfPoint(point).isEmpty())) {
       throw new IllegalArgumentException("a point has an invalid name");
     }
+  }
+
+  /** This report, after an offer has shown the site's volumes as they are now. */
+  public MirrorReport withOutline(String outline) {
+    return readiness.outline().isEmpty()
+        ? this
+        : new MirrorReport(
+            id,
+            name,
+            settings,
+            site,
+            newestPoint,
+            hasCopy,
+            transfer,
+            health,
+            syncRequests,
+            new Readiness(outline, readiness.problems()));
   }
 }

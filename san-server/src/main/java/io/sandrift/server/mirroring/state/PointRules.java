@@ -1,20 +1,13 @@
 package io.sandrift.server.mirroring.state;
 
-import io.sandrift.volume.mirroring.MirrorView;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Decides which recovery points a site offers, and which it keeps. */
+/** Decides which recovery points a site offers, and which it needs as bases. */
 public final class PointRules {
-
-  private static final int KEPT_HOURS = 24;
-
-  /** How long a promoted site keeps the points that it kept as a standby. */
-  public static final Duration KEPT_AFTER_PROMOTION = Duration.ofDays(1);
 
   private PointRules() {}
 
@@ -57,29 +50,18 @@ public final class PointRules {
   }
 
   /**
-   * Keeps the first point of each hour. It counts the hours that have a point, so that neither a
-   * dead link nor a jump of the clock pushes the older ones out.
+   * Whether a site without a common point is known to be no older than the standby: the standby has
+   * told it of that point, or of a later one. A site that was restored from an old image can't say
+   * that.
+   *
+   * @param syncedAt see {@link Mirror#syncedAt}
    */
-  public static List<MirrorView.Point> keepingHourly(
-      List<MirrorView.Point> kept, MirrorView.Point point) {
-    return kept.stream().map(PointRules::hour).anyMatch(hour(point)::equals)
-        ? kept
-        : keeping(kept, point);
-  }
-
-  /** Keeps a point for as long as the first point of its hour. */
-  public static List<MirrorView.Point> keeping(
-      List<MirrorView.Point> kept, MirrorView.Point point) {
-    if (kept.stream().map(MirrorView.Point::name).anyMatch(point.name()::equals)) {
-      return kept;
-    }
-    List<MirrorView.Point> all = Stream.concat(kept.stream(), Stream.of(point)).toList();
-    List<Instant> hours = all.stream().map(PointRules::hour).distinct().toList();
-    List<Instant> last = hours.subList(Math.max(0, hours.size() - KEPT_HOURS), hours.size());
-    return all.stream().filter(each -> last.contains(hour(each))).toList();
-  }
-
-  private static Instant hour(MirrorView.Point point) {
-    return point.taken().truncatedTo(ChronoUnit.HOURS);
+  public static boolean isAhead(@Nullable Instant syncedAt, List<String> atStandby) {
+    return syncedAt != null
+        && atStandby.stream()
+            .allMatch(
+                point ->
+                    Names.mirrorOfPoint(point).isPresent()
+                        && !Names.timeOfPoint(point).isAfter(syncedAt));
   }
 }

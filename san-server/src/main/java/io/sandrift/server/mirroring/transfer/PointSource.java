@@ -15,6 +15,7 @@ import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.PointRules;
 import io.sandrift.server.mirroring.state.RecoveryPoint;
+import io.sandrift.server.mirroring.state.SourceTraits;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeProperties;
@@ -61,6 +62,7 @@ public final class PointSource implements AutoCloseable {
   public Offer offer(Pair pair, Messages.PointRequest request) {
     site.requireUpgraded();
     Mirror seen = records.ofPair(pair.name(), request.mirror());
+    site.access().catchUp();
     if (!seen.site().offersPoints() || seen.site().epoch() != request.epoch()) {
       throw MirrorException.unavailable("mirror '%s' is changing its role", seen.name());
     }
@@ -145,6 +147,7 @@ public final class PointSource implements AutoCloseable {
     List<Offer.Part> parts = new ArrayList<>();
     for (VolumeId key : point.keys()) {
       Volume volume = site.require(mirror, key);
+      SourceTraits traits = site.hosts().traitsOf(volume);
       parts.add(
           new Offer.Part(
               key,
@@ -152,9 +155,17 @@ public final class PointSource implements AutoCloseable {
               VolumeProperties.write(volume.spec())
                   .put("sizeBytes", snapshot(volume, point.name()).sizeBytes()),
               base.filter(its -> site.isIntact(mirror, its, key)).isPresent(),
-              site.access().of(volume.id()).isGuarded()));
+              traits.access() != SourceTraits.Access.OPEN,
+              traits.access(),
+              traits.isMultipath(),
+              traits.isProtected()));
     }
-    return new Offer(point.name(), base.map(RecoveryPoint::name).orElse(""), isCurrent, parts);
+    return new Offer(
+        point.name(),
+        base.map(RecoveryPoint::name).orElse(""),
+        isCurrent,
+        PointRules.isAhead(mirror.syncedAt(), request.points()),
+        parts);
   }
 
   private void requireUndamaged(Volume volume) {

@@ -5,19 +5,20 @@ import io.sandrift.server.mirroring.link.LinkClient;
 import io.sandrift.server.mirroring.link.Messages;
 import io.sandrift.server.mirroring.link.Offer;
 import io.sandrift.server.mirroring.link.Pairs;
+import io.sandrift.server.mirroring.site.DepartedVolumes;
 import io.sandrift.server.mirroring.site.MirrorRecords;
 import io.sandrift.server.mirroring.site.Site;
 import io.sandrift.server.mirroring.site.StandbyGuard;
+import io.sandrift.server.mirroring.state.KeptPoint;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.server.mirroring.state.MirrorReport;
 import io.sandrift.server.mirroring.state.Names;
-import io.sandrift.server.mirroring.state.PointRules;
 import io.sandrift.server.mirroring.state.Position;
 import io.sandrift.server.mirroring.state.RecoveryPoint;
 import io.sandrift.server.mirroring.state.Transfer;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,9 @@ public final class Round {
     /** It should run again at once: the transfer has yielded its thread, or its point was old. */
     UNFINISHED
   }
+
+  /** Each is the last point before the source went back in time. */
+  private static final int MAX_HELD_POINTS = 8;
 
   private final Site site;
   private final MirrorRecords records;
@@ -65,6 +69,7 @@ public final class Round {
     Instant askedAt = site.now();
     Offer offer = ask(mirror, false);
     site.catchUp();
+    provisioner.applyTraits(mirror, offer);
     if (isAlreadyHere(mirror, offer)) {
       RecoveryPoint same = mirror.newestPoint().orElseThrow();
       return complete(
@@ -143,6 +148,12 @@ public final class Round {
   }
 
   private Outcome copy(Mirror seen, Offer offer, Instant askedAt, BooleanSupplier shouldYield) {
+    if (Arrivals.isRewound(seen, offer)
+        && seen.kept().stream().filter(KeptPoint::isHeld).count() >= MAX_HELD_POINTS) {
+      throw MirrorException.refused(
+          "the source has gone back in time again, and the standby holds %d points already; at the standby, run 'sandrift mirror release %s'",
+          MAX_HELD_POINTS, seen.name());
+    }
     Mirror mirror = provisioner.provide(seen, offer);
     if (wouldReuseName(mirror, offer)) {
       throw MirrorException.superseded(mirror.name());
@@ -175,6 +186,7 @@ public final class Round {
       RecoveryPoint point,
       @Nullable Instant asOf) {
     RecoveryPoint dated = point.currentAt(asOf == null ? Names.timeOfPoint(point.name()) : asOf);
+    site.catchUp();
     Mirror done =
         records.change(
             mirror,
@@ -182,19 +194,23 @@ public final class Round {
               if (!isStillOurs.test(now.requireGenerationOf(mirror))) {
                 throw MirrorException.superseded(now.name());
               }
-              return now.change(
+              Mirror next = new Arrivals(site).of(now, offer, dated).applyTo(now);
+              MirrorReport peer = now.peer();
+              return next.change(
                   draft -> {
-                    draft.settleOn(dated);
-                    draft.kept =
-                        PointRules.keepingHourly(
-                            now.kept(), new MirrorView.Point(point.name(), site.now()));
                     if (asOf == null) {
                       draft.syncedAt = null;
                     }
+                    if (peer != null && offer.isCurrent()) {
+                      // The next poll would say the same.
+                      draft.peer = peer.withOutline(next.receivedOutline());
+                    }
                   });
             });
+    DepartedVolumes departed = new DepartedVolumes(site, records);
+    departed.unlabel(done);
     provisioner.applyProperties(done, offer);
-    guard.removeUnneeded(
+    departed.removeExpired(
         records.edit(
             done,
             draft -> {

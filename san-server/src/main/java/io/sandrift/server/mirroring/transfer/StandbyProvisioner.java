@@ -6,12 +6,14 @@ import io.sandrift.server.mirroring.link.Offer;
 import io.sandrift.server.mirroring.link.Pairs;
 import io.sandrift.server.mirroring.site.MirrorRecords;
 import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.site.StandbyNames;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
+import io.sandrift.server.mirroring.state.SourceTraits;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CompanionZnodes;
-import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -24,7 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.curator.framework.api.transaction.CuratorOp;
+import org.jspecify.annotations.Nullable;
 
 /** Gives the standby a volume for each one that is offered, and keeps their properties in step. */
 final class StandbyProvisioner {
@@ -32,11 +36,13 @@ final class StandbyProvisioner {
   private final Site site;
   private final MirrorRecords records;
   private final Pairs pairs;
+  private final StandbyNames names;
 
   StandbyProvisioner(Site site, MirrorRecords records, Pairs pairs) {
     this.site = site;
     this.records = records;
     this.pairs = pairs;
+    this.names = new StandbyNames(site, records);
   }
 
   /** Creates and grows volumes so that the point fits, and returns the new record. */
@@ -54,7 +60,9 @@ final class StandbyProvisioner {
                 volume.get(), Json.MAPPER.createObjectNode().put("sizeBytes", part.sizeBytes()));
       }
     }
-    return records.current(mirror).requireGenerationOf(mirror);
+    Mirror provided = records.current(mirror).requireGenerationOf(mirror);
+    applyTraits(provided, offer);
+    return provided;
   }
 
   private Optional<Volume> own(Mirror mirror, Offer.Part part) {
@@ -66,7 +74,7 @@ final class StandbyProvisioner {
     if (volume.isEmpty()
         && site.cache()
             .volume(part.name())
-            .filter(holder -> !isMember(mirror, holder))
+            .filter(holder -> records.closing(holder).isEmpty())
             .isPresent()) {
       throw nameTaken(mirror, part);
     }
@@ -77,13 +85,9 @@ final class StandbyProvisioner {
     }
   }
 
-  private static boolean isMember(Mirror mirror, Volume volume) {
-    return mirror.allVolumes().anyMatch(member -> member.id().equals(volume.id()));
-  }
-
   private static MirrorException nameTaken(Mirror mirror, Offer.Part part) {
     return MirrorException.refused(
-        "the standby has another volume named '%s'; there, rename it, or let the mirror overwrite it with 'sandrift mirror adopt %s'",
+        "the standby has another volume named '%1$s'; at the standby, run 'sandrift volume rename %1$s NAME', or let the mirror overwrite it with 'sandrift mirror adopt %2$s'",
         part.name(), mirror.name());
   }
 
@@ -109,11 +113,11 @@ final class StandbyProvisioner {
   /** The volume, its mark and its place in the record come in one transaction. */
   private void create(Mirror mirror, Offer.Part part) {
     VolumeId id = VolumeId.randomOfSecondKind();
-    // A volume that is leaving keeps its name until the point without it is complete.
+    // A volume that is leaving a mirror keeps its name until the point without it is complete.
     VolumeName name =
         site.cache().volume(part.name()).isPresent() ? part.name().substituteFor(id) : part.name();
     VolumeSpec spec = site.admission().apply(VolumeProperties.read(name, part.properties()));
-    MirroredVolume member = new MirroredVolume(part.key(), id, "");
+    MirroredVolume member = MirroredVolume.of(part.key(), id);
     Function<CompanionZnodes, VolumeCatalog.Creation> creation =
         list ->
             site.standbys()
@@ -126,39 +130,68 @@ final class StandbyProvisioner {
                           records.editing(mirror, draft -> draft.addInactive(member, mirror)));
                       return operations;
                     });
-    if (!site.access().createCopy(part.isGuarded(), creation).created()) {
+    VolumeCatalog.Creation result =
+        isAccessKnown(part)
+            ? site.access().createInheriting(!part.isGuarded(), creation)
+            : creation.apply(CompanionZnodes.NONE);
+    if (!result.created()) {
       throw nameTaken(mirror, part);
     }
   }
 
-  /** Gives the volumes their source's names, labels and limits. A name that is taken waits. */
-  void applyProperties(Mirror mirror, Offer offer) {
+  /** A site of 0.7 also calls a volume unguarded if only its cluster's CHAP user guards it. */
+  private static boolean isAccessKnown(Offer.Part part) {
+    return part.isGuarded() || part.access() != null;
+  }
+
+  /**
+   * Gives the existing volumes their source's openness, multipath and protection. These don't wait
+   * for the point's data, which may take long.
+   */
+  void applyTraits(Mirror mirror, Offer offer) {
     VolumeTransitions transitions =
-        site.transitions()
-            .onlyIf(records.whileTrue(mirror, now -> now.points().equals(mirror.points())));
+        site.transitions().onlyIf(records.whileTrue(mirror, any -> true));
     for (Offer.Part part : offer.parts()) {
-      Volume volume = site.require(mirror, part.key());
-      ObjectNode changes = VolumeProperties.write(part.spec());
-      changes.retain(VolumeProperties.LIMITS.stream().map(VolumeProperty::field).toList());
-      ObjectNode labels = changes.putObject(Labels.FIELD);
-      volume.labels().values().keySet().forEach(labels::putNull);
-      part.spec().labels().values().forEach(labels::put);
-      if (!volume.changed(changes).equals(volume)) {
-        transitions.setOwnProperties(volume, changes);
+      Volume volume = own(mirror, part).orElse(null);
+      if (volume == null) {
+        continue;
       }
-      if (!volume.name().equals(part.name())) {
-        rename(transitions, mirror, volume, part.name());
+      if (isAccessKnown(part)) {
+        site.access().inherit(volume.id(), !part.isGuarded());
+      }
+      SourceTraits before = mirror.volume(part.key()).map(MirroredVolume::source).orElse(null);
+      SourceTraits source = part.traits(before);
+      if (mustChange(volume.live().multipath(), source, before, SourceTraits::isMultipath)) {
+        transitions.setOwnProperties(
+            volume, Json.MAPPER.createObjectNode().put("multipath", source.isMultipath()));
+      }
+      if (mustChange(volume.status().isProtected(), source, before, SourceTraits::isProtected)) {
+        transitions.protect(volume, source.isProtected());
       }
     }
   }
 
-  private void rename(
-      VolumeTransitions transitions, Mirror mirror, Volume volume, VolumeName name) {
-    Optional<Volume> holder = site.catalog().find(name);
-    if (holder.isEmpty() || isMember(mirror, holder.get())) {
-      holder.ifPresent(other -> transitions.rename(other, name.substituteFor(other.id())));
-      transitions.rename(volume, name);
-      site.catchUp();
+  /** What the standby's administrator has turned on stays on, until the source turns it off. */
+  private static boolean mustChange(
+      boolean isOn,
+      SourceTraits source,
+      @Nullable SourceTraits before,
+      Predicate<SourceTraits> trait) {
+    return trait.test(source) ? !isOn : isOn && before != null && trait.test(before);
+  }
+
+  /** Gives the volumes their source's names, labels and limits. A name that is taken waits. */
+  void applyProperties(Mirror mirror, Offer offer) {
+    Precondition isNewest = records.whileTrue(mirror, now -> now.points().equals(mirror.points()));
+    for (Offer.Part part : offer.parts()) {
+      Volume volume = site.require(mirror, part.key());
+      ObjectNode changes = VolumeProperties.write(part.spec());
+      changes.retain(VolumeProperties.LIMITS.stream().map(VolumeProperty::field).toList());
+      changes.setAll(StandbyNames.relabelling(volume, part.spec().labels().values()));
+      if (!volume.changed(changes).equals(volume)) {
+        site.transitions().onlyIf(isNewest).setOwnProperties(volume, changes);
+      }
+      names.rename(mirror, isNewest, volume, part.name());
     }
   }
 }

@@ -4,8 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.mirroring.link.LinkCall;
 import io.sandrift.server.mirroring.link.Messages;
+import io.sandrift.server.mirroring.site.KeptSnapshots;
 import io.sandrift.server.mirroring.site.MirrorRecords;
 import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.state.KeepRules;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.Position;
@@ -197,8 +199,15 @@ final class TransferAttempt {
     Optional<ServerId> full = site.serverAbove(Fullness.Level.SCARCE, volume);
     if (full.isPresent()) {
       throw MirrorException.refused(
-          "the standby's server %s is over %d %% full, so volume '%s' isn't copied; delete something there, or add space",
-          full.get(), Fullness.Level.SCARCE.percent(), volume.name());
+          "the standby's server %s is over %d %% full, so volume '%s' isn't copied; add space there, or delete something%s",
+          full.get(),
+          Fullness.Level.SCARCE.percent(),
+          volume.name(),
+          KeepRules.oldestSpare(mirror, new KeptSnapshots(site).contents(mirror)).isEmpty()
+              ? ""
+              : ". To delete the oldest recovery point, at the standby, run 'sandrift mirror prune "
+                  + mirror.name()
+                  + "'");
     }
   }
 

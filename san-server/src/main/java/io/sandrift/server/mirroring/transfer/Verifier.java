@@ -6,10 +6,10 @@ import io.sandrift.server.mirroring.link.Messages;
 import io.sandrift.server.mirroring.link.Pieces;
 import io.sandrift.server.mirroring.site.MirrorRecords;
 import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.state.KeepRules;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
-import io.sandrift.server.mirroring.state.PointRules;
 import io.sandrift.server.mirroring.state.Position;
 import io.sandrift.server.mirroring.state.RecoveryPoint;
 import io.sandrift.server.mirroring.state.Verification;
@@ -19,7 +19,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -28,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares a standby's newest point with the other site's, a few seconds at a time. A volume that
- * differs loses its base, so that the next round repairs it; the point that differed is kept for a
- * day. Safe for all threads; blocks.
+ * differs loses its base, so that the next round repairs it; the point that differed is kept. Safe
+ * for all threads; blocks.
  */
 public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
 
@@ -89,7 +88,7 @@ public record Verifier(Site site, MirrorRecords records, Fetcher fetcher) {
     if (findings.differingBytes > 0) {
       draft.points =
           List.of(point.distrusting(before.keys().get(before.position().volume())::equals));
-      draft.kept = PointRules.keeping(draft.kept, new MirrorView.Point(point.name(), site.now()));
+      draft.kept = KeepRules.keeping(draft.kept, point, site.now());
     }
     boolean isComplete = findings.position.volume() >= before.keys().size();
     draft.verification =

@@ -12,9 +12,9 @@ import io.sandrift.server.admin.cluster.ServerResource;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.volumes.ChangeGuard;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.DeletionRequests;
-import io.sandrift.server.admin.volumes.Growth;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.Quotas;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
@@ -597,7 +597,7 @@ class AdminServerTest {
                 new VolumeCreation.Defaults(new DefaultCacheMode(CacheMode.WRITE_THROUGH), "auto")),
             admission,
             lineages,
-            new Growth(quotas, volume -> {}),
+            new ChangeGuard(quotas, volume -> {}, (before, after) -> {}),
             new DeletionRequests(
                 usageQuery,
                 lineages,

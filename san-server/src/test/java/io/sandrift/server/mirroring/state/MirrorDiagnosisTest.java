@@ -9,20 +9,37 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("S11")
+@Tag("D8")
 class MirrorDiagnosisTest {
 
   private static final Instant NOON = Instant.parse("2027-01-02T12:00:00Z");
   private static final SiteRole STANDBY = SiteRole.following(SiteRole.FIRST);
+  private static final SiteRole FORCED = MirrorRules.opened(MirrorRules.force(STANDBY, 1));
+  private static final SiteRole AHEAD = new SiteRole(MirrorRole.STANDBY, 4, false, "", false);
+  private static final String POINT = Names.newPoint("0123abcd", NOON);
 
   @Test
-  void aCutLinkMakesAMirrorBehindAfterFiveMinutes() {
+  void aCutLinkIsUnreachableAtOnceAndNamesTheFailoverWithItsCondition() {
+    MirrorDiagnosis diagnosis = diagnose(mirror(STANDBY, SiteRole.FIRST), "cut", 1);
+
+    assertThat(diagnosis.state()).isEqualTo(MirrorView.State.BEHIND);
+    assertThat(causes(diagnosis)).containsExactly("unreachable");
+    assertThat(diagnosis.advice())
+        .contains("hosts have stopped", "at west, run 'sandrift mirror promote shop --force'");
+  }
+
+  @Test
+  void theActiveSiteIsNeverAdvisedToFailOver() {
+    assertThat(diagnose(mirror(SiteRole.FIRST, STANDBY), "cut", 1).advice())
+        .doesNotContain("promote");
+  }
+
+  @Test
+  void aCutLinkAlsoLagsAfterFiveMinutes() {
     Mirror mirror = mirror(STANDBY, SiteRole.FIRST);
 
-    assertThat(MirrorDiagnosis.of(mirror, "cut", NOON.plusSeconds(300)))
-        .isEqualTo(new MirrorDiagnosis(MirrorView.State.OK, "cut"));
-    assertThat(MirrorDiagnosis.of(mirror, "cut", NOON.plusSeconds(301)))
-        .isEqualTo(new MirrorDiagnosis(MirrorView.State.BEHIND, "cut"));
+    assertThat(causes(diagnose(mirror, "cut", 300))).doesNotContain("lagging");
+    assertThat(causes(diagnose(mirror, "cut", 301))).contains("lagging");
   }
 
   @Test
@@ -31,43 +48,95 @@ class MirrorDiagnosisTest {
         mirror(STANDBY, SiteRole.FIRST)
             .change(draft -> draft.settings = new MirrorSettings(3600, ""));
 
-    assertThat(MirrorDiagnosis.of(hourly, "", NOON.plusSeconds(3700)).state())
-        .isEqualTo(MirrorView.State.OK);
+    assertThat(diagnose(hourly, "", 3700).state()).isEqualTo(MirrorView.State.OK);
+  }
+
+  @Test
+  void aRoundThatKeepsFailingStopsTheMirrorAMinuteAfterItWasDue() {
+    Mirror failing =
+        mirror(STANDBY, SiteRole.FIRST)
+            .change(draft -> draft.health = Health.NEW.failed("no answer", false));
+
+    assertThat(causes(diagnose(failing, "", 90))).isEmpty();
+    assertThat(causes(diagnose(failing, "", 91))).containsExactly("stopped");
+  }
+
+  @Test
+  void aStandbyWhoseSourceHasDeletedTheMirrorIsNotOk() {
+    Mirror ended = mirror(STANDBY, SiteRole.FIRST).observing(null, NOON);
+
+    assertThat(causes(diagnose(ended, "", 1))).containsExactly("ended");
+  }
+
+  @Test
+  void aMirrorIsCopyingWhileTheSitesHaveOtherVolumes() {
+    Mirror mirror = mirror(STANDBY, SiteRole.FIRST, new Readiness("theirs", List.of()));
+    MirrorDiagnosis.Facts facts =
+        new MirrorDiagnosis.Facts("west", "", new Readiness("ours", List.of()), NOON);
+
+    assertThat(MirrorDiagnosis.of(mirror, facts).state()).isEqualTo(MirrorView.State.COPYING);
+  }
+
+  @Test
+  void aProblemOfTheOtherSiteCountsEvenIfItsCauseIsOfALaterRelease() {
+    Readiness theirs = new Readiness("", List.of(new MirrorView.Problem("future", "do this")));
+
+    MirrorDiagnosis diagnosis = diagnose(mirror(SiteRole.FIRST, STANDBY, theirs), "", 1);
+
+    assertThat(diagnosis.state()).isEqualTo(MirrorView.State.BEHIND);
+    assertThat(diagnosis.advice()).isEqualTo("site 'east' reports: do this");
   }
 
   @Test
   void bothSitesOfASplitBrainNameTheOneWithTheLowerEpoch() {
-    SiteRole forced = MirrorRules.opened(MirrorRules.force(STANDBY, 1));
-
-    assertThat(MirrorDiagnosis.of(mirror(SiteRole.FIRST, forced), "", NOON).advice())
-        .contains("at this site");
-    assertThat(MirrorDiagnosis.of(mirror(forced, SiteRole.FIRST), "", NOON).advice())
-        .contains("at site 'other'");
+    assertThat(diagnose(mirror(SiteRole.FIRST, FORCED), "", 0).advice())
+        .contains("at west, run 'sandrift mirror demote");
+    assertThat(diagnose(mirror(FORCED, SiteRole.FIRST), "", 0).advice())
+        .contains("at east, run 'sandrift mirror demote");
   }
 
   @Test
   void aRestoredCatalogWithAnOldEpochIsToldWhichCommandHelps() {
-    SiteRole ahead = new SiteRole(MirrorRole.STANDBY, 3, false, "", false);
+    SiteRole demoted = MirrorRules.closed(MirrorRules.demote(SiteRole.FIRST), POINT);
 
     assertThat(
             List.of(
-                mirror(SiteRole.FIRST, ahead),
-                mirror(ahead, SiteRole.FIRST),
-                mirror(ahead, STANDBY)))
-        .map(mirror -> MirrorDiagnosis.of(mirror, "", NOON))
+                mirror(SiteRole.FIRST, AHEAD),
+                mirror(AHEAD, SiteRole.FIRST),
+                mirror(AHEAD, STANDBY),
+                mirror(AHEAD, demoted),
+                mirror(demoted, AHEAD)))
+        .map(mirror -> diagnose(mirror, "", 0))
         .allMatch(
             its ->
-                its.state() == MirrorView.State.BEHIND
+                causes(its).equals(List.of("outdated"))
                     && its.advice().contains("promote shop --force"));
   }
 
+  private static List<String> causes(MirrorDiagnosis diagnosis) {
+    return diagnosis.problems().stream().map(MirrorView.Problem::cause).toList();
+  }
+
+  private static MirrorDiagnosis diagnose(Mirror mirror, String linkFailure, int lagSeconds) {
+    return MirrorDiagnosis.of(
+        mirror,
+        new MirrorDiagnosis.Facts(
+            "west", linkFailure, Readiness.UNKNOWN, NOON.plusSeconds(lagSeconds)));
+  }
+
   private static Mirror mirror(SiteRole own, SiteRole peer) {
+    return mirror(own, peer, Readiness.UNKNOWN);
+  }
+
+  private static Mirror mirror(SiteRole own, SiteRole peer, Readiness ofPeer) {
     MirrorSettings settings = new MirrorSettings(30, "");
-    MirrorReport report = Mirror.create("0123abcd", "shop", "this", settings, peer, NOON).report();
-    return Mirror.create("0123abcd", "shop", "other", settings, own, NOON)
+    MirrorReport report =
+        Mirror.create("0123abcd", "shop", "west", settings, peer, NOON).report(ofPeer);
+    return Mirror.create("0123abcd", "shop", "east", settings, own, NOON)
         .change(
             draft -> {
               draft.peer = report;
+              draft.points = List.of(new RecoveryPoint(POINT, NOON, List.of()));
               draft.syncedAt = NOON;
             });
   }

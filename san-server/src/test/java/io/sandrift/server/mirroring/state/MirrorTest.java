@@ -25,7 +25,8 @@ class MirrorTest {
   @Test
   void aStandbyOpensOnlyOnAHandOverThatItHasAskedFor() {
     SiteRole demoted = MirrorRules.closed(MirrorRules.demote(SiteRole.FIRST), POINT);
-    MirrorReport handedOver = mirror(MirrorRules.handOver(demoted, 1, POINT)).report();
+    MirrorReport handedOver =
+        mirror(MirrorRules.handOver(demoted, 1, POINT)).report(Readiness.UNKNOWN);
 
     assertThat(STANDBY.observing(handedOver, NOON).site().role()).isEqualTo(MirrorRole.STANDBY);
     assertThat(
@@ -42,8 +43,8 @@ class MirrorTest {
     VolumeId key = VolumeId.random();
     Mirror filling =
         STANDBY.change(
-            draft -> draft.addInactive(new MirroredVolume(key, VolumeId.random(), ""), STANDBY));
-    MirroredVolume late = new MirroredVolume(key, VolumeId.random(), "");
+            draft -> draft.addInactive(MirroredVolume.of(key, VolumeId.random()), STANDBY));
+    MirroredVolume late = MirroredVolume.of(key, VolumeId.random());
 
     assertThatThrownBy(() -> filling.change(draft -> draft.addInactive(late, STANDBY)))
         .isInstanceOf(MirrorException.class);
@@ -58,7 +59,7 @@ class MirrorTest {
   void aRecordIsReadAsItWasStored() throws IOException {
     Mirror busy =
         STANDBY
-            .observing(mirror(SiteRole.FIRST).report(), NOON)
+            .observing(mirror(SiteRole.FIRST).report(Readiness.UNKNOWN), NOON)
             .change(
                 draft ->
                     draft.transfer =

@@ -2,8 +2,6 @@ package io.sandrift.server.mirroring.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.volume.mirroring.MirrorView;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,29 +45,12 @@ class PointRulesTest {
   }
 
   @Test
-  void theFirstPointOfEachOfTheLast24HoursIsKept() {
-    List<MirrorView.Point> kept = List.of();
-    for (int minute = 0; minute < 30 * 60; minute += 20) {
-      kept =
-          PointRules.keepingHourly(
-              kept, new MirrorView.Point("p" + minute, NOON.plusSeconds(60L * minute)));
-    }
+  void aSourceIsAheadOnlyIfItHasHeardOfTheStandbysPointOrALaterOne() {
+    List<String> atStandby = List.of(Names.newPoint("0123abcd", NOON));
 
-    assertThat(kept)
-        .extracting(MirrorView.Point::name)
-        .hasSize(24)
-        .startsWith("p360", "p420")
-        .endsWith("p1740");
-  }
-
-  @Test
-  void aJumpOfTheClockPushesNoPointOut() {
-    List<MirrorView.Point> kept = List.of(new MirrorView.Point("a", NOON));
-
-    assertThat(
-            PointRules.keepingHourly(
-                kept, new MirrorView.Point("b", NOON.plus(Duration.ofDays(400)))))
-        .hasSize(2);
+    assertThat(PointRules.isAhead(NOON, atStandby)).isTrue();
+    assertThat(PointRules.isAhead(NOON.minusSeconds(1), atStandby)).isFalse();
+    assertThat(PointRules.isAhead(null, atStandby)).isFalse();
   }
 
   private static RecoveryPoint point(String name) {

@@ -3,6 +3,7 @@ package io.sandrift.volume.cli.mirroring;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
@@ -14,6 +15,8 @@ import io.sandrift.volume.mirroring.PairView;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.StringJoiner;
 
 /** The admin API's routes for pairs and mirrors, with typed answers. Safe for all threads. */
 final class MirrorApi {
@@ -78,16 +81,31 @@ final class MirrorApi {
     return read(server.put(path(MIRRORS, mirror) + "/properties", properties), MirrorView.class);
   }
 
-  void delete(String mirror, boolean isForced) {
-    server.delete(path(MIRRORS, mirror) + (isForced ? "?force=true" : ""));
+  void delete(String mirror, boolean isForced, boolean deletesPoints) {
+    StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+    if (isForced) {
+      query.add("force=true");
+    }
+    if (deletesPoints) {
+      query.add("deletePoints=true");
+    }
+    server.delete(path(MIRRORS, mirror) + query);
   }
 
   MirrorView demote(String mirror, boolean isForced) {
     return act(mirror, "demote", request().put("force", isForced));
   }
 
-  MirrorView promote(String mirror, boolean isForced, boolean acceptsLoss) {
-    return act(mirror, "promote", request().put("force", isForced).put("acceptLoss", acceptsLoss));
+  MirrorView promote(String mirror, ObjectNode request) {
+    return act(mirror, "promote", request);
+  }
+
+  MirrorView release(String mirror, List<VolumeName> volumes) {
+    return act(mirror, "release", with(request(), "volumes", volumes));
+  }
+
+  MirrorView prune(String mirror, String through) {
+    return act(mirror, "prune", request().put("through", through));
   }
 
   MirrorView sync(String mirror) {

@@ -27,6 +27,8 @@ import picocli.CommandLine.Command;
       MirrorAdoptCommand.class,
       MirrorDemoteCommand.class,
       MirrorPromoteCommand.class,
+      MirrorReleaseCommand.class,
+      MirrorPruneCommand.class,
       MirrorDeleteCommand.class
     },
     exitCodeList = {MirrorMixin.NOT_FOUND_LINE, MirrorMixin.CONFLICT_LINE},

@@ -69,12 +69,14 @@ final class MirrorCreateCommand implements Runnable {
     MirrorApi api = shared.api();
     MirrorView created = api.create(request());
     String begun = "Created mirror '%s' of %s.".formatted(name, MirrorWords.volumes(created));
+    MirrorWords.warnings(created, "empty", "incomplete").forEach(shared::note);
     if (!wait.waits() || created.volumes().isEmpty()) {
       shared.printResult(created, begun, WaitOption.whereToLook(name));
       return;
     }
     shared.note(begun + " Waiting for the first copy, which continues if you press Ctrl-C.");
     MirrorView copied = shared.watch(api, name).untilCopied();
+    MirrorWords.warnings(copied, "no-access").forEach(shared::note);
     shared.printResult(
         copied,
         "%s has a complete copy of mirror '%s', and fetches the changes every %s."

@@ -3,7 +3,10 @@ package io.sandrift.volume.cli.mirroring;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.text.Words;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,7 +18,7 @@ import picocli.CommandLine.Option;
     description = {
       "Stop mirroring. Run this at the active site first, and then at the standby.",
       "",
-      "No volume is erased. The standby's volumes open as ordinary ones, with the data of their last recovery point."
+      "No volume is erased. The standby's volumes open as ordinary ones, with the data of their last recovery point. Its recovery points remain as ordinary snapshots."
     },
     footer = {"  sandrift mirror delete shop", "  sandrift mirror delete shop --force --yes"})
 final class MirrorDeleteCommand implements Runnable {
@@ -24,6 +27,11 @@ final class MirrorDeleteCommand implements Runnable {
 
   @Option(names = "--force", description = "At a standby: also if the other site can't be reached.")
   private boolean isForced;
+
+  @Option(
+      names = "--delete-points",
+      description = "Delete the recovery points, instead of keeping them as snapshots.")
+  private boolean deletesPoints;
 
   @Mixin private Consent.AtTerminal consent = new Consent.AtTerminal();
   @Mixin private MirrorMixin shared = new MirrorMixin();
@@ -34,17 +42,37 @@ final class MirrorDeleteCommand implements Runnable {
     MirrorView before = api.get(mirror.name());
     consent.require(
         () ->
-            "Stop mirroring %s, and delete the recovery points of mirror '%s' here?"
-                .formatted(MirrorWords.volumes(before), before.name()));
-    api.delete(before.name(), isForced);
+            "Stop mirroring %s, and delete mirror '%s'%s here?"
+                .formatted(
+                    volumes(before),
+                    before.name(),
+                    deletesPoints || isServerOlder(before) ? " with its recovery points" : ""));
+    api.delete(before.name(), isForced, deletesPoints);
     shared.printResult(
         Map.of("deleted", before.name()),
-        "Deleted mirror '%s' here. Its volumes stay: %s."
-            .formatted(before.name(), MirrorWords.volumes(before)),
+        "Deleted mirror '%s' here. Its volumes stay: %s.".formatted(before.name(), volumes(before)),
         before.role() == MirrorRole.STANDBY
-            ? "They no longer follow %s; 'sandrift volume delete' frees their space."
-                .formatted(before.pair())
+            ? "They no longer follow %s%s."
+                .formatted(
+                    before.pair(),
+                    deletesPoints || isServerOlder(before)
+                        ? "; 'sandrift volume delete' frees their space"
+                        : ". The recovery points remain as snapshots; 'sandrift snapshot list' shows them")
             : "To open the copies at %s, run there: sandrift mirror delete %s"
                 .formatted(before.pair(), before.name()));
+  }
+
+  /** A server of 0.7 always deletes the points. */
+  private static boolean isServerOlder(MirrorView mirror) {
+    return mirror.keepSeconds() == 0;
+  }
+
+  private static String volumes(MirrorView mirror) {
+    List<String> all =
+        Stream.concat(
+                mirror.volumes().stream(),
+                mirror.departed().stream().map(MirrorView.Departed::name))
+            .toList();
+    return all.isEmpty() ? "no volumes" : Words.listed(all);
   }
 }

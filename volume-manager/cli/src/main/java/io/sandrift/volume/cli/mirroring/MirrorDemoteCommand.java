@@ -1,7 +1,11 @@
 package io.sandrift.volume.cli.mirroring;
 
+import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.mirroring.MirrorView;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,17 +32,48 @@ final class MirrorDemoteCommand implements Runnable {
           "Cut off hosts that still have the volumes. They lose what they haven't written.")
   private boolean isForced;
 
+  @Mixin private Consent.Always consent = new Consent.Always();
+
   @Mixin private MirrorMixin shared = new MirrorMixin();
 
   @Override
   public void run() {
     MirrorApi api = shared.api();
+    List<String> names = selection.names(shared, api, MirrorDemoteCommand::needsDemotion);
+    List<MirrorView> before = MirrorSelection.inParallel(names, api::refresh);
+    confirm(before.stream().filter(MirrorDemoteCommand::hasWonSplitBrain).toList());
+    Set<String> unchanged =
+        before.stream()
+            .filter(mirror -> mirror.role() == MirrorRole.STANDBY)
+            .map(MirrorView::name)
+            .collect(Collectors.toSet());
     selection.change(
         shared,
-        selection.names(shared, api, MirrorDemoteCommand::needsDemotion),
+        names,
         name -> api.demote(name, isForced),
-        MirrorDemoteCommand::outcome,
-        MirrorDemoteCommand::nextStep);
+        mirror ->
+            unchanged.contains(mirror.name())
+                ? "Mirror '%s' is a standby here already, so nothing was changed."
+                    .formatted(mirror.name())
+                : outcome(mirror),
+        (mirror, argument) -> unchanged.contains(mirror.name()) ? "" : nextStep(mirror, argument));
+  }
+
+  private static boolean hasWonSplitBrain(MirrorView mirror) {
+    Long other = mirror.peerEpoch();
+    return mirror.state() == MirrorView.State.SPLIT && other != null && mirror.epoch() > other;
+  }
+
+  private void confirm(List<MirrorView> mirrors) {
+    for (MirrorView mirror : mirrors) {
+      shared.note(
+          "Warning: this is %1$s, which took mirror '%2$s' over last, and probably runs its hosts. To end the split brain, demote %3$s instead. To keep the data of %3$s, first run 'sandrift mirror promote %2$s --force' there."
+              .formatted(MirrorWords.site(mirror), mirror.name(), mirror.pair()));
+    }
+    if (!mirrors.isEmpty()) {
+      consent.require(
+          () -> "Close the volumes at %s anyway?".formatted(MirrorWords.site(mirrors.get(0))));
+    }
   }
 
   private static boolean needsDemotion(MirrorView mirror) {
@@ -54,7 +89,11 @@ final class MirrorDemoteCommand implements Runnable {
   }
 
   private static String nextStep(MirrorView mirror, String argument) {
-    return mirror.role() == MirrorRole.STANDBY || mirror.peerRole() == MirrorRole.ACTIVE
+    if (mirror.role() != MirrorRole.STANDBY && mirror.peerRole() == MirrorRole.ACTIVE) {
+      return "Nothing is copied yet, since %s is active too; 'sandrift mirror status' says what to do."
+          .formatted(mirror.pair());
+    }
+    return mirror.role() == MirrorRole.STANDBY
         ? "Any writes that %s never got remain as snapshots diverged-*; see 'sandrift snapshot list'."
             .formatted(mirror.pair())
         : "To switch over, run at %s: sandrift mirror promote %s"

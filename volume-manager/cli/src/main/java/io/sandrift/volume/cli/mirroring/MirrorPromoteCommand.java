@@ -1,12 +1,17 @@
 package io.sandrift.volume.cli.mirroring;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,17 +25,20 @@ import picocli.CommandLine.Option;
     description = {
       "Open a mirror's volumes to hosts here. The other site becomes the standby.",
       "",
-      "Demote the other site first; this then fetches its last writes, and loses nothing. If that site is lost, --force opens the newest recovery point, after showing its age and asking."
+      "Demote the other site first; this then fetches its last writes, and loses nothing. If that site is lost, --force opens the newest recovery point, after showing its age and asking. If its data were overwritten or deleted, add --point."
     },
     footer = {
       "  sandrift mirror promote shop",
       "  sandrift mirror promote shop --force",
+      "  sandrift mirror promote shop --force --point mirror-20270104-090012-5f0c1e9a7b3d2c41",
       "  sandrift mirror promote --all --force --yes"
     })
 final class MirrorPromoteCommand implements Runnable {
 
   /** The type of the refusal while the final recovery point is still being copied. */
   private static final String CATCHING_UP = "mirror-catching-up";
+
+  private static final String NO_ACCESS = "no-access";
 
   @Mixin private MirrorSelection selection = new MirrorSelection();
 
@@ -39,6 +47,13 @@ final class MirrorPromoteCommand implements Runnable {
       description =
           "Don't wait for the other site. Its writes since the last recovery point are missing here.")
   private boolean isForced;
+
+  @Option(
+      names = "--point",
+      paramLabel = "NAME",
+      description =
+          "With --force: open this recovery point; 'sandrift mirror status MIRROR' lists them. The newer ones stay.")
+  private @Nullable String point;
 
   @Option(
       names = "--accept-loss",
@@ -55,19 +70,51 @@ final class MirrorPromoteCommand implements Runnable {
 
   @Override
   public void run() {
+    if (point != null && (!isForced || selection.isAll())) {
+      throw shared.misuse("--point needs --force, and the name of one mirror");
+    }
     MirrorApi api = shared.api();
     List<String> names = selection.names(shared, api, this::needsPromotion);
+    List<MirrorView> before =
+        MirrorSelection.inParallel(names, isForced ? api::refresh : api::get).stream()
+            .filter(this::needsPromotion)
+            .toList();
+    before.forEach(
+        mirror -> MirrorWords.warnings(mirror, NO_ACCESS, "name-taken").forEach(shared::note));
     if (isForced) {
-      confirm(MirrorSelection.inParallel(names, api::refresh));
+      confirm(before);
     }
+    Set<String> lackingRules =
+        before.stream()
+            .filter(mirror -> !MirrorWords.warnings(mirror, NO_ACCESS).isEmpty())
+            .map(MirrorView::name)
+            .collect(Collectors.toSet());
     selection.change(
         shared,
         names,
         name -> promote(api, name),
-        mirror ->
-            "Mirror '%s' is %s here, and open to hosts: %s."
-                .formatted(mirror.name(), mirror.role(), MirrorWords.volumes(mirror)),
+        mirror -> outcome(mirror, lackingRules.contains(mirror.name())),
         this::nextStep);
+  }
+
+  private static String outcome(MirrorView mirror, boolean lacksRules) {
+    String opened =
+        (lacksRules
+                ? "Mirror '%s' is %s here, with %s. Its hosts still need access rules."
+                : "Mirror '%s' is %s here, and open to hosts: %s.")
+            .formatted(mirror.name(), mirror.role(), MirrorWords.volumes(mirror));
+    return mirror.departed().isEmpty()
+        ? opened
+        : "%s These have left the mirror, and stay closed: %s; 'sandrift mirror release %s NAME' opens one."
+            .formatted(
+                opened,
+                Words.listed(mirror.departed().stream().map(MirrorView.Departed::name).toList()),
+                mirror.name());
+  }
+
+  private ObjectNode request() {
+    ObjectNode request = MirrorApi.request().put("force", isForced).put("acceptLoss", acceptsLoss);
+    return point == null ? request : request.put("point", point.strip());
   }
 
   private boolean needsPromotion(MirrorView mirror) {
@@ -78,10 +125,11 @@ final class MirrorPromoteCommand implements Runnable {
   private void confirm(List<MirrorView> mirrors) {
     List<String> risks =
         mirrors.stream()
-            .filter(this::needsPromotion)
-            .flatMap(mirror -> ForcedPromotion.risks(mirror).stream())
+            .flatMap(
+                mirror ->
+                    ForcedPromotion.risks(mirror, point == null ? null : point.strip()).stream())
             .toList();
-    risks.forEach(shared::note);
+    risks.stream().distinct().forEach(shared::note);
     if (!risks.isEmpty()) {
       consent.require(() -> "Promote by force?");
     }
@@ -89,7 +137,7 @@ final class MirrorPromoteCommand implements Runnable {
 
   private MirrorView promote(MirrorApi api, String name) {
     if (isImpatient) {
-      return api.promote(name, isForced, acceptsLoss);
+      return api.promote(name, request());
     }
     return tryToPromote(api, name)
         .orElseGet(
@@ -105,7 +153,7 @@ final class MirrorPromoteCommand implements Runnable {
   /** Empty while the final recovery point hasn't arrived. */
   private Optional<MirrorView> tryToPromote(MirrorApi api, String name) {
     try {
-      return Optional.of(api.promote(name, isForced, acceptsLoss));
+      return Optional.of(api.promote(name, request()));
     } catch (CommandFailure e) {
       if (e.getCause() instanceof AdminClient.Refused refusal
           && refusal.type().equals(CATCHING_UP)) {

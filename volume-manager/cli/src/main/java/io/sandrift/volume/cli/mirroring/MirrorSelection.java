@@ -57,6 +57,10 @@ final class MirrorSelection {
         : api.list().mirrors().stream().filter(needsChange).map(MirrorView::name).toList();
   }
 
+  boolean isAll() {
+    return isAll;
+  }
+
   /** Calls a function for a few mirrors at once, and returns the results in the same order. */
   static <T> List<T> inParallel(List<String> names, Function<String, T> function) {
     if (names.size() == 1) {

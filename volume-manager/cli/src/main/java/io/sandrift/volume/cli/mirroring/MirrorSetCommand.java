@@ -16,17 +16,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code sandrift mirror set}, which changes a mirror's interval or its volumes. */
+/**
+ * The command {@code sandrift mirror set}, which changes a mirror's interval, its volumes, or how
+ * long its points are kept.
+ */
 @Command(
     name = "set",
     description = {
-      "Change a mirror's interval, or add and remove volumes. Run this at the active site.",
+      "Change a mirror's interval or volumes at the active site, or how long a site keeps its recovery points.",
       "",
       "A removed volume stays here. Its standby goes to the other site's trash once no recovery point has it."
     },
     footer = {
       "  sandrift mirror set shop --every 5m",
-      "  sandrift mirror set shop --add uploads --remove log"
+      "  sandrift mirror set shop --add uploads --remove log",
+      "  sandrift mirror set shop --keep 7d"
     })
 final class MirrorSetCommand implements Runnable {
 
@@ -55,18 +59,29 @@ final class MirrorSetCommand implements Runnable {
       description = "Stop mirroring this volume.")
   private List<VolumeName> removed = new ArrayList<>();
 
+  @Option(
+      names = "--keep",
+      paramLabel = "TIME",
+      converter = IntervalConverter.class,
+      description =
+          "How long this site keeps recovery points while it is the standby, from 1h to 60d (at first: 1d). Each site has its own time.")
+  private @Nullable Duration keep;
+
   @Mixin private MirrorMixin shared = new MirrorMixin();
 
   @Override
   public void run() {
     boolean changesVolumes = !added.isEmpty() || !removed.isEmpty();
-    if (interval == null && !changesVolumes) {
-      throw shared.misuse("give --every, --add or --remove");
+    if (interval == null && !changesVolumes && keep == null) {
+      throw shared.misuse("give --every, --add, --remove or --keep");
     }
     MirrorApi api = shared.api();
     ObjectNode properties = MirrorApi.request();
     if (interval != null) {
       properties.put("intervalSeconds", interval.toSeconds());
+    }
+    if (keep != null) {
+      properties.put("keepSeconds", keep.toSeconds());
     }
     if (changesVolumes) {
       MirrorApi.with(properties, "volumes", changedVolumes(api.get(mirror.name())));
@@ -76,6 +91,10 @@ final class MirrorSetCommand implements Runnable {
         changed,
         "Mirror '%s' copies %s every %s."
             .formatted(changed.name(), MirrorWords.volumes(changed), MirrorWords.interval(changed)),
+        keep == null
+            ? ""
+            : "As the standby, %s keeps its recovery points for %s."
+                .formatted(MirrorWords.site(changed), MirrorWords.keep(changed)),
         added.isEmpty()
             ? ""
             : "'sandrift mirror sync %s' waits until %s has the new volumes."

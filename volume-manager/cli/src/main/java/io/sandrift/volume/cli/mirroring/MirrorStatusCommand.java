@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show all mirrors and pairs, or one mirror with its recovery points.",
       "",
-      "HERE and THERE are the roles of this site and the other. LAG is how much a failover would lose now: the standby has every write that is older."
+      "HERE and THERE are the roles of this site and the other. LAG is how much a failover would lose now: the standby has every write that is older. STATE is ok only if a failover would work now; otherwise it names the cause."
     },
     footer = {
       "  sandrift mirror status",
@@ -81,9 +81,7 @@ final class MirrorStatusCommand implements Runnable {
     }
     for (MirrorView mirror : all.mirrors()) {
       MirrorWords.activity(mirror).ifPresent(each -> remarks.add(mirror.name() + ": " + each));
-      if (!mirror.advice().isEmpty()) {
-        remarks.add(mirror.name() + ": " + mirror.advice());
-      }
+      MirrorWords.advice(mirror).forEach(advice -> remarks.add(mirror.name() + ": " + advice));
     }
     if (all.unmirroredVolumes() > 0) {
       remarks.add(

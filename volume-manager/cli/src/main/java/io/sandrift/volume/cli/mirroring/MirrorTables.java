@@ -6,6 +6,8 @@ import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.mirroring.PairView;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats mirrors and pairs as tables. */
 final class MirrorTables {
@@ -27,7 +29,7 @@ final class MirrorTables {
           mirror.name(),
           mirror.role().toString(),
           peerRole(mirror),
-          mirror.state().toString(),
+          MirrorWords.state(mirror),
           MirrorWords.lag(mirror),
           names(mirror.volumes(), isWide ? Integer.MAX_VALUE : MAX_NAMED_VOLUMES),
           MirrorWords.age(mirror.verified()),
@@ -69,23 +71,29 @@ final class MirrorTables {
         TextTable.ofPairs()
             .wrapLastColumn()
             .row("Mirror", mirror.name())
-            .row("State", mirror.state().toString());
-    if (!mirror.advice().isEmpty()) {
-      table.row("What to do", mirror.advice());
-    }
+            .row("State", MirrorWords.state(mirror));
+    MirrorWords.advice(mirror).forEach(advice -> table.row("What to do", advice));
     table
-        .row("Here", mirror.role().toString())
+        .row("Here", mirror.role() + (mirror.site().isEmpty() ? "" : " (" + mirror.site() + ")"))
         .row("There", peerRole(mirror) + " (" + mirror.pair() + ")")
         .row("Lag", lag(mirror));
     MirrorWords.activity(mirror).ifPresent(activity -> table.row("In progress", activity));
     table.row("Volumes", names(mirror.volumes(), Integer.MAX_VALUE));
+    if (!mirror.departed().isEmpty()) {
+      table.row(
+          "Have left",
+          mirror.departed().stream()
+              .map(volume -> volume.name() + (volume.held() ? " (held)" : ""))
+              .collect(Collectors.joining(", ")));
+    }
     if (!mirror.label().isEmpty()) {
       table.row("Label", mirror.label());
     }
-    return table
-        .row("Every", MirrorWords.interval(mirror))
-        .row("Verified", verified(mirror))
-        .row("Epoch", Long.toString(mirror.epoch()));
+    table.row("Every", MirrorWords.interval(mirror));
+    if (mirror.keepSeconds() > 0) {
+      table.row("Points kept for", MirrorWords.keep(mirror));
+    }
+    return table.row("Verified", verified(mirror)).row("Epoch", Long.toString(mirror.epoch()));
   }
 
   private static String lag(MirrorView mirror) {
@@ -103,8 +111,18 @@ final class MirrorTables {
   }
 
   static TextTable points(MirrorView mirror) {
-    TextTable table = TextTable.headed("RECOVERY POINT", "DATA AS OF");
-    mirror.points().forEach(point -> table.row(point.name(), MirrorWords.time(point.taken())));
+    TextTable table = TextTable.headed("RECOVERY POINT", "DATA AS OF", "VOLUMES", "NOTE");
+    for (MirrorView.Point point : mirror.points()) {
+      table.row(
+          point.name(),
+          MirrorWords.time(point.taken()),
+          point.volumeCount() == 0 ? "-" : Integer.toString(point.volumeCount()),
+          Stream.of(
+                  point.held() ? "held" : "",
+                  point.name().equals(mirror.opens()) ? "opens by force" : "")
+              .filter(note -> !note.isEmpty())
+              .collect(Collectors.joining(", ")));
+    }
     return table;
   }
 }

@@ -7,7 +7,9 @@ import io.sandrift.volume.mirroring.PairView;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The phrases about mirrors and pairs that several commands print. */
@@ -35,8 +37,52 @@ final class MirrorWords {
     return view.lagSeconds() == null ? "-" : Words.rounded(Duration.ofSeconds(view.lagSeconds()));
   }
 
+  /** The state, or the cause where that says more than "behind". */
+  static String state(MirrorView view) {
+    String cause = view.cause();
+    return cause == null || view.state() != MirrorView.State.BEHIND || cause.equals("lagging")
+        ? view.state().toString()
+        : cause;
+  }
+
+  /** What is wrong, and what helps. A server of 0.7 has only one piece of advice. */
+  static List<String> advice(MirrorView view) {
+    return Stream.concat(
+            Stream.of(view.advice()), view.problems().stream().map(MirrorView.Problem::advice))
+        .filter(advice -> !advice.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  /** The advice on those of the mirror's problems that have one of these causes, as warnings. */
+  static List<String> warnings(MirrorView view, String... causes) {
+    return view.problems().stream()
+        .filter(problem -> List.of(causes).contains(problem.cause()))
+        .map(problem -> "Warning: %s: %s".formatted(view.name(), problem.advice()))
+        .toList();
+  }
+
+  static List<String> pointNames(MirrorView view) {
+    return view.points().stream().map(MirrorView.Point::name).toList();
+  }
+
+  /** This site's name, where the server knows it. */
+  static String site(MirrorView view) {
+    return view.site().isEmpty() ? "this site" : view.site();
+  }
+
+  static String keep(MirrorView view) {
+    long day = Duration.ofDays(1).toSeconds();
+    return view.keepSeconds() % day == 0
+        ? Words.counted((int) (view.keepSeconds() / day), "day")
+        : duration(view.keepSeconds());
+  }
+
   static String interval(MirrorView view) {
-    long seconds = view.intervalSeconds();
+    return duration(view.intervalSeconds());
+  }
+
+  private static String duration(long seconds) {
     if (seconds % 3600 == 0) {
       return seconds / 3600 + " h";
     }

@@ -8,6 +8,8 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
+import io.sandrift.volume.mirroring.MirrorRole;
+import io.sandrift.volume.mirroring.VolumeMirror;
 import io.sandrift.volume.text.Words;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,7 +72,17 @@ final class VolumeDeleteCommand implements Runnable {
   public void run() {
     AdminClient server = admin.connect();
     String path = name.path();
-    consent.require(() -> question(server.get(path)));
+    JsonNode volume = server.get(path);
+    JsonNode mirror = volume.path(VolumeMirror.FIELD);
+    if (mirror.path("role").asText().equals(MirrorRole.ACTIVE.toString())
+        && !mirror.path("departed").asBoolean()) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "Warning: volume '%s' belongs to mirror '%s'. Its standby at %s will leave the mirror too, and go to the trash there later.%n",
+              name, mirror.path("name").asText(), mirror.path("pair").asText());
+    }
+    consent.require(() -> question(volume));
 
     server.delete(
         path

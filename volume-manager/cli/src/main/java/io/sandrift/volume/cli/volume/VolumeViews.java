@@ -9,6 +9,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeImports;
+import io.sandrift.volume.mirroring.VolumeMirror;
 import io.sandrift.volume.text.ControlCharacters;
 import io.sandrift.volume.text.Words;
 import java.util.Arrays;
@@ -156,7 +157,18 @@ final class VolumeViews {
   }
 
   private static void incomplete(TextTable pairs, JsonNode volume) {
-    if (isMirrorStandby(volume)) {
+    JsonNode mirror = volume.path(VolumeMirror.FIELD);
+    if (!mirror.isMissingNode()) {
+      pairs.row(
+          "Mirror",
+          "%s, with %s".formatted(mirror.path("name").asText(), mirror.path("pair").asText()));
+    }
+    if (mirror.path("departed").asBoolean()) {
+      pairs.row(
+          "Content",
+          "it has left its mirror, and is closed to hosts; 'sandrift mirror release %s %s' opens it"
+              .formatted(mirror.path("name").asText(), volume.path("name").asText()));
+    } else if (isMirrorStandby(volume)) {
       pairs.row("Content", "a mirror's standby, closed to hosts; see 'sandrift mirror status'");
     } else if (volume.has("import")) {
       pairs

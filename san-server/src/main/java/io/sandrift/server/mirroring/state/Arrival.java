@@ -1,0 +1,111 @@
+package io.sandrift.server.mirroring.state;
+
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The end of a round, and all that follows from it for the standby's record: which points and
+ * volumes age, are kept, are held, or expire.
+ *
+ * @param point may be the newest point again, if nothing has changed
+ * @param isRewound whether the source has lost the standby's newest point without knowing of it
+ * @param sources the sources of the point's volumes, by their keys
+ * @param former the present appearances of the volumes that this point changes or lacks
+ * @param protectedKeys the standby volumes that are protected
+ */
+public record Arrival(
+    RecoveryPoint point,
+    boolean isRewound,
+    Map<VolumeId, SourceTraits> sources,
+    List<Appearance> former,
+    Set<VolumeId> protectedKeys,
+    PointContents contents,
+    Instant now) {
+
+  /** Routine departures keep the point before them only while an hour has fewer points. */
+  private static final int MAX_ROUTINE_POINTS = 2;
+
+  /** The same for other events, so that the other site can't make the standby keep every point. */
+  private static final int MAX_POINTS_PER_HOUR = 6;
+
+  public Mirror applyTo(Mirror before) {
+    RecoveryPoint previous = before.newestPoint().orElse(null);
+    Mirror aged = aged(before);
+    Set<VolumeId> lost = DepartureRules.lostInBulk(recentPoints(aged), point.keys());
+    boolean isNew = previous == null || !previous.name().equals(point.name());
+    Mirror settled =
+        aged.change(
+            draft -> {
+              if (previous != null && isNew) {
+                draft.kept = keepingPrevious(before, draft.kept, previous, lost);
+              }
+              draft.kept =
+                  KeepRules.keepingHourly(KeepRules.remembering(draft.kept, former), point, now);
+              draft.settleOn(point);
+              draft.changeVolumes(volume -> updated(volume, lost));
+            });
+    return isNew ? withoutExpired(settled) : settled;
+  }
+
+  private Mirror aged(Mirror mirror) {
+    Duration time = mirror.retention().followedUntil(now, mirror.settings().interval());
+    return mirror.change(
+        draft -> {
+          draft.retention = mirror.retention().counted(now);
+          draft.kept =
+              mirror.kept().stream()
+                  .map(
+                      each ->
+                          each.name().equals(mirror.newestPointName()) ? each : each.olderBy(time))
+                  .toList();
+          draft.changeVolumes(volume -> volume.changingDeparture(its -> its.olderBy(time)));
+        });
+  }
+
+  private Stream<Set<VolumeId>> recentPoints(Mirror mirror) {
+    return Stream.concat(
+        mirror.kept().stream()
+            .filter(each -> !each.hasReached(KeepRules.HOURLY_TIME))
+            .map(each -> contents.of(each.name())),
+        mirror.newestPoint().stream().map(newest -> Set.copyOf(newest.keys())));
+  }
+
+  /** The last point before an unusual event may be the last good one. */
+  private List<KeptPoint> keepingPrevious(
+      Mirror before, List<KeptPoint> kept, RecoveryPoint previous, Set<VolumeId> lost) {
+    List<KeptPoint> more =
+        KeepRules.keeping(kept, previous, previous.asOf().isBefore(now) ? previous.asOf() : now);
+    if (isRewound) {
+      return more.stream()
+          .map(each -> each.name().equals(previous.name()) ? each.held(true) : each)
+          .toList();
+    }
+    boolean isUnusual =
+        before.retention().hadOutageUntil(now) || previous.keys().stream().anyMatch(lost::contains);
+    boolean hasDepartures = !point.keys().containsAll(previous.keys());
+    int limit = isUnusual ? MAX_POINTS_PER_HOUR : hasDepartures ? MAX_ROUTINE_POINTS : 0;
+    return KeepRules.recentCount(kept) < limit ? more : kept;
+  }
+
+  private MirroredVolume updated(MirroredVolume volume, Set<VolumeId> lost) {
+    MirroredVolume next = volume.following(sources.get(volume.key()));
+    return lost.contains(volume.key()) || protectedKeys.contains(volume.key())
+        ? next.changingDeparture(Departure::held)
+        : next;
+  }
+
+  private Mirror withoutExpired(Mirror mirror) {
+    Set<String> held = KeepRules.held(mirror, contents);
+    Predicate<KeptPoint> isDropped =
+        each ->
+            !held.contains(each.name())
+                && KeepRules.hasExpired(each, mirror.kept(), mirror.retention().keep());
+    return mirror.change(draft -> draft.kept = KeepRules.without(mirror.kept(), isDropped));
+  }
+}

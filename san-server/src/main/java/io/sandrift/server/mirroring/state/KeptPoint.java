@@ -1,0 +1,65 @@
+package io.sandrift.server.mirroring.state;
+
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A recovery point that a site keeps against mistakes and attacks at the other site.
+ *
+ * @param volumeCount how many volumes it has while it is complete; 0 if 0.7 has recorded it
+ * @param ageMillis for how long the standby has followed the other site since the next point
+ *     arrived; see {@link Retention}
+ * @param isHeld whether it stays until an administrator releases it, since the source has lost its
+ *     data
+ * @param appearances those that differ in the next kept point, or today
+ */
+public record KeptPoint(
+    String name,
+    Instant taken,
+    int volumeCount,
+    long ageMillis,
+    boolean isHeld,
+    List<Appearance> appearances) {
+
+  public KeptPoint {
+    appearances = List.copyOf(Objects.requireNonNullElse(appearances, List.of()));
+  }
+
+  static KeptPoint of(RecoveryPoint point, Instant taken) {
+    return new KeptPoint(point.name(), taken, point.parts().size(), 0, false, List.of());
+  }
+
+  boolean hasReached(Duration age) {
+    return ageMillis >= age.toMillis();
+  }
+
+  KeptPoint olderBy(Duration time) {
+    return new KeptPoint(
+        name, taken, volumeCount, ageMillis + time.toMillis(), isHeld, appearances);
+  }
+
+  KeptPoint held(boolean isOn) {
+    return new KeptPoint(name, taken, volumeCount, ageMillis, isOn, appearances);
+  }
+
+  /** The point after one of its volumes has been released from the mirror. */
+  public KeptPoint withOneVolumeLess() {
+    return new KeptPoint(name, taken, Math.max(0, volumeCount - 1), ageMillis, isHeld, appearances);
+  }
+
+  /** Adds the appearances of those volumes for which it has none. */
+  KeptPoint remembering(List<Appearance> later) {
+    Set<VolumeId> known = appearances.stream().map(Appearance::key).collect(Collectors.toSet());
+    List<Appearance> all =
+        Stream.concat(
+                appearances.stream(), later.stream().filter(each -> !known.contains(each.key())))
+            .toList();
+    return new KeptPoint(name, taken, volumeCount, ageMillis, isHeld, all);
+  }
+}
