@@ -23,7 +23,7 @@ import { trendsPage } from "./pages/trends.js";
 import { usersPage } from "./pages/users.js";
 import { volumePage } from "./pages/volume/page.js";
 import { volumesPage } from "./pages/volumes.js";
-import { sidebar, troubleNotices } from "./parts/shell.js";
+import { sidebar, thisSite, troubleNotices } from "./parts/shell.js";
 import { at, fill, make } from "./ui/dom.js";
 import { link, loading, notAllowed, notFound } from "./ui/widgets.js";
 
@@ -68,12 +68,14 @@ let shownPath = null;
 
 onRedraw(() => {
   const path = route().parts.join("/");
+  // Before the page, whose own reading of the mirrors is more frequent.
+  const site = thisSite();
   fill(at("sidebar"), sidebar(SECTIONS));
   fill(at("page"), make("div", { class: "stack", "data-key": `/${path}` }, content()));
   drawOutcome();
   fill(at("troubles"), troubleNotices());
   document.body.classList.toggle("stale", connection.silentSince !== null);
-  document.title = [document.querySelector("h1")?.textContent, "Sandrift"].filter(Boolean).join(" · ");
+  document.title = [site, document.querySelector("h1")?.textContent, "Sandrift"].filter(Boolean).join(" · ");
   if (shownPath !== null && shownPath !== path) {
     scrollTo(0, 0);
     (document.querySelector(".tabs [aria-current]") ?? at("main")).focus({ preventScroll: true });

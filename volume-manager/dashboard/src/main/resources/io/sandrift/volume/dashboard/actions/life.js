@@ -113,6 +113,11 @@ export const deleteVolume = {
     const { promised } = await promising(-volume.sizeBytes * volume.replicas);
     const mayBeMounted = Boolean(volume.sessions || volume.missing || attachments.length);
     const snapshots = many(volume.snapshots, "snapshot");
+    const { mirror } = volume;
+    const mirrored =
+      mirror?.role === "active" &&
+      !mirror.departed &&
+      `It belongs to the mirror ${mirror.name}. Its standby at ${mirror.pair} will leave the mirror too, and go to the trash there later.`;
     return {
       title: `Delete ${name}`,
       fields: [
@@ -134,7 +139,7 @@ export const deleteVolume = {
             ["Snapshots", volume.snapshots, keepSnapshots ? volume.snapshots : 0],
             promised,
           ],
-          warnings: [!kept && "Its data are deleted. This can't be undone.", volume.missing],
+          warnings: [mirrored, !kept && "Its data are deleted. This can't be undone.", volume.missing],
           notes: [kept, volume.relatives && "Related volumes stay, and keep the data that they share with it."],
           obstacle:
             (volume.protected && "It is protected. Lift that first.") ||

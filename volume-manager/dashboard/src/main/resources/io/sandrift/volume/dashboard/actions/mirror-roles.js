@@ -1,18 +1,12 @@
 // Move a mirror between its sites: demote it here, or promote it, also by force.
-import { get, send } from "../data/api.js";
-import { mirrorPath } from "../data/mirrors.js";
-import { followMirror, lagOf } from "../parts/mirrors.js";
-import { time } from "../ui/format.js";
-import { checkField } from "./fields.js";
+import { refreshed } from "../data/mirrors.js";
+import { followMirror, siteOf } from "../parts/mirrors.js";
+import { many, time } from "../ui/format.js";
+import { checkField, choiceField } from "./fields.js";
+import { demote, demotionEffect, demotionForm, demotionWarnings, isNewerSite, needsDemotion } from "./mirror-demotion.js";
+import { afterPromotion, dataAge, openingPoint, promote, promotionObstacle, promotionWarnings, stopHosts } from "./mirror-promotion.js";
 
-/** @import { Mirror } from "../data/mirrors.js" */
-
-/**
- * The mirror after the server has asked the other site, since the choice depends on that site's role.
- * @param {Mirror} mirror
- * @returns {Promise<Mirror>}
- */
-const refreshed = ({ name }) => get(`${mirrorPath(name)}?refresh=true`);
+/** @import { Mirror, Point } from "../data/mirrors.js" */
 
 export const demoteMirror = {
   id: "demote-mirror",
@@ -21,78 +15,51 @@ export const demoteMirror = {
   isDangerous: true,
   /** @param {Mirror} shown */
   async open(shown) {
-    const { name, pair, peerRole, volumes } = await refreshed(shown);
-    const isSplit = peerRole === "active";
+    const mirror = await refreshed(shown);
+    const { name, role, volumes } = mirror;
+    if (!needsDemotion(mirror)) throw new Error(`The role of ${name} at ${siteOf(mirror)} is ${role} already, so there is nothing to change.`);
+    const { fields, check } = demotionForm([mirror]);
     return {
-      title: `Demote ${name} at this site`,
-      fields: [checkField("force", "Force: cut off hosts that still have the volumes")],
-      /** @param {{ force: boolean }} fields */
-      plan: ({ force }) => ({
-        numbers: [["Hosts here", "may log in", "kept out"]],
-        warnings: [
-          force && "Connected hosts get I/O errors, and lose what they haven't written yet.",
-          !peerRole && `${pair} doesn't answer. Until one site is promoted, no host can use the volumes.`,
-        ],
-        notes: [
-          `Detach the hosts of ${volumes.join(", ")} first.`,
-          isSplit
-            ? `This site then follows ${pair}. Writes that only this site has remain as snapshots named diverged-TIME.`
-            : `Then promote the mirror at ${pair}. Nothing is lost.`,
-        ],
-        command: ["mirror", "demote", name, { force }],
-        async run() {
-          /** @type {Mirror} */
-          const { role } = await send("POST", `${mirrorPath(name)}/demote`, { force });
-          return { text: role === "standby" ? `${name} is a standby here, and copies from ${pair}.` : `${name} is closed here. Promote it at ${pair}.` };
-        },
+      title: `Demote ${name} at ${siteOf(mirror)}`,
+      fields,
+      /** @param {{ force: boolean, anyway?: boolean }} values */
+      plan: (values) => ({
+        numbers: [[`Hosts at ${siteOf(mirror)}`, "may log in", "kept out"]],
+        warnings: [...demotionWarnings(mirror), check(values).warning],
+        notes: [volumes.length > 0 && `Detach the hosts of ${volumes.join(", ")} first.`, demotionEffect(mirror)],
+        obstacle: check(values).obstacle,
+        command: ["mirror", "demote", name, { force: values.force, yes: isNewerSite(mirror) }],
+        run: () => demote(mirror, values.force),
       }),
     };
   },
 };
 
 /**
- * What a forced promotion costs.
+ * The newest first. The empty value leaves the choice to the server, or means that none is made yet.
  * @param {Mirror} mirror
  */
-function risks(mirror) {
-  const { pair, role, peerRole, syncedAt } = mirror;
-  if (role === "active") return [`This keeps the data here.${peerRole === "active" ? ` ${pair} must then be demoted.` : ""}`];
-  return [
-    role === "standby" && syncedAt
-      ? `The volumes open as they were ${lagOf(mirror)} ago, at ${time(syncedAt)}. Later writes at ${pair} will be missing.`
-      : `The volumes open with this site's data. Any later writes at ${pair} will be missing.`,
-    peerRole === "active" && `${pair} still answers, and is active. Both sites would accept writes.`,
-    peerRole === "demoted" && `${pair} answers, and is demoted. Without force, nothing is lost.`,
-  ];
+function pointField({ points, opens }) {
+  /** @param {Point} point */
+  const words = (point) =>
+    [point === points.at(-1) ? "The newest" : time(point.taken), many(point.volumeCount, "volume"), point.held && "held"].filter(Boolean).join(", ");
+  const choices = [...points].reverse().map((point) => [point.name === opens ? "" : point.name, words(point)]);
+  return choiceField("point", "Recovery point", Object.fromEntries(opens ? choices : [["", "Choose one…"], ...choices]), {
+    value: "",
+    hint: "If the source was overwritten or deleted, choose one from before that. Newer ones stay.",
+    when: (/** @type {{ force: boolean }} */ { force }) => force,
+  });
 }
 
 /**
- * Why a promotion without force would be refused.
+ * Which data a forced promotion opens.
  * @param {Mirror} mirror
+ * @param {Point | undefined} point
  */
-function obstacle({ pair, role, peerRole }) {
-  if (role === "active") return "This site is active already. Choose “Force” to keep its data, or demote it.";
-  if (role !== "standby") return null;
-  if (peerRole === "active") return `${pair} is active. Demote the mirror there first.`;
-  return peerRole ? null : `${pair} doesn't answer. If it is lost, choose “Force”.`;
-}
-
-/**
- * @param {Mirror} mirror
- * @param {boolean} force
- * @param {boolean} acceptLoss
- */
-async function promote({ name, pair }, force, acceptLoss) {
-  try {
-    await send("POST", `${mirrorPath(name)}/promote`, { force, acceptLoss });
-  } catch (error) {
-    if (!(/** @type {{ type?: string }} */ (error).type?.endsWith(":mirror-catching-up"))) throw error;
-    return { tone: "warn", text: `The last writes of ${pair} are still being copied. Promote again when that has ended.`, live: followMirror(name) };
-  }
-  return {
-    text: `${name} is active here. Attach the hosts.`,
-    notes: [force && `As soon as ${pair} answers, demote the mirror there.`],
-  };
+function loss(mirror, point) {
+  if (point) return `The volumes open as they were ${dataAge(mirror, point)}. Later writes at ${mirror.pair} will be missing.`;
+  const isClosed = mirror.role !== "standby" && mirror.role !== "active";
+  return isClosed && `The volumes open with this site's data. Any later writes at ${mirror.pair} will be missing.`;
 }
 
 export const promoteMirror = {
@@ -103,21 +70,29 @@ export const promoteMirror = {
   /** @param {Mirror} shown */
   async open(shown) {
     const mirror = await refreshed(shown);
+    const { name, pair, role, points } = mirror;
     return {
-      title: `Promote ${mirror.name} at this site`,
+      title: `Promote ${name} at ${siteOf(mirror)}`,
       fields: [
-        checkField("force", `Force: take over without ${mirror.pair}`),
+        checkField("force", `Force: take over without ${pair}`),
+        role === "standby" && points.length > 0 && pointField(mirror),
         checkField("acceptLoss", "Open the recovery point even if it is marked as damaged"),
       ],
-      /** @param {{ force: boolean, acceptLoss: boolean }} fields */
-      plan: ({ force, acceptLoss }) => ({
-        numbers: [mirror.role !== "active" && ["Hosts here", "kept out", "may log in"]],
-        warnings: force ? risks(mirror) : [],
-        notes: [!force && `Without force, nothing is lost, and ${mirror.pair} becomes the standby.`],
-        obstacle: !force && obstacle(mirror),
-        command: ["mirror", "promote", mirror.name, { force, "accept-loss": acceptLoss, yes: force }],
-        run: () => promote(mirror, force, acceptLoss),
-      }),
+      /** @param {{ force: boolean, point?: string, acceptLoss: boolean }} fields */
+      plan({ force, point, acceptLoss }) {
+        const opening = openingPoint(mirror, point);
+        return {
+          numbers: [role !== "active" && ["Open volumes", 0, force && role === "standby" ? (opening?.volumeCount ?? "–") : mirror.volumes.length]],
+          warnings: [force && stopHosts([pair]), force && loss(mirror, opening), ...promotionWarnings(mirror, force, opening)],
+          notes: [!force && `Without force, nothing is lost, and ${pair} becomes the standby.`],
+          obstacle: promotionObstacle(mirror, force, opening),
+          command: ["mirror", "promote", name, { force, point, "accept-loss": acceptLoss, yes: force }],
+          async run() {
+            const result = await promote(mirror, { force, acceptLoss, point: point || undefined });
+            return result.isPending ? { ...result, live: followMirror(name) } : { ...result, notes: [...(result.notes ?? []), afterPromotion([pair], force)] };
+          },
+        };
+      },
     };
   },
 };

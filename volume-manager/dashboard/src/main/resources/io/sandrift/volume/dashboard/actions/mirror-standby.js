@@ -1,7 +1,7 @@
 // Work on a mirror's standby: copy now, test it, compare it, and adopt existing volumes.
 import { send } from "../data/api.js";
 import { mirrorPath, readMirror } from "../data/mirrors.js";
-import { followMirror, mirrorProgress } from "../parts/mirrors.js";
+import { followMirror, mirrorProgress, siteOf } from "../parts/mirrors.js";
 import { size, time } from "../ui/format.js";
 import { notice, row, volumeLink } from "../ui/widgets.js";
 import { textField } from "./fields.js";
@@ -13,8 +13,8 @@ export const syncMirror = {
   label: "Copy now",
   role: "operator",
   /** @param {Mirror} mirror */
-  open: ({ name }) => ({
-    title: `Copy the changes of ${name} now`,
+  open: ({ name, site, pair, role }) => ({
+    title: `Copy the changes of ${name} to ${role === "standby" ? siteOf({ site }) : pair} now`,
     plan: () => ({
       notes: ["The standby fetches the changes before they are due."],
       command: ["mirror", "sync", name],
@@ -30,14 +30,20 @@ export const testMirror = {
   id: "test-mirror",
   label: "Test",
   role: "operator",
-  /** @param {Mirror & { point?: Point }} subject without a point, the newest is taken */
-  open: ({ name, volumes, point }) => ({
-    title: `Test ${name}${point ? ` as of ${time(point.taken)}` : ""}`,
+  /** @param {Mirror & { point?: Point }} subject without a point, the one that a failover would open is taken */
+  open: ({ name, site, volumes, points, opens, point }) => ({
+    title: `Test ${name} at ${siteOf({ site })}${point ? ` as of ${time(point.taken)}` : ""}`,
     submit: "Clone",
     fields: [textField("suffix", "Suffix of the clones' names", { value: "-test" })],
     /** @param {{ suffix: string }} fields */
     plan: ({ suffix }) => ({
-      notes: [`This creates ${volumes.map((each) => each + suffix).join(", ")}. Hosts may write to them, and mirroring continues.`],
+      notes: [
+        // An older point may have other volumes.
+        [undefined, points.at(-1)?.name].includes(point?.name ?? opens)
+          ? `This creates ${volumes.map((each) => each + suffix).join(", ")}.`
+          : `This clones each volume of the recovery point as NAME${suffix}.`,
+        "Hosts may write to the clones, and mirroring continues.",
+      ],
       command: ["mirror", "test", name, `--suffix=${suffix}`, { point: point?.name }],
       async run() {
         const drill = await send("POST", `${mirrorPath(name)}/test`, { suffix, point: point?.name });
@@ -67,8 +73,8 @@ export const verifyMirror = {
   label: "Verify",
   role: "operator",
   /** @param {Mirror} mirror */
-  open: ({ name, verified }) => ({
-    title: `Compare ${name} at both sites`,
+  open: ({ name, site, pair, verified }) => ({
+    title: `Compare ${name} at ${siteOf({ site })} and ${pair}`,
     plan: () => ({
       notes: ["Both sites read all their data, and only checksums cross the link. What differs is copied again."],
       command: ["mirror", "verify", name],
@@ -86,8 +92,8 @@ export const adoptVolumes = {
   role: "admin",
   isDangerous: true,
   /** @param {Mirror} mirror */
-  open: ({ name, pair }) => ({
-    title: `Use existing volumes for ${name}`,
+  open: ({ name, site, pair }) => ({
+    title: `Use existing volumes at ${siteOf({ site })} for ${name}`,
     submit: "Adopt",
     plan: () => ({
       warnings: [`This site's volumes that have the mirror's names are closed to hosts, and overwritten with the data of ${pair}.`],

@@ -85,7 +85,7 @@ export const limitPair = {
   role: "admin",
   /** @param {Pair} present */
   open: (present) => ({
-    title: `Limits for ${present.name}`,
+    title: `Limits for ${present.name} at ${present.localName}`,
     fields: [
       textField("quota", "Quota", {
         isOptional: true,
@@ -125,8 +125,8 @@ export const unpair = {
   role: "admin",
   isDangerous: true,
   /** @param {Pair} present */
-  open: ({ name }) => ({
-    title: `Unpair from ${name}`,
+  open: ({ name, localName }) => ({
+    title: `Unpair ${localName} from ${name}`,
     fields: [checkField("force", "Force: shut it out although it has mirrors here")],
     /** @param {{ force: boolean }} fields */
     plan: ({ force }) => ({

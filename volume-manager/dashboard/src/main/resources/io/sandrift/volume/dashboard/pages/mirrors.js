@@ -1,13 +1,17 @@
 // All mirrors, and the clusters that this one is paired with.
 import { actionButton } from "../actions/dialog.js";
+import { needsDemotion } from "../actions/mirror-demotion.js";
+import { demoteSeveral, needsPromotion, promoteSeveral } from "../actions/mirror-several.js";
 import { createMirror } from "../actions/mirrors.js";
 import { createPairToken, limitPair, pair, quotaText, rateText, unpair } from "../actions/pairs.js";
+import { hasRole } from "../data/connection.js";
 import { readMirrors } from "../data/mirrors.js";
 import { route } from "../data/route.js";
 import { age, failure, TEXT, WIDE } from "../parts/backups.js";
-import { lagOf, mirrorLink, mirrorProgress, mirrorState, roleBadge } from "../parts/mirrors.js";
+import { lagOf, mirrorLink, mirrorProgress, mirrorState, peerCell, roleBadge, worstFirst } from "../parts/mirrors.js";
 import { box } from "../ui/dom.js";
 import { many, size } from "../ui/format.js";
+import { selection } from "../ui/selection.js";
 import { buttonColumn, column, numberColumn, pageOf, pager, searchBox, table } from "../ui/table.js";
 import { badge, empty, link, loading, onPhone, pageHead, panel, prose, row, small, soft, volumeLink } from "../ui/widgets.js";
 
@@ -20,12 +24,16 @@ const volumesOf = ({ volumes }) =>
   row(volumes.slice(0, MAX_NAMED_VOLUMES).map(volumeLink), volumes.length > MAX_NAMED_VOLUMES && small(`+${volumes.length - MAX_NAMED_VOLUMES}`));
 
 /** @param {Mirror} mirror */
-const stateOf = (mirror) => [mirrorState(mirror), mirror.advice && box("", small(prose(mirror.advice))), mirrorProgress(mirror)];
+const stateOf = (mirror) => [
+  row(mirrorState(mirror), mirror.problems.slice(1).map(({ cause }) => badge(cause))),
+  mirror.advice && box("wide", small(prose(mirror.advice))),
+  mirrorProgress(mirror),
+];
 
 const MIRRORS = [
   column("Mirror", (/** @type {Mirror} */ each) => [mirrorLink(each.name), onPhone(`${each.role} here`)], { kind: "name" }),
   column("Here", (/** @type {Mirror} */ each) => roleBadge(each.role), WIDE),
-  column("There", (/** @type {Mirror} */ each) => [roleBadge(each.peerRole), small(` ${each.pair}`)], WIDE),
+  column("There", peerCell, WIDE),
   column("State", stateOf, TEXT),
   numberColumn("Lag", lagOf),
   column("Volumes", volumesOf, WIDE),
@@ -48,9 +56,6 @@ const key = ({ name }) => name;
 /** @param {Mirror} mirror */
 const matches = ({ name, volumes }) => [name, ...volumes].some((each) => each.includes(route().query.search?.toLowerCase() ?? ""));
 
-/** @param {Mirror} mirror */
-const urgency = ({ state }) => ["ok", "copying", "switching", "behind", "split"].indexOf(state);
-
 /**
  * Mirrors outlast a forced unpairing, so they may name a site that has no pair.
  * @param {MirrorList} all
@@ -68,14 +73,32 @@ const howToBegin = () =>
     link("#/manual/mirroring", "Read how mirroring works"),
   );
 
+const ticks = selection();
+
+/**
+ * @param {Mirror[]} mirrors
+ * @param {string[]} ticked
+ */
+function selectionBar(mirrors, ticked) {
+  const chosen = ticked.length > 0 ? mirrors.filter(({ name }) => ticked.includes(name)) : mirrors;
+  return row(
+    chosen.some(needsPromotion) && actionButton(promoteSeveral(ticked)),
+    chosen.some(needsDemotion) && actionButton(demoteSeveral(ticked)),
+    small(ticked.length > 0 ? `${many(ticked.length, "mirror")} selected` : "Or tick some of them."),
+  );
+}
+
 /** @param {MirrorList} all */
 function mirrorsPanel({ mirrors }) {
   if (mirrors.length === 0) return box("panel", empty("There is no mirror yet. Create one at the site that has the volumes."));
-  const rows = mirrors.filter(matches).sort((one, other) => urgency(other) - urgency(one));
+  const rows = worstFirst(mirrors.filter(matches));
+  const ticked = ticks(pageOf(rows).map(key));
+  const maySelect = hasRole("admin");
   return box(
     "panel",
     box("toolbar", searchBox("Search by mirror or volume")),
-    table(MIRRORS, pageOf(rows), { key, none: empty("No mirror matches.") }),
+    maySelect && box("selection", selectionBar(mirrors, ticked.names)),
+    table([maySelect && ticked.column, ...MIRRORS], pageOf(rows), { key, none: empty("No mirror matches.") }),
     pager(rows.length),
   );
 }

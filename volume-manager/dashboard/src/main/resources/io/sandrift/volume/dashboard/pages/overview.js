@@ -5,13 +5,15 @@ import { createVolume } from "../actions/volumes.js";
 import { readCapacity, readCluster, readServers } from "../data/cluster.js";
 import { hasRole } from "../data/connection.js";
 import { iopsOf, loadPoints, throughputOf } from "../data/load.js";
-import { read } from "../data/queries.js";
+import { MIRRORS_PATH, readMirrors } from "../data/mirrors.js";
+import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
 import { demoPanel, isGainToldByDemo } from "../parts/demo.js";
 import { serverBadges } from "../parts/disks.js";
 import { findingsOf, healthNotice, unreportedTroubles } from "../parts/health.js";
 import { lanesPanel } from "../parts/lanes.js";
 import { ioChart, pressureChart } from "../parts/live-charts.js";
+import { mirrorsSummary, mirrorWarnings } from "../parts/mirror-health.js";
 import { readMoves } from "../parts/moves.js";
 import { volumeBadges } from "../parts/volumes.js";
 import { box, make } from "../ui/dom.js";
@@ -112,7 +114,8 @@ export function overviewPage() {
     loadPoints(CHART_SECONDS),
   ];
   const head = pageHead("Overview", { actions: actionButton(createVolume, null, "primary") });
-  if (!servers) return [head, loading()];
+  const mirrors = readMirrors()?.mirrors;
+  if (!servers || !(mirrors || errorOf(MIRRORS_PATH))) return [head, loading()];
   const loads = servers.map((server) => server.load).filter(Boolean);
   const isConnected = cluster.zookeeper.connected;
   const unreported = unreportedTroubles(cluster, (isConnected && readTopVolumes()) || []);
@@ -120,8 +123,9 @@ export function overviewPage() {
   return [
     head,
     demoPanel(),
-    healthNotice(cluster, servers, unreported),
+    healthNotice(cluster, servers, unreported, mirrors ? mirrorWarnings(mirrors) : [{ tone: "warn", text: "The state of the mirrors is unknown" }]),
     alertsPanel(cluster),
+    mirrorsSummary(mirrors ?? []),
     isConnected && lanesPanel(servers, { showsGain: !isGainToldByDemo() }),
     figures(
       [

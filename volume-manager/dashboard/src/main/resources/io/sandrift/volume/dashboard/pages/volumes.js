@@ -5,12 +5,13 @@ import { createVolume } from "../actions/volumes.js";
 import { withQuery } from "../data/api.js";
 import { classNames, readCluster, readPolicies, serverIds, usedBytesOf } from "../data/cluster.js";
 import { hasRole } from "../data/connection.js";
-import { isNotFound, read, redraw } from "../data/queries.js";
+import { isNotFound, read } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { labelLinks, limitMeter, volumeBadges } from "../parts/volumes.js";
 import { colourOf } from "../ui/colours.js";
 import { box, make } from "../ui/dom.js";
 import { count, many, rate, setRate, size } from "../ui/format.js";
+import { selection } from "../ui/selection.js";
 import { asChoices, column, filter, numberColumn, pager, pageWindow, searchBox, table } from "../ui/table.js";
 import { empty, link, pageHead, row, small, volumeLink } from "../ui/widgets.js";
 
@@ -63,18 +64,7 @@ const COLUMNS = [
   column("Map", spread, { kind: "wide" }),
 ];
 
-/** The names of the ticked volumes. Only volumes that the list shows stay selected. */
-let selected = new Set();
-
-function tickBox(label, names) {
-  function onchange({ target }) {
-    for (const name of names) selected[target.checked ? "add" : "delete"](name);
-    redraw();
-  }
-  return make("input", { type: "checkbox", "aria-label": label, checked: names.every((name) => selected.has(name)), onchange });
-}
-
-const selectColumn = (shown) => column(tickBox("Select all", shown), ({ name }) => tickBox(`Select ${name}`, [name]), { kind: "select" });
+const ticks = selection();
 
 const selectionBar = (names) =>
   row(
@@ -89,9 +79,9 @@ export function volumesPage() {
     slot: "volumes",
   });
   const shown = list?.volumes.map((volume) => volume.name) ?? [];
-  selected = new Set(shown.filter((name) => selected.has(name)));
+  const ticked = ticks(shown);
   const maySelect = hasRole("operator") && shown.length > 1;
-  const columns = [maySelect && selectColumn(shown), ...COLUMNS];
+  const columns = [maySelect && ticked.column, ...COLUMNS];
   const cluster = readCluster();
   const states = Object.keys(cluster?.volumeCounts ?? {}).filter((state) => state !== "unconfirmed");
   const none = Object.values(filters).some(Boolean)
@@ -109,7 +99,7 @@ export function volumesPage() {
         filter("server", "Server", { "": "Any server", ...asChoices(serverIds()) }),
         label && filter("label", "Label", { "": "Any label", ...asChoices([label]) }),
       ),
-      maySelect && box("selection", selectionBar([...selected])),
+      maySelect && box("selection", selectionBar(ticked.names)),
       isNotFound("volumes") ? none : table(columns, list?.volumes, { key: (volume) => volume.name, sorted: sort, none }),
       pager(list?.total),
     ),

@@ -4,10 +4,12 @@ import { many } from "../ui/format.js";
 import { isSaturated, pressureWords } from "../ui/pressure.js";
 import { disclosure, notice, prose, soft } from "../ui/widgets.js";
 
-export function healthOf({ health, warnings }) {
+/** `mirrors` are the warnings about them, which count at once, before any alert has opened. */
+export function healthOf({ health, warnings }, mirrors = []) {
   if (health === "failing") return { tone: "bad", title: "Some data can't be reached or written" };
+  if (mirrors.some(({ tone }) => tone === "bad")) return { tone: "bad", title: "A mirror needs attention" };
   if (health === "degraded") return { tone: "warn", title: "Something needs attention" };
-  if (warnings?.length) return { tone: "warn", title: "Working, with warnings" };
+  if (warnings?.length || mirrors.length) return { tone: "warn", title: "Working, with warnings" };
   return { tone: "good", title: "All is well" };
 }
 
@@ -26,11 +28,11 @@ const COMPLETE = ["whole", "single-copy"];
 export const unreportedTroubles = ({ health }, volumes) =>
   health === "ok" ? volumes.filter(({ redundancy }) => redundancy && !COMPLETE.includes(redundancy.state)) : [];
 
-export function healthNotice(cluster, servers, unreported = []) {
+export function healthNotice(cluster, servers, unreported = [], mirrors = []) {
   const further = [...servers.flatMap(serverWarning), ...unreported.map(({ name, redundancy }) => `${name}: ${redundancy.summary}`)];
-  const { tone, title } = healthOf({ ...cluster, warnings: [...(cluster.warnings ?? []), ...further] });
+  const { tone, title } = healthOf({ ...cluster, warnings: [...(cluster.warnings ?? []), ...further] }, mirrors);
   // Alerts have a panel of their own.
-  const lines = [...findingsOf(cluster).flatMap(({ alert, summary }) => (alert ? [] : [summary])), ...further];
+  const lines = [...findingsOf(cluster).flatMap(({ alert, summary }) => (alert ? [] : [summary])), ...further, ...mirrors.map(({ text }) => text)];
   const notes = cluster.notes.map((note) => soft("Note: ", prose(note)));
   return make(
     "div",

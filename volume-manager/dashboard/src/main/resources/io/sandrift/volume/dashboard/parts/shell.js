@@ -2,6 +2,7 @@
 import { hasToken, setToken } from "../data/api.js";
 import { awaitsRecovery, readAlerts, readCluster } from "../data/cluster.js";
 import { connect, connection, hasRole } from "../data/connection.js";
+import { readMirrorsRarely, siteName } from "../data/mirrors.js";
 import { redraw, troubles } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { theme, toggleTheme } from "../ui/colours.js";
@@ -10,6 +11,7 @@ import { count, time } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
 import { button, link, notice, row, small } from "../ui/widgets.js";
 import { healthOf } from "./health.js";
+import { mirrorWarnings } from "./mirror-health.js";
 
 let isMenuOpen = false;
 
@@ -33,10 +35,20 @@ function connectionBadge() {
   return make("span", { id: "live", class: `badge ${tone}`, hidden: Boolean(hasNoStream) }, words);
 }
 
+/** Nothing until the user may see the cluster, and it is running. */
+function mirrorList() {
+  const { me } = connection;
+  return me && !me.prefix && readCluster() && !awaitsRecovery() ? readMirrorsRarely() : undefined;
+}
+
+/** This site's name, so that two sites' pages can't be confused; empty unless it is paired. */
+export const thisSite = () => siteName(mirrorList()?.pairs ?? []);
+
 export function sidebar(sections) {
   const { me } = connection;
   const cluster = me && !me.prefix && readCluster();
-  const health = cluster && healthOf(cluster);
+  const health = cluster && healthOf(cluster, mirrorWarnings(mirrorList()?.mirrors ?? []));
+  const site = thisSite();
   const alerts = (cluster && !awaitsRecovery() && readAlerts()?.length) || null;
   const counts = cluster && { volumes: cluster.volumeTotal, servers: cluster.servers.length, alerts };
   const entry = ([name, { title }]) =>
@@ -57,6 +69,7 @@ export function sidebar(sections) {
       "brand",
       link("#/", make("img", { src: "icon.svg", alt: "", width: 26, height: 26 }), "Sandrift"),
       connectionBadge(),
+      site && make("b", { id: "site", title: "This site" }, make("span", { class: "unseen" }, "Site "), site),
       button(icon("menu"), () => setMenu(!isMenuOpen), {
         id: "menu",
         "aria-label": "Menu",

@@ -8,13 +8,15 @@ const LIMITED_SHARE = 0.2;
 export const isStandby = (mark) => mark?.id === "standby";
 export const isMirrorStandby = (mark) => mark?.id === "mirror";
 
-export function volumeBadges({ name, redundancy, use, import: importing, copy, damaged, protected: isProtected }) {
+export function volumeBadges({ name, redundancy, use, import: importing, mirror, copy, damaged, protected: isProtected }) {
   const unfinished = importing ?? copy;
   // Without ZooKeeper the volume's own record may be old; the cluster's status is not.
   const unserved = ["unreachable", "failing-over"].find((state) => readCluster()?.volumes?.[state]?.includes(name));
   const state = unserved ?? redundancy?.state ?? "opening";
   return [
-    unfinished && (isStandby(importing) || isMirrorStandby(importing) ? badge("standby", "info") : badge("incomplete", "warn")),
+    mirror?.departed
+      ? badge("left its mirror", "warn")
+      : unfinished && (isStandby(importing) || isMirrorStandby(importing) ? badge("standby", "info") : badge("incomplete", "warn")),
     !(unfinished && state === "whole") && stateBadge(state),
     damaged && badge("damaged", "warn"),
     use?.limitedShare > LIMITED_SHARE && stateBadge("at-limit"),

@@ -37,6 +37,13 @@ export const percent = (fraction) => `${count(fraction * 100)} %`;
 export const micros = (value) =>
   value >= 1000 ? `${Number((value / 1000).toFixed(1))} ms` : `${Math.round(value)} µs`;
 export const many = (n, one, more = `${one}s`) => `${count(n)} ${n === 1 ? one : more}`;
+
+const MAX_LISTED = 5;
+
+/** The first few names, and how many follow. */
+export const listed = (names) =>
+  names.length > MAX_LISTED ? `${names.slice(0, MAX_LISTED).join(", ")} and ${count(names.length - MAX_LISTED)} more` : names.join(", ");
+
 export const sum = (items, value) => items.reduce((total, item) => total + (value(item) ?? 0), 0);
 
 const DAY = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });

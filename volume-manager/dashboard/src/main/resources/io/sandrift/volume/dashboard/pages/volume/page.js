@@ -3,11 +3,13 @@ import { promote } from "../../actions/backups.js";
 import { actionButton } from "../../actions/dialog.js";
 import { giveUpImport } from "../../actions/imports.js";
 import { deleteVolume, protectVolume, renameVolume, unprotectVolume } from "../../actions/life.js";
+import { releaseVolume } from "../../actions/mirror-points.js";
 import { takeSnapshot } from "../../actions/snapshots.js";
 import { cloneVolume, growVolume } from "../../actions/volumes.js";
 import { hasRole } from "../../data/connection.js";
 import { isNotFound, read } from "../../data/queries.js";
 import { eventLog } from "../../parts/events.js";
+import { mirrorLink } from "../../parts/mirrors.js";
 import { isMirrorStandby, isStandby, volumeBadges } from "../../parts/volumes.js";
 import { link, loading, moment, notFound, notice, pageHead, soft, tabs, volumeLink } from "../../ui/widgets.js";
 import { accessTab } from "./access.js";
@@ -26,13 +28,21 @@ const TABS = new Map([
   ["history", ["History", (volume) => eventLog(volume.name), "admin"]],
 ]);
 
-function importNotice({ name, import: mark }) {
+const departureNotice = ({ name, mirror }) =>
+  notice(
+    "warn",
+    "This volume has left its mirror, and is closed to hosts. A promotion opens it only with an older recovery point.",
+    soft("The mirror ", mirrorLink(mirror.name), " shows whether it is held, or goes to the trash. Release it to keep it as an ordinary volume."),
+    actionButton(releaseVolume, { mirror: mirror.name, volume: name }),
+  );
+
+function importNotice({ name, mirror, import: mark }) {
   const { id, source, began } = mark;
   if (isMirrorStandby(mark)) {
     return notice(
       "info",
       "This is a mirror's standby: it is closed to hosts until its mirror is promoted here.",
-      soft(link(`#/mirrors?search=${name}`, "Mirrors"), " shows how old its data are."),
+      soft(mirror ? ["The mirror ", mirrorLink(mirror.name)] : link("#/mirrors", "Mirrors"), " shows how old its data are."),
     );
   }
   if (isStandby(mark)) {
@@ -83,7 +93,7 @@ export function volumePage(name, tab = "") {
         actionsOf(volume).map((action) => actionButton(action, volume.name)),
       ],
     }),
-    volume.import && importNotice(volume),
+    volume.mirror?.departed ? departureNotice(volume) : volume.import && importNotice(volume),
     volume.damaged &&
       notice("warn", "This volume may have lost data. Restore a backup from before the loss, or check it and accept the loss."),
     volume.copy && notice("warn", "This volume is closed to hosts until its copy is complete.", soft(volume.copy.detail)),

@@ -6,6 +6,7 @@ import { setCacheMode, setClass, setDiskClass, setLocality } from "../../actions
 import { usedBytesOf } from "../../data/cluster.js";
 import { recentAnswers } from "../../data/recent.js";
 import { age, backupState, readBackups } from "../../parts/backups.js";
+import { mirrorLink } from "../../parts/mirrors.js";
 import { labelLinks, limitMeter } from "../../parts/volumes.js";
 import { AXES, chart } from "../../ui/chart.js";
 import { COLOURS } from "../../ui/colours.js";
@@ -98,7 +99,7 @@ function lastBackups({ name }) {
 }
 
 function propertiesPanel(volume) {
-  const { origin, relatives } = volume;
+  const { origin, relatives, mirror } = volume;
   return panel(
     "Properties",
     [labelVolume, setClass, setCacheMode, setDiskClass, setLocality].map((action) => actionButton(action, volume.name)),
@@ -109,6 +110,7 @@ function propertiesPanel(volume) {
       Labels: labelLinks(volume),
       Snapshots: volume.snapshots,
       "Last backup": lastBackups(volume),
+      Mirror: mirror && [mirrorLink(mirror.name), `, with ${mirror.pair}; ${mirror.departed ? "this volume has left it" : `${mirror.role} here`}`],
       "Clone of": origin && (origin.name ? volumeLink(origin.name) : (volume.from ?? "a deleted snapshot")),
       "Copy of": !origin && volume.from,
       "Shares data with":
