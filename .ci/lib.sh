@@ -3,7 +3,7 @@
 
 logs=target/ci
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/sandrift
-previous_release=aace476e692b89c5ec0a056000708fc03fa3b59b # 0.6.0
+previous_release=7519d72d711fbf53b183f3fd6bd3ea3966b17309 # 0.7.0
 failed_seeds=load-monitor/src/test/resources/failed-seeds.txt
 
 refuse() { # MESSAGE

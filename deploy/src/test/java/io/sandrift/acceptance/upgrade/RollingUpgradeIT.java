@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A server of the previous release and one of this version, side by side and through the upgrade.
  * {@code SANDRIFT_PREVIOUS} is the class path of that release, such as {@code
- * /opt/sandrift-0.5.0/lib/*}; without it there is nothing to test.
+ * /opt/sandrift-0.7.0/lib/*}; without it there is nothing to test.
  */
 @EnabledIfEnvironmentVariable(named = "SANDRIFT_PREVIOUS", matches = ".+")
 @Tag("S12")
@@ -119,7 +119,6 @@ class RollingUpgradeIT {
     }
   }
 
-  /** The previous release has another kind of checksum, and takes this one's for none. */
   @Test
   void scrubsFindNothingDuringAnUpgradeAndAfterADowngrade() throws Exception {
     List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));

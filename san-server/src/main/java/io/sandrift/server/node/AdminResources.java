@@ -90,7 +90,6 @@ import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
 import io.sandrift.server.monitoring.metrics.WorkerGauges;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.rebuild.CheckWaiver;
 import io.sandrift.server.replication.reconcile.Reconciler;
@@ -419,12 +418,7 @@ final class AdminResources {
         new CatalogRecoveryResource(new CheckWaiver(volumes.data().guard(), cluster::servers)),
         new ServerResource(status),
         new EnsembleResource(new RosterZnodes(storage.zookeeper()), gone, link),
-        new ZonesResource(
-            cluster.zones(),
-            jobs.queries().zones(),
-            this::freeBytes,
-            () -> Feature.SIDES.lackingAmong(status.members()),
-            link),
+        new ZonesResource(cluster.zones(), jobs.queries().zones(), this::freeBytes, link),
         jobs.scrub().resource(status, peerRequests),
         disks,
         new OperationsResource(

@@ -87,8 +87,7 @@ record NodeData(
                 cluster.peers().calls(),
                 cluster::servers,
                 cluster.peers().links()::suspect,
-                splits,
-                (server, feature) -> feature.isKnownTo(server, cluster.membership().members())),
+                splits),
             LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)),
             settings.get(ServerSettings.REPLICATION_UNSURE_WAIT));
     NodeLoad load =

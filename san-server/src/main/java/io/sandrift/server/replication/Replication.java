@@ -8,7 +8,6 @@ import io.sandrift.load.task.StretchLevels;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.net.StillQueuedException;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -40,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,15 +75,13 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    *
    * @param servers supplies the servers that are registered now
    * @param suspect is told of each server that has dropped out of an in-sync set
-   * @param hasFeature false also for a server that isn't registered
    */
   public record Peers(
       PeerMessages messages,
       PeerCalls calls,
       Supplier<Set<ServerId>> servers,
       Consumer<ServerId> suspect,
-      SplitBrainGuard splits,
-      BiPredicate<ServerId, Feature> hasFeature) {}
+      SplitBrainGuard splits) {}
 
   private final Disks disks;
 

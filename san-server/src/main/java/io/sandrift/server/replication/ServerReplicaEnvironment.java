@@ -6,7 +6,6 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.load.task.StretchLevels;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.ledger.PartitionMetadata;
@@ -17,18 +16,15 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.ReplicaEnvironment;
 import io.sandrift.server.store.HistoryPart;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +45,6 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final RestoreChecks checks;
   private final Supplier<Set<ServerId>> servers;
   private final SplitBrainGuard splits;
-  private final BiPredicate<ServerId, Feature> hasFeature;
   private final AtomicLong takeovers = new AtomicLong();
   private volatile SlowReplicas slowCopies = SlowReplicas.NONE;
   private volatile Set<ServerId> left = Set.of();
@@ -61,7 +56,6 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       ResyncScheduler resyncs,
       RestoreChecks checks) {
     this.messages = peers.messages();
-    this.hasFeature = peers.hasFeature();
     this.loop = loop;
     this.volumes = volumes;
     this.resyncs = resyncs;
@@ -81,13 +75,6 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
             ? volumes.get(partition.volume())
             : null;
     return volume != null && others >= volume.minInSync();
-  }
-
-  @Override
-  public ChecksumKind checksumsKnownTo(List<ServerId> others) {
-    return others.stream().allMatch(server -> hasFeature.test(server, Feature.COMBINED_CHECKSUMS))
-        ? ChecksumKind.COMBINED
-        : ChecksumKind.CRC32C;
   }
 
   @Override

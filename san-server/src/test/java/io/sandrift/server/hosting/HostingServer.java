@@ -117,8 +117,7 @@ public final class HostingServer implements AutoCloseable {
                 calls,
                 cluster.addresses::keySet,
                 links::suspect,
-                SplitBrainGuard.NONE,
-                (server, feature) -> true),
+                SplitBrainGuard.NONE),
             cluster.hasLeases,
             UNSURE_WAIT);
     VolumeOpener opener =

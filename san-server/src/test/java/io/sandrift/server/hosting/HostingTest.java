@@ -714,8 +714,7 @@ class HostingTest {
                     new CallLinks(peers, links, loops.next()),
                     Set::of,
                     id -> {},
-                    SplitBrainGuard.NONE,
-                    (server, feature) -> true),
+                    SplitBrainGuard.NONE),
                 true,
                 Duration.ofMinutes(5)),
             new VolumePlacer(

@@ -141,8 +141,7 @@ public final class StorageServer implements AutoCloseable {
                 new CallLinks(peers, links, io.next()),
                 addresses::keySet,
                 links::suspect,
-                new ScriptedSplits(),
-                (server, feature) -> true),
+                new ScriptedSplits()),
             hasLeases,
             Duration.ofMinutes(5));
     replication.start();

@@ -20,12 +20,10 @@ import io.sandrift.server.net.zone.Subnet;
 import io.sandrift.server.net.zone.ZoneSettings;
 import io.sandrift.server.net.zone.Zones;
 import io.sandrift.volume.text.Words;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -41,23 +39,13 @@ public final class ZonesResource implements AdminResource {
   private final Zones zones;
   private final ZoneQuery query;
   private final ToLongFunction<ServerId> freeBytes;
-  private final Supplier<Collection<ServerId>> older;
   private final ZooKeeperStatus zookeeper;
 
-  /**
-   * @param older the servers whose release is too old to take part in deciding which side of a
-   *     network split keeps serving
-   */
   public ZonesResource(
-      Zones zones,
-      ZoneQuery query,
-      ToLongFunction<ServerId> freeBytes,
-      Supplier<Collection<ServerId>> older,
-      ZooKeeperStatus zookeeper) {
+      Zones zones, ZoneQuery query, ToLongFunction<ServerId> freeBytes, ZooKeeperStatus zookeeper) {
     this.zones = zones;
     this.query = query;
     this.freeBytes = freeBytes;
-    this.older = older;
     this.zookeeper = zookeeper;
   }
 
@@ -85,10 +73,6 @@ public final class ZonesResource implements AdminResource {
     if (ensemble.isEmpty() && !views.isEmpty()) {
       notes.add(
           "Sandrift doesn't run this ZooKeeper; check that a majority of it outlasts each zone");
-    }
-    Collection<ServerId> lacking = older.get();
-    if (!lacking.isEmpty()) {
-      notes.add("a cut link may stop both sides until you have upgraded " + Words.listed(lacking));
     }
     exchange.answer(answer);
   }

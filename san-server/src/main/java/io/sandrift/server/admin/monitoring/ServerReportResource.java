@@ -11,7 +11,6 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.PeerQueries;
 import io.sandrift.server.monitoring.support.ServerReport;
-import io.sandrift.server.net.peer.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -53,17 +52,12 @@ public final class ServerReportResource implements AdminResource {
 
   private void answer(Exchange exchange, String topic) {
     String id = exchange.path("id");
-    List<Member> running = members.get();
     ServerId server =
-        running.stream()
+        members.get().stream()
             .map(Member::id)
             .filter(each -> each.value().equals(id))
             .findFirst()
             .orElseThrow(() -> new Problem(404, "no server '" + id + "' is running"));
-    if (!Feature.SERVER_REPORTS.isKnownTo(server, running)) {
-      throw new Problem(
-          404, "server " + id + " runs an older release; use 'sandrift support-bundle' instead");
-    }
     JsonNode view = peers.ask(server, topic, Json.MAPPER.createObjectNode(), TIMEOUT);
     exchange.context().header("Cache-Control", "no-store");
     exchange.answer(view);

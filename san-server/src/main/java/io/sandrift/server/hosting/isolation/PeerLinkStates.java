@@ -41,9 +41,8 @@ final class PeerLinkStates {
    *
    * @param isReady whether ZooKeeper has just answered the server, and the server can reach
    *     everyone on its side. A ping from a server that suspects a split makes it query ZooKeeper
-   * @param isOlder whether the server runs release 0.5, which reports none of this
    */
-  record Reply(boolean missesCaller, boolean lacksZooKeeper, boolean isReady, boolean isOlder) {}
+  record Reply(boolean missesCaller, boolean lacksZooKeeper, boolean isReady) {}
 
   private static final class Link {
     long pingedAt = Long.MIN_VALUE;
@@ -118,8 +117,7 @@ final class PeerLinkStates {
     link.missesUsSince = reply.missesCaller() ? Math.min(link.missesUsSince, now) : NEVER;
     link.readySince = reply.isReady() ? Math.min(link.readySince, now) : NEVER;
     link.lacksSince = reply.lacksZooKeeper() ? Math.min(link.lacksSince, now) : NEVER;
-    link.hasSince =
-        reply.lacksZooKeeper() || reply.isOlder() ? NEVER : Math.min(link.hasSince, now);
+    link.hasSince = reply.lacksZooKeeper() ? NEVER : Math.min(link.hasSince, now);
     link.isClosed = false;
     link.passesSmallFrames = false;
   }
@@ -178,11 +176,6 @@ final class PeerLinkStates {
   /** Whether all of the server's replies for the given time have said that it is ready. */
   boolean isReady(ServerId server, long millis) {
     return !isDown(server) && of(server).readySince <= now - millis;
-  }
-
-  boolean isOlder(ServerId server) {
-    Reply last = of(server).last;
-    return last != null && last.isOlder();
   }
 
   /** Whether the server was pinged in the last second, and its link isn't down. */

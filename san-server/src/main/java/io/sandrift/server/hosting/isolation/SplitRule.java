@@ -176,13 +176,9 @@ final class SplitRule {
     // During a split, a rejoin can give another side all partitions of a volume. A takeover should
     // have ended by then.
     long calm = links.where(links::isDown).isEmpty() ? BEFORE_REJOINING : LONGEST_SEARCH;
-    Set<ServerId> older =
-        links.where(each -> seen.of(each) > own && links.isOlder(each) && links.works(each));
     Set<ServerId> signed = own == 0 ? Set.of() : unreachableToRecord(seen);
     if (earlier.isPresent() && readyToRejoin >= calm) {
       change = sides -> sides.with(self, earlier.getAsInt());
-    } else if (!older.isEmpty()) {
-      change = sides -> sides.with(Collections.min(older), own); // it doesn't rejoin by itself
     } else if (!missed.isEmpty() && isClaimDue(missed, seen)) {
       change = sides -> claim(sides, own, missed);
     } else if (own > 0 && !signed.equals(seen.running().getOrDefault(self, Set.of()))) {

@@ -437,8 +437,7 @@ public final class SplitWatch implements SplitBrainGuard, AutoCloseable {
           new PeerLinkStates.Reply(
               (flags & MISSES_CALLER) != 0,
               (flags & LACKS_ZOOKEEPER) != 0,
-              (flags & IS_READY) != 0,
-              answer != null && answer.length == 0));
+              (flags & IS_READY) != 0));
     }
     if (failure != null || !removals.isEmpty() || !silent.isEmpty()) {
       act();

@@ -9,7 +9,6 @@ import io.sandrift.server.hosting.lun.LunStateMessage.Answer;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.UnitChange;
 import io.sandrift.server.scsi.unit.UnitChanges;
@@ -67,12 +66,6 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
 
   /** How long aborted tasks are waited for while the disk hangs. */
   private static final Duration HANG_TIMEOUT = Duration.ofSeconds(3);
-
-  /**
-   * Servers of 0.6 ask since when the cluster has been running, and drop older registrations
-   * without APTPL. The answer 0 makes them keep all.
-   */
-  private static final Topic<byte[], byte[]> POWERED_SINCE = Topic.binary("unit.power");
 
   private final ServerId self;
   private final PeerRpc peers;
@@ -135,8 +128,6 @@ public final class LogicalUnits implements UnitChanges, AutoCloseable {
     this.nanoClock = nanoClock;
     this.lease = new MembershipLease(sessionTimeout, nanoClock);
     this.broadcast = new LunStateBroadcast(self, peers, members, thread, nanoClock);
-    this.peers.serve(
-        POWERED_SINCE, (from, request) -> CompletableFuture.completedFuture(new byte[Long.BYTES]));
     this.renewal = sessionTimeout.dividedBy(8);
     this.changeTimeout =
         sessionTimeout.multipliedBy(SESSION_TIMEOUTS_PER_CHANGE).plus(CHANGE_MARGIN);

@@ -15,15 +15,6 @@ import java.util.stream.Stream;
  * server then speaks and announces that version.
  */
 public enum Feature {
-  /** Servers agree in ZooKeeper on which side of a network split keeps serving. */
-  SIDES(7),
-
-  /** Copies are compared by the checksum that combines CRC32C and CRC32. */
-  COMBINED_CHECKSUMS(8),
-
-  /** A server tells others its memory use, its settings or its log, each by itself. */
-  SERVER_REPORTS(8),
-
   /** A server confirms import marks at each login, and takes part in mirrors. */
   MIRRORS(8);
 
@@ -48,12 +39,6 @@ public enum Feature {
         .filter(member -> !PeerVersions.knows(member, version))
         .map(Member::id)
         .toList();
-  }
-
-  /** Whether a server is among these running ones, and has it. */
-  public boolean isKnownTo(ServerId server, Collection<Member> members) {
-    return members.stream()
-        .anyMatch(member -> member.id().equals(server) && PeerVersions.knows(member, version));
   }
 
   /** The abilities that this server announces as a {@link Member}; version 1 is implied. */

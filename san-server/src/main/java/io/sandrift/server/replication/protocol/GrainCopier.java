@@ -1,7 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -193,9 +192,6 @@ final class GrainCopier {
         // Between two parts the member's snapshots may be inconsistent, and an in-sync member could
         // take over at that moment. So it must be removed from the in-sync set first.
         fail();
-      } else if (member.isCounted && content.isDamaged() && !knowsOurChecksums()) {
-        // It couldn't tell that its own block is the good one. A resync repairs that first.
-        fail();
       } else if (mode == Mode.IF_EMPTY && !content.isEmpty() && content.isLastPart()) {
         // A grain of several parts is sent to its end, since its first part has pinned its layers.
         then.ended(Result.NOT_SENT, null);
@@ -209,11 +205,6 @@ final class GrainCopier {
             SecondaryLink.WRITE_TIMEOUT,
             answer -> answered(content, answer));
       }
-    }
-
-    private boolean knowsOurChecksums() {
-      return replica.environment().checksumsKnownTo(List.of(member.server))
-          == ChecksumKind.COMBINED;
     }
 
     /** Damage may also lie in a later part, while an earlier one already changes the layers. */

@@ -77,15 +77,11 @@ final class RangeComparison {
     Countdown left = new Countdown(then);
     if (areAllWhole()) {
       List<Long> views = replica.store().views();
-      ChecksumKind sums =
-          replica
-              .environment()
-              .checksumsKnownTo(members.stream().map(member -> member.server).toList());
       for (SecondaryLink member : members) {
         Runnable answered = left.add();
         member.ask(
             new Message.AskViewDigest(
-                replica.partition(), member.link, range, views, readsData, sums),
+                replica.partition(), member.link, range, views, readsData, ChecksumKind.COMBINED),
             SecondaryLink.WRITE_TIMEOUT,
             answer -> {
               if (answer instanceof Answer.Digested found) {
@@ -101,7 +97,7 @@ final class RangeComparison {
               range,
               views,
               readsData,
-              sums,
+              ChecksumKind.COMBINED,
               own -> {
                 if (own != null) {
                   digests.put(replica.self(), own);

@@ -1,10 +1,8 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.store.checksum.ChecksumKind;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -86,11 +84,6 @@ public interface ReplicaEnvironment {
    */
   default boolean isExcludedAsSlow(PartitionId partition, ServerId server, int others) {
     return false;
-  }
-
-  /** The checksums by which these servers and this one can compare their copies. */
-  default ChecksumKind checksumsKnownTo(List<ServerId> servers) {
-    return ChecksumKind.COMBINED;
   }
 
   /** How many replicas the partition is meant to have. A move adds one for a while. */

@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 
 /** The checksum algorithm that servers use when they compare their replicas. */
 public enum ChecksumKind {
-  /** What servers up to version 0.6 store, and so must be used with them. */
+  /** What versions up to 0.6 store. A server of 0.7 asks for it while it can't see the other. */
   CRC32C,
   /** The present {@link BlockChecksum}. */
   COMBINED;

@@ -27,7 +27,7 @@ class PeerLinkStatesTest {
   @CsvSource({"1, 2000", "10, 20000"})
   void theOtherEndsUnansweredPingsConfirmASplitLaterUnderLag(int stretch, long millis) {
     links.advance(0, Set.of(B));
-    links.answered(B, new PeerLinkStates.Reply(true, false, false, false));
+    links.answered(B, new PeerLinkStates.Reply(true, false, false));
 
     assertThat(millisUntilConfirmed(stretch)).isEqualTo(millis);
   }

@@ -40,7 +40,6 @@ final class SplitCluster {
     boolean isRunning = true;
     boolean isKilled;
     boolean hasNarrowPort;
-    boolean isOlder;
     int mostPings;
 
     /** When it finds ZooKeeper again. */
@@ -231,7 +230,7 @@ final class SplitCluster {
 
   private void tick(Server server) {
     server.rule.advance(SplitRule.TICK);
-    if (server.reachesZooKeeper() && !server.isOlder) {
+    if (server.reachesZooKeeper()) {
       sides = server.rule.proposal().orElse(UnaryOperator.identity()).apply(sides);
     }
     if (now % ROUND == server.phase) {
@@ -254,8 +253,7 @@ final class SplitCluster {
       boolean isReady = to.rule.isSettled() && now - to.provedAt < 2 * ROUND;
       from.rule.links.answered(
           to.id,
-          new PeerLinkStates.Reply(
-              to.rule.links.isSilent(from.id), !to.hasZooKeeper(), isReady, to.isOlder));
+          new PeerLinkStates.Reply(to.rule.links.isSilent(from.id), !to.hasZooKeeper(), isReady));
       if (from.rule.isTroubled()) {
         to.askZooKeeper();
       }

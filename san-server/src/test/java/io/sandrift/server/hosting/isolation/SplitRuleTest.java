@@ -227,19 +227,6 @@ class SplitRuleTest {
   }
 
   @Test
-  void aServerOfTheFormerReleaseIsTakenBackAfterAStall() {
-    start("abc", STRIPED);
-    cluster.server("c").isOlder = true;
-    cluster.stop("c", false);
-    cluster.run(3000);
-
-    cluster.repair();
-    cluster.run(2000);
-
-    assertThat(cluster.sides).isEqualTo(SplitVerdict.ONE);
-  }
-
-  @Test
   void aSideThatContinuesWithoutAnyDataStandsAside() {
     start("abc", STRIPED);
     cluster.cut("a", "bc");

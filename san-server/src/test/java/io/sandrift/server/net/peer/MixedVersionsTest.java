@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 class MixedVersionsTest {
 
+  private static final int OLDEST = PeerVersions.OLDEST;
+  private static final int NEXT = OLDEST + 1;
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
   private static final PeerSecurity SECURITY =
@@ -55,7 +57,7 @@ class MixedVersionsTest {
             Lanes.NONE,
             loops,
             NioServerSocketChannel.class,
-            new PeerVersions(newestOfB == 7 ? 6 : 1, newestOfB));
+            new PeerVersions(newestOfB == NEXT ? OLDEST : 1, newestOfB));
     InetSocketAddress address =
         server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     EventLoop loop = loops.next();
@@ -67,7 +69,7 @@ class MixedVersionsTest {
             Lanes.NONE,
             NioSocketChannel.class,
             peer -> Optional.of(address),
-            new PeerVersions(newestOfA == 7 ? 6 : 1, newestOfA));
+            new PeerVersions(newestOfA == NEXT ? OLDEST : 1, newestOfA));
     CallLinks calls = new CallLinks(server, links, loop);
     calls.serve("echo", (from, request) -> CompletableFuture.completedFuture(request));
     calls.serve(
@@ -77,7 +79,7 @@ class MixedVersionsTest {
     calls.serve(
         "broken",
         (from, request) -> CompletableFuture.failedFuture(new IllegalStateException("broken")));
-    calls.since(7).serve("new", (from, request) -> CompletableFuture.completedFuture(request));
+    calls.since(NEXT).serve("new", (from, request) -> CompletableFuture.completedFuture(request));
     return calls;
   }
 
@@ -95,7 +97,7 @@ class MixedVersionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"6, 7", "7, 6", "7, 7"})
+  @CsvSource({OLDEST + ", " + NEXT, NEXT + ", " + OLDEST, NEXT + ", " + NEXT})
   @ExpectedFault("IllegalStateException: broken")
   void commonTopicsAreAnsweredBetweenAnyTwoVersions(int newestOfA, int newestOfB) throws Exception {
     PeerCalls calls = calls(newestOfA, newestOfB);
@@ -108,25 +110,25 @@ class MixedVersionsTest {
 
   @Test
   void aNewTopicIsAnsweredOnceBothServersHaveItsVersion() throws Exception {
-    assertThat(ask(calls(7, 7).since(7), "new")).isEqualTo("request");
+    assertThat(ask(calls(NEXT, NEXT).since(NEXT), "new")).isEqualTo("request");
   }
 
   @Test
   void aServerThatIsTooOldIsNotAskedAndTheMessageSaysToUpgradeIt() throws Exception {
-    assertThat(ask(calls(7, 6).since(7), "new"))
+    assertThat(ask(calls(NEXT, OLDEST).since(NEXT), "new"))
         .isEqualTo("OLDER_VERSION: server b has an older version than server a; upgrade it first");
   }
 
   @Test
   void aServerThatIsTooOldIsRefusedAndToldToBeUpgraded() throws Exception {
-    assertThat(ask(calls(6, 7), "new"))
+    assertThat(ask(calls(OLDEST, NEXT), "new"))
         .isEqualTo("OLDER_VERSION: server a has an older version than server b; upgrade it first");
   }
 
   @Test
   void aServerFromBeforeThePreviousReleaseHearsWhatToInstall() throws Exception {
-    assertThat(ask(calls(5, 7), "echo"))
+    assertThat(ask(calls(OLDEST - 1, NEXT), "echo"))
         .startsWith("UNREACHABLE: ")
-        .contains("server a runs a release before 0.5", "install 0.5 on every server first");
+        .contains("server a runs a release before 0.7", "install 0.7 on every server first");
   }
 }

@@ -128,8 +128,9 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 6, 6", "6, 7, 7", "7, 7, 7", "1, 9, 8"})
-  void theHighestVersionThatBothSpeakIsUsed(int oldest, int newest, int used) {
+  @CsvSource({"6, 8", "8, 8", "1, 99"})
+  void theHighestVersionThatBothSpeakIsUsed(int oldest, int newest) {
+    int used = Math.min(newest, PeerVersions.OURS.newest());
     EmbeddedChannel channel = channel();
     HelloFrame hello = new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello("");
     assertThat(greet(channel, hello).version()).isEqualTo(used);
@@ -137,24 +138,25 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"9, 9, version 9", "9, 10, versions 9 to 10"})
+  @CsvSource({"98, 98, version 98", "98, 99, versions 98 to 99"})
   void aPeerThatSpeaksNoneOfOursIsRefusedInWords(int oldest, int newest, String words) {
     EmbeddedChannel channel = channel();
     Frames.deliver(
         channel, new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello(""));
     assertRefused(
         channel,
-        "server b speaks versions 6 to 8 of the peer protocol, and server a speaks " + words);
+        "server b speaks %s of the peer protocol, and server a speaks %s"
+            .formatted(PeerVersions.OURS, words));
   }
 
   @Test
   void aPeerFromBeforeThePreviousReleaseIsRefusedWithTheWayToUpgrade() {
     EmbeddedChannel channel = channel();
-    Frames.deliver(channel, new Handshake(PEER, SECRET, new PeerVersions(1, 5)).hello(""));
+    Frames.deliver(channel, new Handshake(PEER, SECRET, new PeerVersions(6, 7)).hello(""));
     assertRefused(
         channel,
-        "server a runs a release before 0.5 (versions 1 to 5 of the peer protocol), which is too"
-            + " old to work with servers after 0.5; install 0.5 on every server first");
+        "server a runs a release before 0.7 (versions 6 to 7 of the peer protocol), which is too"
+            + " old to work with servers after 0.7; install 0.7 on every server first");
   }
 
   @Test

@@ -44,33 +44,33 @@ class ClusterVersionsTest {
   @Test
   @Tag("gate")
   void aServerDoesNotStartBesideOneFromBeforeThePreviousRelease() throws Exception {
-    register("other", "0.4.0", "peer-5");
+    register("other", "0.6.0", "peer-7");
     ServerId fresh = new ServerId("fresh");
     NodeSettings settings =
         new SettingsReader().flag(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT, "2s").conclude();
 
     assertThatThrownBy(() -> DataIdentity.verify(zookeeper, fresh, new UUID(0, 1), settings))
-        .hasMessageContaining("server other runs release 0.4.0")
-        .hasMessageContaining("install 0.5 on every server first");
+        .hasMessageContaining("server other runs release 0.6.0")
+        .hasMessageContaining("install 0.7 on every server first");
     assertThat(Znodes.children(zookeeper, DeletionMarks.SERVERS)).containsExactly(SELF.value());
   }
 
   @Test
   void thePreviousReleaseIsNoObstacle() throws Exception {
-    register("other", "0.5.0", "peer-6");
+    register("other", "0.7.0", "peer-8");
     assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
   }
 
   @Test
   void itsOwnFormerProcessIsNoObstacle() throws Exception {
-    register(SELF.value(), "0.4.0", "peer-5");
+    register(SELF.value(), "0.6.0", "peer-7");
     assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
   }
 
   @Test
   void aStrayOldServerPreventsNoRestart() throws Exception {
     ClusterVersions.note(zookeeper, SELF);
-    register("other", "0.4.0", "peer-5");
+    register("other", "0.6.0", "peer-7");
     assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
   }
 
