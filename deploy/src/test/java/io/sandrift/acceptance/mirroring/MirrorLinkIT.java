@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.acceptance.CuttableProxy;
 import io.sandrift.acceptance.OpenApiCheck;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.load.json.Json;
@@ -16,6 +18,7 @@ import io.sandrift.server.mirroring.state.Names;
 import io.sandrift.volume.text.Hashes;
 import io.sandrift.volume.text.TokenText;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -50,6 +53,56 @@ class MirrorLinkIT extends PairedSitesFixture {
 
     east.write("paired", 0, 4096, 1);
     sites.assertSameAfterSync("paired", "paired");
+  }
+
+  @Test
+  @Tag("D8")
+  void aSiteThatCannotBeReachedBackIsNotPairedAndKeepsItsToken() throws Exception {
+    String pairing = "mirror pair first " + sites.token() + " --as second";
+
+    String refusal;
+    try (CuttableProxy back = new CuttableProxy(URI.create("http://" + west.admin()).getPort())) {
+      back.cut();
+      refusal = west.run(1, pairing + " --address http://127.0.0.1:" + back.port());
+    }
+
+    assertThat(refusal).contains("the link from first to second doesn't work", "--address URL");
+    assertThat(east.run("mirror status") + west.run("mirror status"))
+        .doesNotContain("first", "second");
+    assertThat(west.run(pairing)).contains("Paired").doesNotContain("Warning");
+    west.run("mirror unpair first");
+    east.run("mirror unpair second");
+  }
+
+  @Test
+  @Tag("D8")
+  void aTokensSiteThatCannotBeReachedIsNamedAndItsTokenStaysValid() throws Exception {
+    String pairing = renewalWith(sites.renewal());
+
+    sites.link.cut();
+    String refusal;
+    try {
+      refusal = west.run(1, pairing);
+    } finally {
+      sites.link.repair();
+    }
+
+    assertThat(refusal)
+        .contains("the link from west to east doesn't work", "mirror token --address URL");
+    west.run(pairing);
+  }
+
+  @Test
+  @Tag("D8")
+  void aTokenOfRelease07PairsWithAWarning() throws Exception {
+    ObjectNode token =
+        Json.read(
+            TokenText.decode(sites.renewal().substring("sdp1_".length()), 1), ObjectNode.class);
+    token.remove("testsWayBack");
+    token.withObjectProperty("endpoint").remove("namedAuthority");
+
+    assertThat(west.run(renewalWith("sdp1_" + TokenText.encode(Json.bytes(token)))))
+        .contains("Paired", "the link from east to west is untested");
   }
 
   @Test

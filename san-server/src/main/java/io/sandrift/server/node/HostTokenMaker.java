@@ -8,14 +8,15 @@ import io.sandrift.server.mirroring.link.Endpoint;
 import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.node.member.JoinToken;
 import io.sandrift.server.node.member.Secrets;
+import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
@@ -47,7 +48,12 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
 
   /** The same for a paired site; see {@link PairsResource.OwnEndpoint}. */
   Endpoint endpoint(List<String> addresses) throws IOException {
-    return new Endpoint(addresses.isEmpty() ? servers() : addresses, authority());
+    if (addresses.isEmpty()) {
+      return new Endpoint(servers(), authority());
+    }
+    // Servers present the administrator's certificate to callers that use one of its names.
+    Path named = ClusterDirectory.of(settings).dashboardCertificate();
+    return new Endpoint(addresses, authority(), Files.exists(named) ? authority(named, "") : "");
   }
 
   private List<String> servers() {
@@ -104,22 +110,12 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
       return Base64.getEncoder()
           .encodeToString(
               known.stream()
-                  .filter(issuer -> hasSigned(issuer, last))
+                  .filter(issuer -> CertificateAuthorities.hasSigned(issuer, last))
                   .max(Comparator.comparing(X509Certificate::getNotAfter))
                   .orElse(last)
                   .getEncoded());
     } catch (CertificateEncodingException e) {
       throw new IOException(file + " can't be used", e);
-    }
-  }
-
-  /** Checks the signature, because all authorities from make-certificates have the same name. */
-  private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
-    try {
-      certificate.verify(issuer.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException e) {
-      return false;
     }
   }
 }

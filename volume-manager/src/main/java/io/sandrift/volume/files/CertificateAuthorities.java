@@ -26,6 +26,9 @@ import javax.net.ssl.X509TrustManager;
  */
 public final class CertificateAuthorities {
 
+  /** How the subject of an authority from {@code cluster init} begins. A random suffix follows. */
+  public static final String CLUSTER_SUBJECT = "CN=Sandrift authority ";
+
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9. ]*CERTIFICATE|PKCS7)-----[^-]+-----END \\1-----");
 
@@ -58,6 +61,24 @@ public final class CertificateAuthorities {
       throw new CertificateException("no certificate");
     }
     return found;
+  }
+
+  /**
+   * Whether a cluster has made this authority, which then signs only for that cluster's machines.
+   */
+  public static boolean isOfCluster(X509Certificate authority) {
+    return authority.getSubjectX500Principal().getName().matches(CLUSTER_SUBJECT + "[0-9a-f]+")
+        && hasSigned(authority, authority);
+  }
+
+  /** Checks the signature, because different authorities may have the same name. */
+  public static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
   }
 
   /** Trusts these authorities, and no others. */

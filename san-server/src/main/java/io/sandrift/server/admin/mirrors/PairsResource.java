@@ -1,6 +1,6 @@
 package io.sandrift.server.admin.mirrors;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -73,7 +73,7 @@ public final class PairsResource implements AdminResource {
             "name", "token", "as", "replace", "addresses", "quotaBytes", "bytesPerSecond");
     // An invalid limit must not use the token up.
     limits(body, Pair.Limits.NONE);
-    Pair pair =
+    Pairs.Joined joined =
         mirroring
             .pairs()
             .join(
@@ -82,7 +82,9 @@ public final class PairsResource implements AdminResource {
                 body.text("as"),
                 own.at(body.texts("addresses")),
                 body.bool("replace", false));
-    exchange.answer(201, limited(pair, body));
+    ObjectNode answer = limited(joined.pair(), body);
+    exchange.answer(
+        201, joined.warning().isEmpty() ? answer : answer.put("warning", joined.warning()));
   }
 
   private void limit(Exchange exchange) {
@@ -94,7 +96,7 @@ public final class PairsResource implements AdminResource {
     exchange.answer(limited(mirroring.pairs().named(exchange.path("pair")), body));
   }
 
-  private JsonNode limited(Pair pair, RequestBody body) {
+  private ObjectNode limited(Pair pair, RequestBody body) {
     return Json.MAPPER.valueToTree(
         mirroring.views().of(mirroring.pairs().limit(pair, before -> limits(body, before))));
   }

@@ -1,10 +1,11 @@
 package io.sandrift.server.mirroring.link;
 
 import io.sandrift.server.mirroring.state.MirrorException;
-import io.sandrift.volume.files.CertificateAuthorities;
 import io.sandrift.volume.text.Words;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -15,8 +16,10 @@ import javax.net.ssl.SSLContext;
  *
  * @param addresses URLs without a path
  * @param authority the certificate to trust, as DER in base64; empty for Java's authorities
+ * @param namedAuthority the same for the certificate from {@code cluster certificate}; empty if
+ *     there is none. Release 0.7 neither sends nor reads it
  */
-public record Endpoint(List<String> addresses, String authority) {
+public record Endpoint(List<String> addresses, String authority, String namedAuthority) {
 
   private static final int MAX_ADDRESSES = 16;
   private static final Pattern LOOPBACK = Pattern.compile("localhost|\\[::1]|127(\\.\\d{1,3}){3}");
@@ -28,6 +31,11 @@ public record Endpoint(List<String> addresses, String authority) {
     }
     addresses = addresses.stream().map(Endpoint::normalised).toList();
     Objects.requireNonNull(authority, "authority");
+    namedAuthority = Objects.requireNonNullElse(namedAuthority, "");
+  }
+
+  public Endpoint(List<String> addresses, String authority) {
+    this(addresses, authority, "");
   }
 
   private static String normalised(String typed) {
@@ -63,11 +71,10 @@ public record Endpoint(List<String> addresses, String authority) {
    */
   SSLContext tls() {
     try {
-      return CertificateAuthorities.context(
-          authority.isEmpty()
-              ? ""
-              : "-----BEGIN CERTIFICATE-----\n" + authority + "\n-----END CERTIFICATE-----");
-    } catch (IllegalArgumentException e) {
+      return authority.isEmpty()
+          ? SSLContext.getDefault()
+          : SiteTrust.of(authority, namedAuthority).context();
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw new MirrorException(
           MirrorException.Reason.INVALID, "the site's certificate can't be read", e);
     }

@@ -76,23 +76,62 @@ public final class LinkClient {
    */
   public <Q, A> A call(LinkCall<Q, A> call, Q request, LongConsumer onAnswer) {
     byte[] body = Json.bytes(request);
-    long deadline = System.nanoTime() + call.timeout().toNanos();
+    try {
+      return atAnyAddress(
+          call.timeout(),
+          address -> {
+            HttpResponse<byte[]> response =
+                send(post(address, call, body).header("Authorization", "Bearer " + secret), call);
+            onReceived.accept(response.body().length);
+            onAnswer.accept(response.body().length);
+            return decode(call, body, response);
+          });
+    } catch (IOException e) {
+      throw new MirrorException(
+          MirrorException.Reason.UNAVAILABLE,
+          "site '%s' can't be reached at %s (%s)"
+              .formatted(site, Words.listed(endpoint.addresses()), describe(e)),
+          e);
+    }
+  }
+
+  /**
+   * Checks that the site answers at one of its addresses, with a certificate that is trusted. It
+   * sends no secret, so it works before the sites are paired, and counts as no failed login there.
+   *
+   * @throws IOException the failure of the last address that was tried
+   */
+  void probe(Duration timeout) throws IOException {
+    LinkCall<?, ?> call = LinkCall.STATE.within(timeout);
+    atAnyAddress(
+        timeout,
+        address -> {
+          HttpResponse<byte[]> response = send(post(address, call, new byte[0]), call);
+          int status = response.statusCode();
+          if ((status != 401 && status != 403)
+              || !problem(response.body()).path("type").asText().startsWith("urn:sandrift:")) {
+            throw new IOException("HTTP " + status + " isn't the answer of a site");
+          }
+          return response;
+        });
+  }
+
+  @FunctionalInterface
+  private interface Attempt<A> {
+    A at(String address) throws IOException;
+  }
+
+  private <A> A atAnyAddress(Duration timeout, Attempt<A> attempt) throws IOException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     int count = endpoint.addresses().size();
-    for (int attempt = 1; ; attempt++) {
+    for (int tried = 1; ; tried++) {
       int index = preferred.get();
       try {
-        HttpResponse<byte[]> response = send(endpoint.addresses().get(index), call, body);
-        onReceived.accept(response.body().length);
-        onAnswer.accept(response.body().length);
-        return decode(call, body, response);
+        return attempt.at(endpoint.addresses().get(index));
       } catch (IOException e) {
         preferred.compareAndSet(index, (index + 1) % count);
-        if (attempt >= count || System.nanoTime() - deadline > 0) {
-          throw new MirrorException(
-              MirrorException.Reason.UNAVAILABLE,
-              "site '%s' can't be reached at %s (%s)"
-                  .formatted(site, Words.listed(endpoint.addresses()), describe(e)),
-              e);
+        if (tried >= count || System.nanoTime() - deadline > 0) {
+          throw e;
         }
       }
     }
@@ -104,17 +143,18 @@ public final class LinkClient {
         "site '%s' has sent a malformed answer (%s), and none of it was used", site, reason);
   }
 
-  private HttpResponse<byte[]> send(String address, LinkCall<?, ?> call, byte[] body)
+  private static HttpRequest.Builder post(String address, LinkCall<?, ?> call, byte[] body) {
+    return HttpRequest.newBuilder(URI.create(address + call.path()))
+        .header("Content-Type", "application/json")
+        .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+  }
+
+  private HttpResponse<byte[]> send(HttpRequest.Builder request, LinkCall<?, ?> call)
       throws IOException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(address + call.path()))
-            .header("Authorization", "Bearer " + secret)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-            .build();
     AnswerBody answer = new AnswerBody(call.maxAnswerBytes());
     long began = System.nanoTime();
-    CompletableFuture<HttpResponse<byte[]>> sent = http.sendAsync(request, headers -> answer);
+    CompletableFuture<HttpResponse<byte[]>> sent =
+        http.sendAsync(request.build(), headers -> answer);
     try {
       HttpResponse<byte[]> response = await(sent, answer, call.timeout());
       roundTripNanos.accumulateAndGet(System.nanoTime() - began, Math::min);
@@ -198,7 +238,7 @@ public final class LinkClient {
     }
   }
 
-  private static String describe(IOException failure) {
+  static String describe(IOException failure) {
     if (failure instanceof ConnectException) {
       return "no connection";
     }

@@ -7,8 +7,12 @@ import io.sandrift.volume.text.TokenText;
 import java.io.IOException;
 import java.util.Objects;
 
-/** The token with which another cluster pairs with this one: where this one is, and a secret. */
-record PairingToken(Endpoint endpoint, String secret) {
+/**
+ * The token with which another cluster pairs with this one: where this one is, and a secret.
+ *
+ * @param testsWayBack whether its site makes {@link PairingCheck#BACK}; false from release 0.7
+ */
+record PairingToken(Endpoint endpoint, String secret, boolean testsWayBack) {
 
   private static final String PREFIX = "sdp1_";
 

@@ -39,6 +39,13 @@ public final class Pairs implements AutoCloseable {
   public record Issued(String token, Instant expires) {}
 
   /**
+   * A pair that was just made.
+   *
+   * @param warning what couldn't be tested; empty if the link works in both directions
+   */
+  public record Joined(Pair pair, String warning) {}
+
+  /**
    * An unused token, stored under its secret's hash.
    *
    * @param replaces the pair that its holder may take over, with all its mirrors; empty for none
@@ -143,7 +150,7 @@ public final class Pairs implements AutoCloseable {
       throw MirrorException.refused(
           "%d pairing tokens are unused; use one, or let them expire", MAX_TOKENS);
     }
-    PairingToken token = new PairingToken(own, Pair.newSecret());
+    PairingToken token = new PairingToken(own, Pair.newSecret(), true);
     Instant expires = clock.instant().plus(TOKEN_LIFETIME).truncatedTo(ChronoUnit.SECONDS);
     invitations.put(Pair.hash(token.secret()), new Invitation(user, expires, replaces));
     return new Issued(token.text(), expires);
@@ -160,11 +167,12 @@ public final class Pairs implements AutoCloseable {
   }
 
   /**
-   * Pairs with the site that has made a token. Nothing changes here unless that site agrees.
+   * Pairs with the site that has made a token. Nothing changes here unless that site agrees, and
+   * the token stays valid if the link fails in either direction.
    *
    * @param mayReplace whether that site may take over a pair of this name, with all its mirrors
    */
-  public Pair join(
+  public Joined join(
       String name, String typedToken, String localName, Endpoint own, boolean mayReplace) {
     Messages.Pairing request =
         new Messages.Pairing(
@@ -184,16 +192,23 @@ public final class Pairs implements AutoCloseable {
           name);
     }
     requireSpaceFor(name);
+    PairingCheck.OUTWARD.require(localName, name, token.endpoint());
     new LinkClient(name, token.endpoint(), token.secret(), receivedBytes::add)
         .call(LinkCall.PAIR, request);
-    return store(
-        name, localName, token.endpoint(), request.receiversSecret(), request.sendersSecret());
+    return new Joined(
+        store(
+            name, localName, token.endpoint(), request.receiversSecret(), request.sendersSecret()),
+        token.testsWayBack()
+            ? ""
+            : "the link from %1$s to %2$s is untested, since %1$s runs release 0.7; at %1$s, check 'sandrift mirror status'. If %2$s is behind NAT, upgrade %1$s"
+                .formatted(name, localName));
   }
 
-  /** Spends a token on the site that brings it. */
+  /** Spends a token on the site that brings it, if this site can reach that one. */
   public void accept(String secret, Messages.Pairing request) {
+    // This may take seconds, so it comes before the checks that another pairing could outdate.
+    PairingCheck.BACK.require(request.receiver(), request.sender(), request.endpoint());
     requireSpaceFor(request.sender());
-    request.endpoint().tls();
     String replaces = invitations.read(Pair.hash(secret)).map(Invitation::replaces).orElse("");
     if (!replaces.equals(request.sender()) && isTaken(request.sender())) {
       throw MirrorException.refused(

@@ -1,5 +1,6 @@
 package io.sandrift.server.node.member;
 
+import io.sandrift.volume.files.CertificateAuthorities;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -51,7 +52,8 @@ final class Certificates {
   static KeyStore.PrivateKeyEntry newAuthority(Instant now)
       throws IOException, GeneralSecurityException {
     KeyPair keys = newKeys();
-    X500Principal name = new X500Principal("CN=Sandrift authority " + Secrets.random(4));
+    X500Principal name =
+        new X500Principal(CertificateAuthorities.CLUSTER_SUBJECT + Secrets.random(4));
     X509v3CertificateBuilder draft =
         authorityDraft(name, keys.getPublic(), now.minus(BACKDATING), now.plus(AUTHORITY_LIFETIME));
     return new KeyStore.PrivateKeyEntry(

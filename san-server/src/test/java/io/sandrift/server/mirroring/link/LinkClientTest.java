@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,21 @@ class LinkClientTest {
 
     assertThatThrownBy(() -> link.call(LinkCall.STATE, REQUEST))
         .hasMessageContaining("sandrift mirror pair");
+  }
+
+  @Test
+  void aProbeTakesNoOtherProgramForASite() throws IOException {
+    LinkClient link = linkTo(serve(401, new byte[0], ""));
+
+    assertThatThrownBy(() -> link.probe(Duration.ofSeconds(30)))
+        .hasMessageContaining("isn't the answer of a site");
+  }
+
+  @Test
+  void aProbeNeedsOnlyOneAddressThatWorks() throws IOException {
+    byte[] refusal = Json.bytes(Map.of("type", "urn:sandrift:problem:unauthenticated"));
+
+    linkTo(serve(502, new byte[0], ""), serve(401, refusal, "")).probe(Duration.ofSeconds(30));
   }
 
   @Test

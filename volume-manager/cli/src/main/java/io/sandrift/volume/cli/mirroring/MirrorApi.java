@@ -44,8 +44,12 @@ final class MirrorApi {
     return read(server.post("/v1/pair-tokens", request), PairToken.class);
   }
 
-  PairView pair(ObjectNode request) {
-    return read(server.post(PAIRS, request), PairView.class);
+  /** A new pair, and what couldn't be tested; the warning may be empty. */
+  record Paired(PairView pair, String warning) {}
+
+  Paired pair(ObjectNode request) {
+    JsonNode answer = server.post(PAIRS, request);
+    return new Paired(read(answer, PairView.class), answer.path("warning").asText());
   }
 
   PairView limit(String pair, ObjectNode limits) {

@@ -21,10 +21,13 @@ import picocli.CommandLine.Parameters;
     description = {
       "Pair this cluster with the one that printed a token.",
       "",
+      "The link is tested in both directions first. If one fails, nothing changes, and the token stays valid.",
+      "",
       "Either site can then mirror volumes to the other. To renew the secrets and addresses, pair again under the same names, with --replace at both sites. The mirrors stay."
     },
     footer = {
       "  sandrift mirror pair east TOKEN --as west",
+      "  sandrift mirror pair east TOKEN --as west --address https://203.0.113.7:8480",
       "  sandrift mirror pair east - --as west --quota 10TiB --rate 80Mbit/s < token.txt"
     })
 final class MirrorPairCommand implements Runnable {
@@ -67,13 +70,17 @@ final class MirrorPairCommand implements Runnable {
             .put("token", PastedToken.unwrapped(pastedToken()))
             .put("as", localName)
             .put("replace", mayReplace);
-    PairView made = shared.api().pair(limits.addTo(addresses.addTo(request)));
+    MirrorApi.Paired paired = shared.api().pair(limits.addTo(addresses.addTo(request)));
+    PairView made = paired.pair();
     shared.printResult(
         made,
         "Paired with %s, which knows this site as %s.".formatted(made.name(), made.localName()),
         made.problem().isEmpty() ? "" : "Warning: " + made.problem(),
         "To mirror volumes, run at %s: sandrift mirror create NAME VOLUME... --to %s"
             .formatted(made.name(), made.localName()));
+    if (!paired.warning().isEmpty()) {
+      shared.note("Warning: " + paired.warning());
+    }
   }
 
   private String pastedToken() {
