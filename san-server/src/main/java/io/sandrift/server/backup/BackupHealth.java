@@ -50,6 +50,18 @@ public final class BackupHealth {
         : volumes().flatMap(this::coverages).toList();
   }
 
+  /**
+   * One for each standby volume of a mirror and each target with a schedule for it. These schedules
+   * start at the promotion.
+   */
+  public List<BackupCoverage> paused() {
+    return host.mirror().volumes().stream()
+        .filter(volume -> !volume.isDeleted() && host.imports().isMirrorStandby(volume.id()))
+        .flatMap(this::coverages)
+        .filter(coverage -> !coverage.schedules().isEmpty())
+        .toList();
+  }
+
   private Stream<BackupCoverage> coverages(Volume volume) {
     return tables.targets().cached().keySet().stream()
         .map(

@@ -340,7 +340,12 @@ final class AdminResources {
             volumes.hosting(),
             consumers,
             link),
-        new SchedulesResource(catalog, volumes.upkeep().schedules(), link, clock),
+        new SchedulesResource(
+            catalog,
+            volumes.upkeep().schedules(),
+            volumes.access().imports()::isMirrorStandby,
+            link,
+            clock),
         new BackupsResource(jobs.backups(), catalog, link, consumers, clock),
         new MirrorsResource(jobs.mirroring(), lineageLookup, consumers, link),
         new PairsResource(jobs.mirroring(), new HostTokenMaker(settings, status)::endpoint, link),

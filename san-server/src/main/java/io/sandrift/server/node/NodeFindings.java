@@ -14,12 +14,15 @@ import io.sandrift.server.monitoring.alert.HostFindings;
 import io.sandrift.server.monitoring.alert.LoadFindings;
 import io.sandrift.server.monitoring.alert.VolumeFindings;
 import io.sandrift.server.net.path.PathWatch;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -205,7 +208,14 @@ final class NodeFindings {
     zones.finding().ifPresent(findings::add);
     Instant now = clock.instant();
     findings.addAll(TokenFindings.of(volumes.access().users().list(), now));
-    VolumeFindings.ofSchedules(volumes.upkeep().schedules().failing(now, volumes.mirror()::volume))
+    // The schedules of a mirror's standby are paused, and so never overdue.
+    Function<VolumeId, Optional<Volume>> unpaused =
+        id ->
+            volumes
+                .mirror()
+                .volume(id)
+                .filter(any -> !volumes.access().imports().isMirrorStandby(id));
+    VolumeFindings.ofSchedules(volumes.upkeep().schedules().failing(now, unpaused))
         .ifPresent(findings::add);
     return findings;
   }

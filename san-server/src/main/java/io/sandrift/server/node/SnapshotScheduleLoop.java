@@ -6,7 +6,6 @@ import io.sandrift.load.task.OnDemandTask;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.snapshots.SnapshotSpaceCheck;
 import io.sandrift.server.hosting.snapshot.Snapshots;
-import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.access.MarkRules;
 import io.sandrift.volume.catalog.VolumeId;
@@ -76,7 +75,7 @@ final class SnapshotScheduleLoop implements ScheduleRunner.Actions, AutoCloseabl
 
   @Override
   public boolean isPaused(VolumeId volume) {
-    return imports.cached(volume).filter(mark -> mark.kind() == ImportMark.Kind.MIRROR).isPresent();
+    return imports.isMirrorStandby(volume);
   }
 
   /**

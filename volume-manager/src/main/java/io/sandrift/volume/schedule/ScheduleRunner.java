@@ -37,7 +37,10 @@ public final class ScheduleRunner {
 
     void delete(SnapshotName name);
 
-    /** Whether the volume's schedules take and delete nothing for now, as at a mirror's standby. */
+    /**
+     * Whether the volume's schedules take and delete nothing for now, as at a mirror's standby.
+     * They stay due, and so run as soon as the pause ends. Must not block.
+     */
     default boolean isPaused(VolumeId volume) {
       return false;
     }
@@ -73,6 +76,7 @@ public final class ScheduleRunner {
     Map<VolumeId, List<VolumeSchedules>> due =
         schedules.known().stream()
             .filter(timetable -> timetable.schedules().stream().anyMatch(each -> each.isDue(now)))
+            .filter(timetable -> !actions.isPaused(timetable.volume()))
             .collect(Collectors.groupingBy(VolumeSchedules::lineage));
     due.forEach(
         (lineage, timetables) -> {
@@ -102,11 +106,8 @@ public final class ScheduleRunner {
       return;
     }
     for (Schedule schedule : schedules.of(volume).schedules()) {
-      if (schedule.isDue(clock.instant())) {
-        Schedule outcome =
-            actions.isPaused(volume.id())
-                ? schedule.succeeded(clock.instant())
-                : run(volume, schedule);
+      if (schedule.isDue(clock.instant()) && !actions.isPaused(volume.id())) {
+        Schedule outcome = run(volume, schedule);
         schedules.change(volume, timetable -> timetable.after(outcome));
       }
     }

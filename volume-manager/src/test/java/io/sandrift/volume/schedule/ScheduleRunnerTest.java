@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.load.task.CheckedClock;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
@@ -29,6 +30,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
 
   private String held = "";
   private Optional<String> doubt = Optional.empty();
+  private boolean isPaused;
   private Instant now;
   private Runnable beforeNextCut;
   private Lineages lineages;
@@ -79,6 +81,16 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     schedules.change(db, all -> all.replaced(List.of(yearly)));
     runAt("09:30");
     assertThat(snapshots()).containsExactly(yesterdays);
+  }
+
+  @Test
+  @Tag("D8")
+  void aScheduleRunsAsSoonAsItsPauseEnds() {
+    isPaused = true;
+    runAt("09:30", "10:00");
+    isPaused = false;
+    runAt("10:01");
+    assertThat(snapshots()).containsExactly(auto("1000"));
   }
 
   @Test
@@ -213,6 +225,11 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
       throw new LineageException(LineageException.Reason.HELD, "it is held");
     }
     lineages.delete(name, (any, point) -> {});
+  }
+
+  @Override
+  public boolean isPaused(VolumeId volume) {
+    return isPaused;
   }
 
   private void keep(int count) {

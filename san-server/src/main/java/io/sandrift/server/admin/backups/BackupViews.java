@@ -51,6 +51,7 @@ final class BackupViews {
     view.set("targets", list(backups.targets().all(), BackupViews::target));
     view.set("schedules", list(backups.schedules(), this::schedule));
     view.set("volumes", list(health.coverages(), coverage -> coverage(coverage, now)));
+    view.set("paused", list(health.paused(), BackupViews::scheduled));
     ArrayNode without = view.putArray("withoutBackup");
     health.withoutBackup().forEach(volume -> without.add(volume.name().value()));
     view.set("standbys", list(backups.restores().standbys(), this::standby));
@@ -100,20 +101,25 @@ final class BackupViews {
     return view.put("bytesPerSecond", schedule.bytesPerSecond());
   }
 
-  private ObjectNode coverage(BackupCoverage coverage, Instant now) {
+  /** A volume's schedules at one target, and its newest backup there. */
+  private static ObjectNode scheduled(BackupCoverage coverage) {
     BackupStatus status = coverage.status();
     ObjectNode view =
-        object()
-            .put("volume", coverage.volume().name().value())
-            .put("target", status.target())
-            .put("overdue", coverage.isOverdue(now))
-            .put("loss", backups.health().hasLoss(coverage))
-            .put("damaged", status.verified().damaged().size());
+        object().put("volume", coverage.volume().name().value()).put("target", status.target());
     coverage.schedules().stream().map(BackupSchedule::id).forEach(view.putArray("schedules")::add);
     coverage.every().ifPresent(every -> view.put("every", every.toString()));
     Optional.ofNullable(status.newest())
         .ifPresent(newest -> view.put("newest", newest.id()).put("taken", time(newest.taken())));
     Optional.ofNullable(status.verified().at()).ifPresent(at -> view.put("verified", time(at)));
+    return view;
+  }
+
+  private ObjectNode coverage(BackupCoverage coverage, Instant now) {
+    ObjectNode view =
+        scheduled(coverage)
+            .put("overdue", coverage.isOverdue(now))
+            .put("loss", backups.health().hasLoss(coverage))
+            .put("damaged", coverage.status().verified().damaged().size());
     coverage
         .failure(now)
         .or(coverage::verificationFailure)

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -40,20 +41,24 @@ public final class SchedulesResource implements AdminResource {
    * Fields that only responses have are ignored, so that a response can be edited and sent back.
    */
   private static final Set<String> FIELDS =
-      Set.of("every", "keep", "at", "zone", "volume", "everySeconds", "next", "lastError");
+      Set.of(
+          "every", "keep", "at", "zone", "volume", "everySeconds", "next", "paused", "lastError");
 
   private final VolumeCatalog catalog;
   private final Schedules schedules;
+  private final Predicate<VolumeId> isPaused;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
   public SchedulesResource(
       VolumeCatalog catalog,
       Schedules schedules,
+      Predicate<VolumeId> isPaused,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
     this.schedules = schedules;
+    this.isPaused = isPaused;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -182,7 +187,11 @@ public final class SchedulesResource implements AdminResource {
               .put("keep", schedule.keep())
               .put("next", schedule.next().toString());
       schedule.start().addTo(one);
-      schedule.problem(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
+      if (isPaused.test(volume.id())) {
+        one.put("paused", true);
+      } else {
+        schedule.problem(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
+      }
     }
   }
 }

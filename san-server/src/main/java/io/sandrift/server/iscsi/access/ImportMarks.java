@@ -66,6 +66,11 @@ public final class ImportMarks implements AutoCloseable {
     return all;
   }
 
+  /** Whether the volume belongs to a mirror that isn't active here. Doesn't block. */
+  public boolean isMirrorStandby(VolumeId volume) {
+    return cached(volume).filter(mark -> mark.kind() == ImportMark.Kind.MIRROR).isPresent();
+  }
+
   public Optional<ImportMark> read(VolumeId volume) {
     return table.read(volume.toString());
   }

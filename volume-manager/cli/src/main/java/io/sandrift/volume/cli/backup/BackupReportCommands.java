@@ -81,14 +81,9 @@ final class BackupReportCommands {
       Set<String> shown = new HashSet<>();
       for (JsonNode each : status.path("volumes")) {
         shown.add(each.path("volume").asText());
-        table.row(
-            each.path("volume").asText(),
-            each.path("target").asText(),
-            each.path("every").asText("-"),
-            age(each.path("taken")),
-            age(each.path("verified")),
-            state(each));
+        addRow(table, each, state(each));
       }
+      status.path("paused").forEach(each -> addRow(table, each, "starts at promotion"));
       for (JsonNode each : status.path("standbys")) {
         table.row(
             each.path("volume").asText(),
@@ -106,6 +101,16 @@ final class BackupReportCommands {
         }
       }
       return table;
+    }
+
+    private static void addRow(TextTable table, JsonNode volume, String state) {
+      table.row(
+          volume.path("volume").asText(),
+          volume.path("target").asText(),
+          volume.path("every").asText("-"),
+          age(volume.path("taken")),
+          age(volume.path("verified")),
+          state);
     }
 
     private static String state(JsonNode volume) {

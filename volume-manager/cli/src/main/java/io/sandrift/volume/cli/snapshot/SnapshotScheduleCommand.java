@@ -107,12 +107,15 @@ final class SnapshotScheduleCommand implements Runnable {
   private static void print(AdminMixin shared, JsonNode answer) {
     TextTable table = TextTable.headed("VOLUME", "EVERY", "KEEP", "NEXT", "STATE", "AT");
     for (JsonNode schedule : answer.path("schedules")) {
+      boolean isPaused = schedule.path("paused").asBoolean();
+      String state =
+          schedule.has("lastError") ? "failing: " + schedule.path("lastError").asText() : "ok";
       table.row(
           schedule.path("volume").asText(),
           schedule.path("every").asText(),
           schedule.path("keep").asText(),
-          schedule.path("next").asText(),
-          schedule.has("lastError") ? "failing: " + schedule.path("lastError").asText() : "ok",
+          isPaused ? "-" : schedule.path("next").asText(),
+          isPaused ? "starts at promotion" : state,
           TimeOfDayOptions.shown(schedule));
     }
     shared.print(answer, () -> table);

@@ -53,6 +53,12 @@ const STANDBYS = [
   buttonColumn((each) => actionButton(promote, each.volume, "quiet")),
 ];
 
+const PAUSED = [
+  column("Volume", (each) => volumeLink(each.volume), { kind: "name" }),
+  column("Target", (each) => targetLink(each.target), TEXT),
+  column("Every", (each) => each.every),
+];
+
 const TARGETS = [
   column("Target", (each) => targetLink(each.name), { kind: "name" }),
   column("URL", (each) => each.url, WIDE),
@@ -66,6 +72,7 @@ export function backupsPage() {
   if (!status) return [pageHead("Backups"), loading()];
   const lacking = status.withoutBackup.length;
   const { writable } = status;
+  const paused = status.paused.map((each) => ({ ...each, key: `${each.volume} ${each.target}` }));
   const actions = [writable.length > 0 && actionButton(addSchedule, status), actionButton(addTarget, status.targets)];
   return [
     pageHead("Backups", { about: lacking ? `${many(lacking, "volume has", "volumes have")} no backup.` : "", actions }),
@@ -73,6 +80,7 @@ export function backupsPage() {
     section("Running", JOBS, status.jobs, "id"),
     volumes(status, writable),
     section("Standby volumes", STANDBYS, status.standbys, "volume"),
+    section("Starting at a mirror's promotion", PAUSED, paused, "key"),
     section("Schedules", SCHEDULES, status.schedules, "id"),
     section("Targets", TARGETS, status.targets, "name"),
   ];

@@ -128,7 +128,7 @@ function schedulesPanel(volume) {
     column("Every", (schedule) => schedule.every),
     column("At", ({ at = "00:00", zone = "UTC" }) => `${at} ${zone}`, { kind: "text" }),
     column("Keeps", (schedule) => schedule.keep),
-    column("Next", ({ next, lastError }) => [moment(next), lastError && notice("warn", lastError)], { kind: "text" }),
+    column("Next", ({ next, paused, lastError }) => [paused ? "starts at promotion" : moment(next), lastError && notice("warn", lastError)], { kind: "text" }),
     buttonColumn((schedule) => [editSchedule, removeSchedule].map((action) => actionButton(action, schedule, "quiet"))),
   ];
   const schedules = read(`/v1/volumes/${volume}/schedules`, ["schedules"])?.schedules;
