@@ -20,6 +20,7 @@ use parent qw(PVE::Storage::Plugin);
 my $NEWEST_API = 15;
 my $LIST_SECONDS = 10;
 my $TOKEN = 'sandrift-token';
+my $TEST_OF = 'sandrift-test-of';
 my $BASE_SNAPSHOT = '__base__';
 my $FORMAT = 'raw+size';
 
@@ -75,6 +76,10 @@ sub properties (@) {
             type => 'boolean',
             description => 'Whether a storage that is added may take over the disks of an earlier one.',
         },
+        $TEST_OF => {
+            type => 'string',
+            description => "Another storage's id. This one then holds only the clones that a mirror's test makes of its disks.",
+        },
         'sandrift-replicas' => {
             type => 'integer',
             minimum => 1,
@@ -99,15 +104,18 @@ sub properties (@) {
 
 sub options (@) {
     my @all = (keys properties()->%*, qw(nodes disable content format bwlimit));
-    return { map { $_ => { optional => $_ ne 'sandrift-addresses' } } @all };
+    my %options = map { $_ => { optional => $_ ne 'sandrift-addresses' } } @all;
+    $options{$TEST_OF}{fixed} = 1;
+    return \%options;
 }
 
 sub on_add_hook ($class, $storeid, $scfg, %sensitive) {
     my $token = $sensitive{$TOKEN} // die "$TOKEN is missing\n";
     $scfg->{'sandrift-cluster'} = $class->_check($storeid, $scfg, $token);
+    my $catalog = $class->_catalog($storeid, $scfg, $class->_api($storeid, $scfg, $token));
     die "the token's prefix already has disks of a storage '$storeid'. If they are another Proxmox cluster's,"
         . " use another prefix; if they are this one's, add --sandrift-adopt 1\n"
-        if !$scfg->{'sandrift-adopt'} && $class->_catalog($storeid, $scfg, $class->_api($storeid, $scfg, $token))->disks;
+        if !$scfg->{'sandrift-adopt'} && !length $scfg->{$TEST_OF} && $catalog->disks;
     $class->host->save(_token_file($storeid), $token);
     return;
 }
@@ -428,7 +436,8 @@ sub _api ($class, $storeid, $scfg, $token = undef) {
 }
 
 sub _catalog ($class, $storeid, $scfg, $api = $class->_api($storeid, $scfg)) {
-    return PVE::Storage::Custom::Sandrift::Catalog->new($api, $class->host, _storeid($storeid));
+    my $tested = length $scfg->{$TEST_OF} ? _storeid($scfg->{$TEST_OF}) : undef;
+    return PVE::Storage::Custom::Sandrift::Catalog->new($api, $class->host, _storeid($storeid), $tested);
 }
 
 # Returns the catalog, the disk's activation, and the disk's name without its template's.

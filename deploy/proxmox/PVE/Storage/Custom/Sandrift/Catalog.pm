@@ -2,6 +2,9 @@ package PVE::Storage::Custom::Sandrift::Catalog;
 
 # The disks and snapshots of one storage, by Proxmox's names. These names are labels: Sandrift's own
 # names are random, and never change.
+#
+# A test storage has the clones that 'sandrift mirror test --with-labels' makes of another storage's
+# disks. All keys of their labels have a prefix, so neither storage ever sees a disk of the other.
 
 use v5.36;
 
@@ -15,23 +18,26 @@ my $STORAGE = 'proxmox/storage';
 my $NAME = 'proxmox/name';
 my $BASE = 'proxmox/base';
 my $GUEST = 'proxmox/guest';
+my $TEST_PREFIX = 'mirror-test/';
 my $BLOCK = 512;
 my $MIB = 1 << 20;
 
-sub new ($class, $api, $host, $storeid) {
-    return bless { api => $api, host => $host, storeid => $storeid }, $class;
+# For a test storage, $tested is the other storage's id.
+sub new ($class, $api, $host, $storeid, $tested = undef) {
+    return bless { api => $api, host => $host, storeid => $storeid, tested => $tested }, $class;
 }
 
 # Returns all disks. Each has name, base, bytes, used and created, and its id and path in the API.
 sub disks ($self, %options) {
-    return $self->_select($NAME, %options);
+    return $self->_select($self->_key($NAME), %options);
 }
 
 sub find ($self, $name, %options) {
-    my @found = $self->_select("$NAME=$name", %options);
+    my $label = $self->_key($NAME) . "=$name";
+    my @found = $self->_select($label, %options);
     die 'the Sandrift volumes '
         . join(' and ', map { $_->{id} } @found)
-        . " are all labelled $NAME=$name; change that with 'sandrift volume label'\n"
+        . " are all labelled $label; change that with 'sandrift volume label'\n"
         if @found > 1;
     return $found[0];
 }
@@ -82,7 +88,7 @@ sub grow ($self, $disk, $bytes) {
 sub set_name ($self, $item, $name) {
     my $is_disk = index($item->{id}, q{:}) < 0;
     my %labels = ($NAME => $name, $is_disk ? ($GUEST => _guest($name)) : ());
-    $self->{api}->request(PUT => "$item->{path}/labels", body => { labels => \%labels });
+    $self->{api}->request(PUT => "$item->{path}/labels", body => { labels => $self->_labels(%labels) });
     return;
 }
 
@@ -96,13 +102,14 @@ sub remove ($self, $disk) {
 
 # Returns the snapshots that Proxmox took, the oldest first. Each has name, bytes, created, id and path.
 sub snapshots ($self, $disk) {
-    my $query = { volume => $disk->{id}, label => $NAME, sizes => 'false' };
-    return map { _item('snapshots', $_, $_->{taken}) } $self->{api}->list(snapshots => $query);
+    my $query = { volume => $disk->{id}, label => $self->_key($NAME), sizes => 'false' };
+    return map { $self->_item('snapshots', $_, $_->{taken}) } $self->{api}->list(snapshots => $query);
 }
 
 sub find_snapshot ($self, $disk, $name) {
     my @found = grep { $_->{name} eq $name } $self->snapshots($disk);
-    die "several snapshots of $disk->{id} are labelled $NAME=$name;"
+    my $label = $self->_key($NAME) . "=$name";
+    die "several snapshots of $disk->{id} are labelled $label;"
         . " change that with 'sandrift snapshot label'\n"
         if @found > 1;
     return $found[0];
@@ -123,7 +130,7 @@ sub take_snapshot ($self, $disk, $name) {
     my $id = "$disk->{id}:pve-" . $self->{host}->random_hex(6);
     $self->{api}->request(
         POST => '/v1/snapshots',
-        body => { names => [$id], labels => { $NAME => $name } },
+        body => { names => [$id], labels => $self->_labels($NAME => $name) },
         tolerate => ['snapshot-exists'],
     );
     return;
@@ -153,12 +160,13 @@ sub _create ($self, $name, $base, %fields) {
     $self->require_free($name);
     my $vmid = _guest($name);
     my $id = $self->{api}->quota->{prefix} . "$vmid-" . $self->{host}->random_hex(6);
-    my %labels = ($STORAGE => $self->{storeid}, $NAME => $name, $GUEST => $vmid, $base ? ($BASE => $base) : ());
+    my $labels =
+        $self->_labels($STORAGE => $self->_storage, $NAME => $name, $GUEST => $vmid, $base ? ($BASE => $base) : ());
 
     # Linux and QEMU pass a guest's flushes on.
     $self->{api}->request(
         POST => '/v1/volumes',
-        body => { %fields, cacheMode => 'write-back', name => $id, open => JSON::false, labels => \%labels },
+        body => { %fields, cacheMode => 'write-back', name => $id, open => JSON::false, labels => $labels },
     );
     return;
 }
@@ -169,19 +177,32 @@ sub _guest ($name) {
     return $vmid;
 }
 
-sub _select ($self, $selector, %options) {
-    my $query = { label => "$STORAGE=$self->{storeid},$selector" };
-    return map { _item('volumes', $_, $_->{created}) } $self->{api}->list(volumes => $query, %options);
+# The storage's id in the labels.
+sub _storage ($self) {
+    return $self->{tested} // $self->{storeid};
 }
 
-sub _item ($kind, $json, $time) {
+sub _key ($self, $key) {
+    return defined $self->{tested} ? "$TEST_PREFIX$key" : $key;
+}
+
+sub _labels ($self, %labels) {
+    return { map { $self->_key($_) => $labels{$_} } keys %labels };
+}
+
+sub _select ($self, $selector, %options) {
+    my $query = { label => $self->_key($STORAGE) . q{=} . $self->_storage . ",$selector" };
+    return map { $self->_item('volumes', $_, $_->{created}) } $self->{api}->list(volumes => $query, %options);
+}
+
+sub _item ($self, $kind, $json, $time) {
     my $id = PVE::Storage::Custom::Sandrift::Api::checked('name', $json->{name}, qr/[a-z\d.:-]+/x);
     my ($year, $month, $day, $hour, $minute, $sec) = $time =~ /(\d+)/gx;
     return {
         id => $id,
         path => "/v1/$kind/$id",
-        name => $json->{labels}{$NAME},
-        base => $json->{labels}{$BASE},
+        name => $json->{labels}{ $self->_key($NAME) },
+        base => $json->{labels}{ $self->_key($BASE) },
         bytes => 0 + PVE::Storage::Custom::Sandrift::Api::checked('size', $json->{sizeBytes}, qr/\d+/x),
         is_protected => !!$json->{protected},
         is_damaged => !!$json->{damaged},

@@ -18,6 +18,7 @@ import io.sandrift.volume.mirroring.MirrorDrill;
 import io.sandrift.volume.mirroring.MirrorView;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -39,14 +40,21 @@ public final class Drills {
    * Clones all volumes of a point, for a drill.
    *
    * @param pointName empty for the newest
+   * @param withLabels whether the clones get {@link DrillLabels}, or no labels
    */
-  public MirrorDrill test(String name, String pointName, String suffix) {
+  public MirrorDrill test(String name, String pointName, String suffix, boolean withLabels) {
+    if (withLabels) {
+      requireNoLabelledClones(name);
+    }
     MirrorView.Point point = points.keepForDrill(name, pointName);
     Mirror mirror = records.named(name);
     Map<Volume, VolumeSpec> clones = new LinkedHashMap<>();
     for (Volume volume : site.findAll(mirror.allVolumes().toList())) {
-      site.snapshot(volume, point.name())
-          .ifPresent(snapshot -> clones.put(volume, cloneSpec(volume, snapshot, suffix)));
+      Optional<SnapshotPoint> snapshot = site.snapshot(volume, point.name());
+      if (snapshot.isPresent()) {
+        Labels labels = withLabels ? cloneLabels(name, volume) : Labels.NONE;
+        clones.put(volume, cloneSpec(volume, snapshot.get(), suffix, labels));
+      }
     }
     clones.forEach((volume, spec) -> cloneVolume(volume, point.name(), spec));
     site.catchUp();
@@ -55,8 +63,34 @@ public final class Drills {
         name, point, clones.values().stream().map(spec -> spec.name().value()).toList());
   }
 
-  /** A clone gets no labels, by which a mirror or a platform would take it for the volume. */
-  private VolumeSpec cloneSpec(Volume volume, SnapshotPoint snapshot, String suffix) {
+  /** A platform couldn't tell the clones of two tests apart. */
+  private void requireNoLabelledClones(String mirror) {
+    site.catchUp();
+    if (site.cache().volumes().stream()
+        .anyMatch(
+            volume ->
+                !volume.isDeleted()
+                    && mirror.equals(volume.labels().values().get(DrillLabels.KEY)))) {
+      throw MirrorException.refused(
+          "mirror '%1$s' still has the labelled clones of an earlier test; delete those that 'sandrift volume list --label %2$s=%1$s' shows",
+          mirror, DrillLabels.KEY);
+    }
+  }
+
+  private static Labels cloneLabels(String mirror, Volume volume) {
+    try {
+      return DrillLabels.ofClone(mirror, volume.labels());
+    } catch (IllegalArgumentException e) {
+      throw new MirrorException(
+          MirrorException.Reason.INVALID,
+          "the clone of volume '%s' can't have its labels with a prefix: %s"
+              .formatted(volume.name(), e.getMessage()),
+          e);
+    }
+  }
+
+  private VolumeSpec cloneSpec(
+      Volume volume, SnapshotPoint snapshot, String suffix, Labels labels) {
     if (site.isDamaged(volume, snapshot)) {
       throw MirrorException.refused(
           "snapshot '%1$s:%2$s' may have lost data; wait for the next recovery point, or use it as it is with 'sandrift volume create NAME --from %1$s:%2$s --accept-loss'",
@@ -76,7 +110,7 @@ public final class Drills {
         name,
         VolumeProperties.write(volume.spec())
             .put("sizeBytes", snapshot.sizeBytes())
-            .without(Labels.FIELD));
+            .set(Labels.FIELD, labels.json()));
   }
 
   private void cloneVolume(Volume volume, String point, VolumeSpec spec) {

@@ -130,11 +130,15 @@ public final class MirrorsResource implements AdminResource {
   }
 
   private void test(Exchange exchange) {
-    RequestBody body = exchange.optionalBody("suffix", "point");
+    RequestBody body = exchange.optionalBody("suffix", "point", "withLabels");
     MirrorDrill drill =
         mirroring
             .drills()
-            .test(name(exchange), body.text("point", ""), body.text("suffix", "-test"));
+            .test(
+                name(exchange),
+                body.text("point", ""),
+                body.text("suffix", "-test"),
+                body.bool("withLabels", false));
     drill.clones().forEach(exchange::concerns);
     exchange.answer(201, Json.MAPPER.valueToTree(drill));
   }

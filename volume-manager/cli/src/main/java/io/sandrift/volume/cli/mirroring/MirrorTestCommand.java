@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "  sandrift mirror test shop",
+      "  sandrift mirror test guest-100 --with-labels",
       "  sandrift mirror test shop --suffix=-old --point mirror-20270104-090012-5f0c1e9a7b3d2c41"
     })
 final class MirrorTestCommand implements Runnable {
@@ -36,6 +37,12 @@ final class MirrorTestCommand implements Runnable {
           "This recovery point, not the newest; 'sandrift mirror status MIRROR' lists them.")
   private @Nullable String point;
 
+  @Option(
+      names = "--with-labels",
+      description =
+          "Give each clone its volume's labels, with mirror-test/ before each key. A test storage of Proxmox VE finds the clones by these.")
+  private boolean withLabels;
+
   @Mixin private MirrorMixin shared = new MirrorMixin();
 
   @Override
@@ -46,6 +53,9 @@ final class MirrorTestCommand implements Runnable {
     }
     if (point != null) {
       request.put("point", point);
+    }
+    if (withLabels) {
+      request.put("withLabels", true);
     }
     MirrorDrill drill = shared.api().test(mirror.name(), request);
     shared.printResult(
