@@ -62,7 +62,7 @@ install_programs() {
   local package missing=() as_root=() packages=(
     openssl cryptsetup-bin libiscsi-bin qemu-utils qemu-block-extra qemu-system-common xfsprogs xz-utils zstd tgt
     libperl-critic-perl libjson-perl libwww-perl python3-cryptography python3-zstandard chromium chromium-driver
-    prometheus shellcheck docker-compose gcc libc6-dev zookeeper iproute2 nftables e2fsprogs
+    prometheus shellcheck docker-compose gcc libc6-dev zookeeper iproute2 nftables e2fsprogs jq rsync
   )
   # Debian's packages would conflict with a kubectl or a Node.js that was installed another way.
   command -v kubectl >/dev/null || packages+=(kubernetes-client)
@@ -79,6 +79,10 @@ install_programs() {
   # Debian doesn't have the S3 servers for the tests of backups.
   from_conda weed seaweedfs
   from_conda minio minio-server
+  # Nor does it have Kubernetes' control plane.
+  from_conda etcd etcd
+  from_conda kube-apiserver kubernetes-server
+  from_conda kube-controller-manager kubernetes-server
 }
 
 # Without micromamba, it takes any version that is on the PATH.

@@ -79,6 +79,16 @@ class MirrorDrillsIT {
         .doesNotContain("incomplete");
   }
 
+  /** The schedules stay, so the later drills run with them. */
+  @Test
+  @Order(3)
+  void theStandbyGetsItsSchedules() throws Exception {
+    Path nas = Files.createDirectory(directory.resolve("nas"));
+    run(west, "backup target add nas file://" + nas + " --no-encryption");
+
+    follow("Schedule backups at the standby");
+  }
+
   @Test
   @Order(3)
   void aTestClonesTheMirroredData() throws Exception {

@@ -65,6 +65,22 @@ final class CsiCluster implements AutoCloseable {
 
   /** Attaches a volume, writes to it, and detaches it. */
   void write(String volume, long offset, int bytes) throws IOException {
+    ByteBuffer data = ByteBuffer.wrap("x".repeat(bytes).getBytes(StandardCharsets.US_ASCII));
+    whileAttached(volume, disk -> disk.write(offset, data));
+  }
+
+  /** Attaches a volume, reads its first bytes, and detaches it. */
+  String read(String volume, int bytes) throws IOException {
+    ByteBuffer data = ByteBuffer.allocate(bytes);
+    whileAttached(volume, disk -> disk.read(0, data));
+    return new String(data.array(), StandardCharsets.US_ASCII);
+  }
+
+  private interface DiskUse {
+    void apply(BlockDevice disk) throws IOException;
+  }
+
+  private void whileAttached(String volume, DiskUse use) throws IOException {
     Login login =
         PublishContext.login(
             controller.attach(volume, "writer", CsiClient.block(CsiClient.WRITER)));
@@ -82,7 +98,7 @@ final class CsiCluster implements AutoCloseable {
                         + "/"
                         + login.target()
                         + "/0"))) {
-      disk.write(offset, ByteBuffer.wrap("x".repeat(bytes).getBytes(StandardCharsets.US_ASCII)));
+      use.apply(disk);
     }
     controller.detach(volume, "writer");
   }
