@@ -40,6 +40,7 @@ class MirrorDrillsIT {
   private static RunningCluster east;
   private static RunningCluster west;
   private static String token = "";
+  private static String point = "";
 
   @BeforeAll
   static void start() throws Exception {
@@ -179,14 +180,38 @@ class MirrorDrillsIT {
 
   @Test
   @Order(9)
-  void aRenewedPairKeepsItsMirrors() throws Exception {
-    follow("Security");
+  void theStandbyChoosesItsKeepTime() throws Exception {
+    follow("Recovery points");
 
-    assertThat(run(west, "mirror sync shop")).contains("has every write");
+    assertThat(run(west, "mirror status shop")).containsPattern("kept for +7 days");
   }
 
   @Test
   @Order(10)
+  void aPointFromBeforeAnAttackOpens() throws Exception {
+    point =
+        run(west, "mirror test shop --suffix=-good -o json")
+            .replaceAll("(?s).*(mirror-\\d[^\"]+).*", "$1");
+    write(east, 8);
+    run(west, "mirror sync shop");
+
+    follow("Recover from ransomware");
+
+    volume(west, "db-check").assertHolds(5, 0, MIB);
+    assertHolds(west, 5);
+  }
+
+  @Test
+  @Order(11)
+  void aRenewedPairKeepsItsMirrors() throws Exception {
+    follow("Security");
+    follow("Fail back");
+
+    assertHolds(east, 5);
+  }
+
+  @Test
+  @Order(12)
   void bothSitesKeepTheVolumesOfADeletedMirror() throws Exception {
     run(east, "mirror delete files --yes");
     run(west, "mirror delete files --yes");
@@ -203,7 +228,9 @@ class MirrorDrillsIT {
 
   private static void follow(MirroringPage.Step step) {
     String output =
-        run(step.site().equals("east") ? east : west, step.command().replace("TOKEN", token));
+        run(
+            step.site().equals("east") ? east : west,
+            step.command().replace("TOKEN", token).replace("POINT", point));
     if (step.command().startsWith("mirror token")) {
       token = output.lines().findFirst().orElseThrow();
     }

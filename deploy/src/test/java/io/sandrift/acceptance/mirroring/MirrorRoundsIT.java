@@ -4,7 +4,6 @@ import static io.sandrift.acceptance.backup.BackupSite.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.backup.BackupSite;
@@ -159,18 +158,19 @@ class MirrorRoundsIT extends PairedSitesFixture {
   }
 
   @Test
-  void aVolumeThatNoPointHasGoesToTheTrash() throws Exception {
+  void aVolumeThatNoHourlyPointHasStaysAfterItHasLeft() throws Exception {
     sites.mirrorNewVolume("stays");
     east.run("volume create brief --size 4MiB");
+    east.write("brief", 0, 4096, 17);
     east.run("mirror set stays --add brief");
     west.run("mirror sync stays");
 
     east.run("mirror set stays --remove brief");
     west.run("mirror sync stays");
 
-    // An hour that began between the two rounds keeps the second point.
-    assumeFalse(west.json("mirror status stays").path("points").size() > 2);
-    west.eventually("trash list", "brief");
+    PairedSites.awaitState(west, "stays", "ok");
+    west.run("mirror release stays brief");
+    west.assertHolds("brief", east.content("brief"));
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -108,5 +109,17 @@ final class PairedSites implements AutoCloseable {
     west.close();
     east.close();
     link.close();
+  }
+
+  /** Waits until the worst of a mirror's problems has this cause, and returns its advice. */
+  static String awaitCause(BackupSite site, String mirror, String cause) throws IOException {
+    site.eventually(
+        "mirror status " + mirror + " -o json", "\"state\"[^{]*?\"cause\" ?: ?\"" + cause + "\"");
+    return site.json("mirror status " + mirror).path("advice").asText();
+  }
+
+  /** The names of a site's points, oldest first. */
+  static List<String> points(BackupSite site, String mirror) throws IOException {
+    return site.json("mirror status " + mirror).path("points").findValuesAsText("name");
   }
 }

@@ -72,7 +72,6 @@ public final class LinkServer {
    *     its own
    */
   public byte[] pair(String secret, byte[] request, boolean isLocal) {
-    site.requireUpgraded();
     Messages.Pairing pairing = LinkCodec.decodeRequest(LinkCall.PAIR, request);
     if (!isLocal && pairing.endpoint().hasPlainAddress()) {
       throw MirrorException.invalid(

@@ -69,7 +69,6 @@ public final class MirrorCommands {
    * @param volumes empty if the settings have a label
    */
   public Mirror create(String name, String pair, List<Volume> volumes, MirrorSettings settings) {
-    site.requireUpgraded();
     Names.requireName("mirror name", name);
     if (volumes.isEmpty() == settings.label().isEmpty()) {
       throw MirrorException.invalid(
@@ -101,6 +100,7 @@ public final class MirrorCommands {
       Optional<List<Volume>> volumes,
       OptionalLong keepSeconds) {
     Mirror seen = records.named(name);
+    keepSeconds.ifPresent(any -> site.requireUpgraded());
     if (intervalSeconds.isPresent() || volumes.isPresent()) {
       require(seen, MirrorRole.ACTIVE, "changed");
     }
@@ -214,7 +214,6 @@ public final class MirrorCommands {
    * @param vacate throws if hosts have a volume
    */
   public Mirror adopt(String name, Consumer<Volume> vacate) {
-    site.requireUpgraded();
     Mirror mirror = require(records.named(name), MirrorRole.STANDBY, "given volumes");
     String snapshot = Names.stamped("before-mirror", site.now());
     List<MirroredVolume> adopted = new ArrayList<>();

@@ -74,13 +74,6 @@ public final class Mirroring implements AutoCloseable {
             .count();
   }
 
-  /**
-   * @throws MirrorException while a server of an earlier release runs
-   */
-  public void requireUpgraded() {
-    site.requireUpgraded();
-  }
-
   public Pairs pairs() {
     return pairs;
   }

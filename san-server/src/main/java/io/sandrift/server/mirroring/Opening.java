@@ -123,6 +123,9 @@ record Opening(Site site, MirrorRecords records) {
             site.transitions()
                 .onlyIf(isOpening)
                 .setOwnProperties(volume, StandbyNames.relabelling(volume, its.labels())));
+    if (former.filter(Appearance::isProtected).isPresent()) {
+      site.transitions().onlyIf(isOpening).protect(volume, true);
+    }
     former
         .map(Appearance::name)
         .or(() -> Optional.ofNullable(member.source()).map(SourceTraits::name))

@@ -64,7 +64,6 @@ record PeerWatch(Site site, MirrorRecords records, Pairs pairs) {
   /** Returns why the mirror can't be added. */
   private Optional<String> follow(Pair pair, MirrorReport report) {
     try {
-      site.requireUpgraded();
       records.create(
           Mirror.create(
                   report.id(),

@@ -62,7 +62,6 @@ public final class RoleChanges {
    * @param vacate throws if hosts have a volume, or detaches them
    */
   public Mirror demote(String name, Consumer<Volume> vacate) {
-    site.requireUpgraded();
     Mirror seen = records.named(name);
     Mirror mirror = seen.is(MirrorRole.OPENING) ? finish(seen) : seen;
     if (mirror.is(MirrorRole.ACTIVE)) {
@@ -84,7 +83,6 @@ public final class RoleChanges {
 
   /** Makes this site active without losing a write. The other site must be demoted. */
   public Mirror promote(String name) {
-    site.requireUpgraded();
     Mirror mirror = records.named(name);
     if (mirror.is(MirrorRole.DEMOTED)) {
       // The other site may have been forced meanwhile.
@@ -188,8 +186,10 @@ public final class RoleChanges {
    * @param acceptsLoss whether that point may be marked as damaged
    */
   public Mirror force(String name, String point, boolean acceptsLoss) {
-    site.requireUpgraded();
     Mirror seen = records.named(name);
+    if (!point.isEmpty()) {
+      site.requireUpgraded();
+    }
     if (!point.isEmpty() && !seen.is(MirrorRole.STANDBY) && !point.equals(seen.newestPointName())) {
       throw MirrorException.refused(
           "mirror '%s' is %s here, and only a standby opens a chosen point; stop the hosts, and return each volume to it with 'sandrift snapshot rollback VOLUME:POINT'",

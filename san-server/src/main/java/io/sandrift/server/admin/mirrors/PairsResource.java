@@ -52,7 +52,6 @@ public final class PairsResource implements AdminResource {
 
   private void invite(Exchange exchange) throws IOException {
     coordination.require();
-    mirroring.requireUpgraded();
     RequestBody body = exchange.optionalBody("addresses", "replaces");
     Pairs.Issued token =
         mirroring
@@ -67,7 +66,6 @@ public final class PairsResource implements AdminResource {
 
   private void pair(Exchange exchange) throws IOException {
     coordination.require();
-    mirroring.requireUpgraded();
     RequestBody body =
         exchange.body(
             "name", "token", "as", "replace", "addresses", "quotaBytes", "bytesPerSecond");

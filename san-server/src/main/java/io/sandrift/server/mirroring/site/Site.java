@@ -139,12 +139,12 @@ public record Site(
         .findFirst();
   }
 
-  /** A server of an earlier release would neither fence a standby, nor keep its points. */
+  /** A server of 0.7 would drop what it doesn't know from a mirror's record. */
   public void requireUpgraded() {
-    List<ServerId> older = Feature.MIRRORS.lackingAmong(membership.members());
+    List<ServerId> older = Feature.MIRROR_RETENTION.lackingAmong(membership.members());
     if (!older.isEmpty()) {
       throw MirrorException.refused(
-          "mirrors need version 0.7 on all servers; upgrade %s first", Words.listed(older));
+          "servers of version 0.7 can't do this; upgrade %s first", Words.listed(older));
     }
   }
 }

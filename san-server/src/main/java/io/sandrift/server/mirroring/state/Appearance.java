@@ -6,10 +6,11 @@ import io.sandrift.volume.catalog.VolumeName;
 import java.util.Map;
 
 /**
- * The name and the labels that a volume had in a recovery point. Platforms find their disks by
- * these, so the promotion of an older point restores them.
+ * The name, the labels and the protection that a volume had in a recovery point. Platforms find
+ * their disks by the first two, so the promotion of an older point restores them.
  */
-public record Appearance(VolumeId key, VolumeName name, Map<String, String> labels) {
+public record Appearance(
+    VolumeId key, VolumeName name, Map<String, String> labels, boolean isProtected) {
 
   /** More than the JSON of a key, a name and the fields' names takes. */
   private static final int FIXED_BYTES = 200;

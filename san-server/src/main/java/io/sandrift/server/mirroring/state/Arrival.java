@@ -16,14 +16,16 @@ import java.util.stream.Stream;
  * @param point may be the newest point again, if nothing has changed
  * @param isRewound whether the source has lost the standby's newest point without knowing of it
  * @param sources the sources of the point's volumes, by their keys
- * @param former the present appearances of the volumes that this point changes or lacks
+ * @param appearances those of the point's volumes
+ * @param formerAppearances those of the newest point's volumes, before this one
  * @param protectedKeys the standby volumes that are protected
  */
 public record Arrival(
     RecoveryPoint point,
     boolean isRewound,
     Map<VolumeId, SourceTraits> sources,
-    List<Appearance> former,
+    List<Appearance> appearances,
+    List<Appearance> formerAppearances,
     Set<VolumeId> protectedKeys,
     PointContents contents,
     Instant now) {
@@ -39,6 +41,8 @@ public record Arrival(
     Mirror aged = aged(before);
     Set<VolumeId> lost = DepartureRules.lostInBulk(recentPoints(aged), point.keys());
     boolean isNew = previous == null || !previous.name().equals(point.name());
+    List<Appearance> changed =
+        formerAppearances.stream().filter(each -> !appearances.contains(each)).toList();
     Mirror settled =
         aged.change(
             draft -> {
@@ -46,11 +50,12 @@ public record Arrival(
                 draft.kept = keepingPrevious(before, draft.kept, previous, lost);
               }
               draft.kept =
-                  KeepRules.keepingHourly(KeepRules.remembering(draft.kept, former), point, now);
+                  KeepRules.keepingHourly(KeepRules.remembering(draft.kept, changed), point, now);
               draft.settleOn(point);
-              draft.changeVolumes(volume -> updated(volume, lost));
             });
-    return isNew ? withoutExpired(settled) : settled;
+    Mirror updated =
+        settled.change(draft -> draft.changeVolumes(volume -> updated(settled, volume, lost)));
+    return isNew ? withoutExpired(updated) : updated;
   }
 
   private Mirror aged(Mirror mirror) {
@@ -93,9 +98,16 @@ public record Arrival(
     return KeepRules.recentCount(kept) < limit ? more : kept;
   }
 
-  private MirroredVolume updated(MirroredVolume volume, Set<VolumeId> lost) {
-    MirroredVolume next = volume.following(sources.get(volume.key()));
-    return lost.contains(volume.key()) || protectedKeys.contains(volume.key())
+  private MirroredVolume updated(Mirror mirror, MirroredVolume volume, Set<VolumeId> lost) {
+    MirroredVolume next =
+        volume
+            .following(sources.get(volume.key()))
+            .changingDeparture(
+                its ->
+                    its.succeeded(DepartureRules.hasSuccessor(mirror, volume.key(), appearances)));
+    return lost.contains(volume.key())
+            || protectedKeys.contains(volume.key())
+            || DepartureRules.wasProtected(mirror, volume.key())
         ? next.changingDeparture(Departure::held)
         : next;
   }

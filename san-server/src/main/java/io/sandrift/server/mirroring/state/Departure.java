@@ -9,14 +9,23 @@ import java.time.Duration;
  * @param ageMillis for how long the standby has followed the other site since; see {@link
  *     Retention}
  * @param isHeld whether it stays until an administrator releases it
+ * @param hasSuccessor whether a volume of the newest point has taken its place
  */
-public record Departure(String lastPoint, long ageMillis, boolean isHeld) {
+public record Departure(String lastPoint, long ageMillis, boolean isHeld, boolean hasSuccessor) {
+
+  static Departure after(String lastPoint) {
+    return new Departure(lastPoint, 0, false, false);
+  }
 
   Departure olderBy(Duration time) {
-    return new Departure(lastPoint, ageMillis + time.toMillis(), isHeld);
+    return new Departure(lastPoint, ageMillis + time.toMillis(), isHeld, hasSuccessor);
   }
 
   Departure held() {
-    return new Departure(lastPoint, ageMillis, true);
+    return new Departure(lastPoint, ageMillis, true, hasSuccessor);
+  }
+
+  Departure succeeded(boolean isSo) {
+    return new Departure(lastPoint, ageMillis, isHeld, isSo);
   }
 }

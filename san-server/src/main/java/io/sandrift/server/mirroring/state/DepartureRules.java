@@ -1,5 +1,6 @@
 package io.sandrift.server.mirroring.state;
 
+import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,33 @@ public final class DepartureRules {
           }
         });
     return lost;
+  }
+
+  /** Whether it was protected within the last day. Whoever deletes it lifts that first. */
+  static boolean wasProtected(Mirror mirror, VolumeId key) {
+    return mirror.kept().stream()
+        .filter(point -> !point.hasReached(KeepRules.HOURLY_TIME))
+        .flatMap(point -> point.appearances().stream())
+        .anyMatch(former -> former.key().equals(key) && former.isProtected());
+  }
+
+  /**
+   * Whether a volume has taken the place of one that has left, as after a guest was restored: it
+   * has the same name, or the same labels beyond those that select the mirror's volumes.
+   */
+  static boolean hasSuccessor(Mirror mirror, VolumeId key, List<Appearance> present) {
+    int selecting = LabelSelector.parse(mirror.settings().label()).conditions().size();
+    return mirror.kept().stream()
+        .flatMap(point -> point.appearances().stream())
+        .filter(former -> former.key().equals(key))
+        .anyMatch(
+            former ->
+                present.stream()
+                    .anyMatch(
+                        each ->
+                            each.name().equals(former.name())
+                                || (former.labels().size() > selecting
+                                    && each.labels().equals(former.labels()))));
   }
 
   /** The newest of the complete kept points that have most of the held volumes. */

@@ -132,7 +132,8 @@ public final class KeepRules {
           draft.changeVolumes(
               volume ->
                   volume.changingDeparture(
-                      its -> new Departure(its.lastPoint(), keep.toMillis(), its.isHeld())));
+                      its ->
+                          its.olderBy(its.ageMillis() < keep.toMillis() ? keep : Duration.ZERO)));
         });
   }
 }

@@ -163,7 +163,7 @@ public record Mirror(
               .filter(point -> point.part(volume.key()).isPresent())
               .map(RecoveryPoint::name)
               .reduce("", (older, newer) -> newer);
-      return volume.departure() == null ? volume.with(new Departure(lastPoint, 0, false)) : volume;
+      return volume.departure() == null ? volume.with(Departure.after(lastPoint)) : volume;
     }
   }
 

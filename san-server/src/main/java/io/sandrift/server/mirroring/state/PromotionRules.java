@@ -12,12 +12,15 @@ public final class PromotionRules {
 
   /**
    * The point that opens unless the administrator names one. That is the newest, unless volumes are
-   * held: an emptied mirror then opens the last point that has them all. Empty if there is no
-   * point, or if only the administrator can say whether the held volumes belong to the mirror.
+   * held that have no successor: an emptied mirror then opens the last point that has them all.
+   * Empty if there is no point, or if only the administrator can say whether the held volumes
+   * belong to the mirror.
    */
   public static Optional<String> usualPoint(Mirror mirror, PointContents contents) {
     Set<VolumeId> held = mirror.heldKeys();
-    if (held.isEmpty()) {
+    if (mirror.inactive().stream()
+        .map(MirroredVolume::departure)
+        .allMatch(its -> its == null || !its.isHeld() || its.hasSuccessor())) {
       return mirror.newestPoint().map(RecoveryPoint::name);
     }
     return DepartureRules.lastPointOfHeld(mirror, contents)

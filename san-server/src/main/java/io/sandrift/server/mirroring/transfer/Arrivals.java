@@ -42,7 +42,13 @@ record Arrivals(Site site) {
         point,
         isRewound(mirror, offer),
         sources,
-        former(mirror, offer),
+        offer.parts().stream()
+            .map(
+                part ->
+                    new Appearance(
+                        part.key(), part.name(), part.spec().labels().values(), part.isProtected()))
+            .toList(),
+        appearances(mirror),
         protectedKeys,
         new KeptSnapshots(site).contents(mirror),
         site.now());
@@ -59,21 +65,19 @@ record Arrivals(Site site) {
         && (mirror.syncedAt() != null || mirror.appliedPoint().equals(mirror.newestPointName()));
   }
 
-  private List<Appearance> former(Mirror mirror, Offer offer) {
-    Set<Appearance> offered =
-        offer.parts().stream()
-            .map(part -> new Appearance(part.key(), part.name(), part.spec().labels().values()))
-            .collect(Collectors.toSet());
+  private List<Appearance> appearances(Mirror mirror) {
     return mirror.volumes().stream()
         .flatMap(
             member -> site.find(member.id()).map(volume -> appearance(member, volume)).stream())
-        .filter(appearance -> !offered.contains(appearance))
         .toList();
   }
 
   private static Appearance appearance(MirroredVolume member, Volume volume) {
     SourceTraits source = member.source();
     return new Appearance(
-        member.key(), source == null ? volume.name() : source.name(), volume.labels().values());
+        member.key(),
+        source == null ? volume.name() : source.name(),
+        volume.labels().values(),
+        source != null && source.isProtected());
   }
 }

@@ -60,7 +60,6 @@ public final class PointSource implements AutoCloseable {
 
   /** Step 1. It takes a point only if none is waiting, and something has changed. */
   public Offer offer(Pair pair, Messages.PointRequest request) {
-    site.requireUpgraded();
     Mirror seen = records.ofPair(pair.name(), request.mirror());
     site.access().catchUp();
     if (!seen.site().offersPoints() || seen.site().epoch() != request.epoch()) {

@@ -64,7 +64,6 @@ public final class Round {
    * @param shouldYield whether a long transfer should save its position, and return
    */
   public Outcome run(Mirror seen, BooleanSupplier shouldYield) {
-    site.requireUpgraded();
     Mirror mirror = guard.saveUsersData(seen);
     Instant askedAt = site.now();
     Offer offer = ask(mirror, false);

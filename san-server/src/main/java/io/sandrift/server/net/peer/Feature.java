@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * server then speaks and announces that version.
  */
 public enum Feature {
-  /** A server confirms import marks at each login, and takes part in mirrors. */
-  MIRRORS(8);
+  /** A server keeps a mirror's recovery points for the chosen time, and honours their holds. */
+  MIRROR_RETENTION(9);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =

@@ -7,6 +7,7 @@ import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +76,16 @@ class MirrorTest {
                             Position.START));
 
     assertThat(Json.readStored(Json.stored(1, busy), 1, Mirror.class)).isEqualTo(busy);
+  }
+
+  @Test
+  void aRecordWithKeptPointsAndDepartedVolumesIsReadAsItWasStored() throws IOException {
+    ModelStandby standby = new ModelStandby(Duration.ofSeconds(30));
+    standby.receive(Duration.ZERO, "db");
+    standby.receive(Duration.ofHours(1), true);
+
+    assertThat(Json.readStored(Json.stored(1, standby.mirror), 1, Mirror.class))
+        .isEqualTo(standby.mirror);
   }
 
   private static Mirror mirror(SiteRole role) {

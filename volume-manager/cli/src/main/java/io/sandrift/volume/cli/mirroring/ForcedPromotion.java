@@ -2,6 +2,8 @@ package io.sandrift.volume.cli.mirroring;
 
 import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.mirroring.MirrorView;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +38,8 @@ final class ForcedPromotion {
     boolean isNewest = point.equals(newest(mirror));
     List<String> risks = new ArrayList<>(List.of(ofStandby(mirror, point)));
     if (isNewest) {
-      risks.addAll(MirrorWords.warnings(mirror, "rewound", "copying", "incomplete", "empty"));
+      risks.addAll(
+          MirrorWords.warnings(mirror, "depleted", "rewound", "copying", "incomplete", "empty"));
     }
     if (isNewest || mirror.peerRole() == null) {
       risks.addAll(ofPeer(mirror));
@@ -78,9 +81,17 @@ final class ForcedPromotion {
   }
 
   private static String ofStandby(MirrorView mirror, MirrorView.Point point) {
-    Instant syncedAt = point.equals(newest(mirror)) ? mirror.syncedAt() : null;
-    Instant complete = Objects.requireNonNullElse(syncedAt, point.taken());
-    String age = syncedAt == null ? MirrorWords.age(complete) : MirrorWords.lag(mirror) + " ago";
+    Instant syncedAt = mirror.syncedAt();
+    Instant complete = syncedAt != null && point.equals(newest(mirror)) ? syncedAt : point.taken();
+    // This machine's clock may differ from the server's, so the age is derived from the lag.
+    String age =
+        syncedAt == null
+            ? MirrorWords.age(complete)
+            : Words.rounded(
+                    Duration.between(complete, syncedAt)
+                        .abs()
+                        .plusSeconds(Objects.requireNonNullElse(mirror.lagSeconds(), 0L)))
+                + " ago";
     return "Mirror '%s' opens as it was %s, at %s. Later writes at %s will be missing."
         .formatted(mirror.name(), age, MirrorWords.time(complete), mirror.pair());
   }

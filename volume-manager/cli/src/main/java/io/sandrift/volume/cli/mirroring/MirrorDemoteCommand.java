@@ -39,8 +39,7 @@ final class MirrorDemoteCommand implements Runnable {
   @Override
   public void run() {
     MirrorApi api = shared.api();
-    List<String> names = selection.names(shared, api, MirrorDemoteCommand::needsDemotion);
-    List<MirrorView> before = MirrorSelection.inParallel(names, api::refresh);
+    List<MirrorView> before = selection.mirrors(shared, api, MirrorDemoteCommand::needsDemotion);
     confirm(before.stream().filter(MirrorDemoteCommand::hasWonSplitBrain).toList());
     Set<String> unchanged =
         before.stream()
@@ -49,7 +48,7 @@ final class MirrorDemoteCommand implements Runnable {
             .collect(Collectors.toSet());
     selection.change(
         shared,
-        names,
+        before.stream().map(MirrorView::name).toList(),
         name -> api.demote(name, isForced),
         mirror ->
             unchanged.contains(mirror.name())

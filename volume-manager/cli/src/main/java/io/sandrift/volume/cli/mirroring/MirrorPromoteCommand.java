@@ -74,11 +74,12 @@ final class MirrorPromoteCommand implements Runnable {
       throw shared.misuse("--point needs --force, and the name of one mirror");
     }
     MirrorApi api = shared.api();
-    List<String> names = selection.names(shared, api, this::needsPromotion);
+    List<MirrorView> chosen = selection.mirrors(shared, api, this::needsPromotion);
+    List<String> names = chosen.stream().map(MirrorView::name).toList();
     List<MirrorView> before =
-        MirrorSelection.inParallel(names, isForced ? api::refresh : api::get).stream()
-            .filter(this::needsPromotion)
-            .toList();
+        (isForced && selection.isAll() ? MirrorSelection.inParallel(names, api::refresh) : chosen)
+            .stream().filter(this::needsPromotion).toList();
+
     before.forEach(
         mirror -> MirrorWords.warnings(mirror, NO_ACCESS, "name-taken").forEach(shared::note));
     if (isForced) {

@@ -44,17 +44,17 @@ final class MirrorSelection {
   record Report(List<MirrorView> mirrors, List<Failure> failures) {}
 
   /**
-   * Returns the names of the chosen mirrors.
+   * Returns the chosen mirrors. The server first asks the other site about one that is named.
    *
    * @param needsChange selects the mirrors of {@code --all}
    */
-  List<String> names(MirrorMixin shared, MirrorApi api, Predicate<MirrorView> needsChange) {
+  List<MirrorView> mirrors(MirrorMixin shared, MirrorApi api, Predicate<MirrorView> needsChange) {
     if (isAll == (name != null)) {
       throw shared.misuse("name one mirror, or say --all");
     }
     return name != null
-        ? List.of(name)
-        : api.list().mirrors().stream().filter(needsChange).map(MirrorView::name).toList();
+        ? List.of(api.refresh(name))
+        : api.list().mirrors().stream().filter(needsChange).toList();
   }
 
   boolean isAll() {

@@ -1,0 +1,184 @@
+package io.sandrift.acceptance.mirroring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.acceptance.backup.BackupSite;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The state is ok only if a failover would work, and the advice leads back to that. */
+@Tag("D8")
+@Tag("long")
+class MirrorReadinessIT extends PairedSitesFixture {
+
+  private static final String HOST = "iqn.2026-11.com.example:host1";
+
+  @Test
+  void aMistypedLabelIsEmptyAtBothSites() throws Exception {
+    assertThat(east.run("mirror create typo --label gest=101 --to west"))
+        .contains("Warning", "gest=101");
+
+    west.eventually("mirror status", "typo +standby +active +empty");
+    east.eventually("alerts", "MirrorNotReady");
+  }
+
+  @Test
+  void aCutLinkIsUnreachableAndCriticalAtTheStandby() throws Exception {
+    sites.mirrorNewVolume("cut");
+    sites.link.cut();
+    try {
+      assertThat(PairedSites.awaitCause(west, "cut", "unreachable"))
+          .contains("promote cut --force");
+      west.eventually("alerts", "(?m)critical.*MirrorUnreachable|MirrorUnreachable.*critical");
+    } finally {
+      sites.link.repair();
+    }
+    PairedSites.awaitState(west, "cut", "ok");
+  }
+
+  @Test
+  void aStandbyClosesWithItsSourceAndThenNeedsRulesOfItsOwn() throws Exception {
+    sites.mirrorNewVolume("closed");
+
+    east.run("access allow closed --initiator " + HOST);
+    east.run("access close closed");
+
+    assertThat(PairedSites.awaitCause(west, "closed", "no-access"))
+        .contains("sandrift access allow closed");
+    assertThat(west.json("access list closed").path("open").asBoolean(true)).isFalse();
+    west.run("access allow closed --initiator " + HOST);
+    PairedSites.awaitState(west, "closed", "ok");
+  }
+
+  @Test
+  void aStandbyThatItsOwnAdministratorHasOpenedStaysOpen() throws Exception {
+    sites.mirrorNewVolume("own");
+    west.run("access open own");
+
+    east.run("access close own");
+    west.run("mirror sync own");
+
+    assertThat(west.json("access list own").path("open").asBoolean()).isTrue();
+  }
+
+  @Test
+  void aVolumeForAttachedHostsNeedsNoRules() throws Exception {
+    east.run("volume create attached --size 4MiB");
+    east.run("access close attached");
+
+    east.run("mirror create attached attached --to west");
+
+    PairedSites.awaitState(west, "attached", "ok");
+  }
+
+  @Test
+  void multipathAndProtectionTravelWithoutWaitingForTheInterval() throws Exception {
+    sites.mirrorNewVolume("traits");
+
+    east.run("volume set traits --multipath=true");
+    east.run("volume protect traits");
+    west.eventually(
+        "volume show traits -o json",
+        "(?s)(?=.*\"multipath\" ?: ?true)(?=.*\"protected\" ?: ?true)");
+
+    east.run("volume unprotect traits");
+    west.eventually("volume show traits -o json", "(?s)\\A(?!.*\"protected\" ?: ?true)");
+  }
+
+  @Test
+  void aStandbyRefusesChangesThatTheNextRoundWouldUndo() throws Exception {
+    sites.mirrorNewVolume("fixed");
+    east.run("volume protect fixed");
+    west.run("mirror sync fixed");
+
+    assertThat(
+            List.of(
+                "volume label fixed a=b",
+                "volume set fixed --max-iops 50",
+                "volume unprotect fixed"))
+        .allSatisfy(command -> assertThat(west.run(4, command)).contains("from site 'east'"));
+  }
+
+  @Test
+  void aVolumeMovesToAnotherMirrorUnderItsName() throws Exception {
+    east.run("volume create left --size 4MiB --label guest=200");
+    east.run("volume create moved --size 4MiB --label guest=200");
+    east.run("volume create right --size 4MiB --label guest=201");
+    east.write("moved", 0, BackupSite.MIB, 1);
+    east.run("mirror create vm200 --label guest=200 --to west --every 1h");
+    east.run("mirror create vm201 --label guest=201 --to west --every 1h");
+
+    east.run("volume label moved guest=201");
+
+    west.eventually("mirror status", "vm201 +standby +active +ok .* right moved");
+    sites.assertSameAfterSync("vm201", "moved");
+    assertThat(west.json("volume list --label guest=200").path("volumes")).hasSize(1);
+  }
+
+  @Test
+  void aLabelledVolumeOfAnotherMirrorIsReported() throws Exception {
+    sites.mirrorNewVolume("both");
+    east.run("volume create other --size 4MiB --label tier=tin");
+    east.run("mirror create tin --label tier=tin --to west");
+
+    east.run("volume label both tier=tin");
+
+    assertThat(PairedSites.awaitCause(west, "tin", "incomplete"))
+        .contains("belongs to mirror 'both'");
+  }
+
+  @Test
+  void aNewNameThatIsTakenIsReportedAndGivenOnceItIsFree() throws Exception {
+    sites.mirrorNewVolume("former");
+    west.run("volume create wanted --size 4MiB");
+    east.run("volume rename former wanted");
+    assertThat(PairedSites.awaitCause(west, "former", "name-taken"))
+        .contains("volume rename wanted");
+
+    west.run("volume rename wanted aside");
+
+    west.eventually("mirror status", "former +standby +active +ok .* wanted");
+  }
+
+  @Test
+  void aNamedVolumeThatIsRestoredFromTheTrashJoinsAgain() throws Exception {
+    sites.mirrorNewVolume("undone");
+    assertThat(east.run("volume delete undone --yes")).contains("belongs to mirror 'undone'");
+    PairedSites.awaitCause(west, "undone", "depleted");
+
+    east.run("volume restore undone");
+
+    west.eventually("mirror status", "undone +standby +active +ok");
+    sites.assertSameAfterSync("undone", "undone");
+  }
+
+  @Test
+  void aForcedPromotionKeepsAndAuditsTheTimeOfItsData() throws Exception {
+    sites.mirrorNewVolume("timed");
+    JsonNode before = west.json("mirror status timed").at("/points/0");
+
+    JsonNode after = west.json("mirror promote timed --force --yes").at("/points/0");
+
+    assertThat(after.path("taken")).isEqualTo(before.path("taken"));
+    assertThat(west.run("audit -o json")).contains(before.path("taken").asText());
+  }
+
+  @Test
+  void theSiteThatTookOverLastIsDemotedOnlyWithConsent() throws Exception {
+    sites.mirrorNewVolume("twins");
+    west.run("mirror promote twins --force --yes");
+
+    assertThat(west.run(2, "mirror demote twins")).contains("this is west", "demote east instead");
+
+    assertThat(west.json("mirror status twins").path("role").asText()).isEqualTo("active");
+  }
+
+  @Test
+  void demotingAStandbySaysThatNothingWasChanged() throws Exception {
+    sites.mirrorNewVolume("idle");
+
+    assertThat(west.run("mirror demote idle")).contains("nothing was changed");
+  }
+}

@@ -1,0 +1,163 @@
+package io.sandrift.acceptance.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.acceptance.ClassArchive;
+import io.sandrift.acceptance.RunningCluster;
+import io.sandrift.acceptance.Sandrift;
+import io.sandrift.acceptance.TestVolume;
+import io.sandrift.acceptance.Tool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A mirror that the previous release has made, while one site after the other is upgraded. See
+ * {@link RollingUpgradeIT} for {@code SANDRIFT_PREVIOUS}.
+ */
+@EnabledIfEnvironmentVariable(named = "SANDRIFT_PREVIOUS", matches = ".+")
+@Tag("D8")
+@Tag("long")
+@Timeout(600)
+class MirrorUpgradeIT {
+
+  private static final int MIB = 1 << 20;
+
+  @TempDir Path directory;
+
+  private RunningCluster east;
+  private RunningCluster west;
+
+  @BeforeEach
+  void mirrorWithThePreviousRelease() throws Exception {
+    east = start("east");
+    west = start("west");
+    east.createVolume("db", 8 * MIB);
+    volume(east).write(1, 0, MIB);
+    String token = previous(east, "mirror token").lines().findFirst().orElseThrow();
+    previous(west, "mirror pair east " + token + " --as west");
+    previous(east, "mirror create shop db --to west --every 10s");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    for (RunningCluster site : Arrays.asList(east, west)) {
+      if (site != null) {
+        site.close();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void sitesOfBothReleasesSwitchOverAndBack(boolean isStandbyUpgraded) throws Exception {
+    restart(isStandbyUpgraded ? west : east, ClassArchive.options());
+
+    volume(east).write(2, 0, MIB);
+    switchOver(east, west);
+    volume(west).assertHolds(2, 0, MIB);
+
+    volume(west).write(3, 0, MIB);
+    switchOver(west, east);
+    volume(east).assertHolds(3, 0, MIB);
+  }
+
+  @Test
+  void thePreviousCommandReadsANewCauseAndFailsOver() throws Exception {
+    restart(west, ClassArchive.options());
+    east.server(1).kill();
+    west.awaitOutput("mirror status", "unreachable", Sandrift.DEADLINE);
+
+    assertThat(previous(west, "mirror status")).contains("behind", "promote shop --force");
+    previous(west, "mirror promote shop --force --yes");
+
+    volume(west).assertHolds(1, 0, MIB);
+  }
+
+  @Test
+  void anUpgradedStandbyHoldsAVolumeThatLeftBeforeTheUpgrade() throws Exception {
+    previous(east, "volume delete db --yes");
+    previous(west, "mirror sync shop");
+
+    restart(west, ClassArchive.options());
+
+    west.awaitOutput("mirror status", "depleted", Sandrift.DEADLINE);
+    current(west, "mirror promote shop --force --yes");
+    volume(west).assertHolds(1, 0, MIB);
+  }
+
+  @Test
+  void aStandbyGoesBackToThePreviousRelease() throws Exception {
+    restart(east, ClassArchive.options());
+    restart(west, ClassArchive.options());
+    current(west, "mirror set shop --keep 2d");
+    volume(east).write(2, 0, MIB);
+    current(west, "mirror sync shop");
+
+    restart(west, previousRelease());
+
+    volume(east).write(3, 0, MIB);
+    switchOver(east, west);
+    volume(west).assertHolds(3, 0, MIB);
+  }
+
+  private static void switchOver(RunningCluster from, RunningCluster to) throws Exception {
+    current(to, "mirror sync shop");
+    for (RunningCluster site : List.of(from, to)) {
+      site.awaitOutput("mirror status", "shop +\\w+ +\\w+ +ok", Sandrift.DEADLINE);
+    }
+    previous(from, "mirror demote shop --force");
+    current(to, "mirror promote shop");
+  }
+
+  private RunningCluster start(String name) throws Exception {
+    return RunningCluster.startWith(
+        previousRelease(), 1, Files.createDirectory(directory.resolve(name)));
+  }
+
+  private static void restart(RunningCluster site, List<String> classes) throws Exception {
+    assertThat(site.server(1).terminate()).isZero();
+    site.server(1).restartFrom(classes);
+  }
+
+  private static List<String> previousRelease() {
+    return List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
+  }
+
+  /** Runs the previous release's command. */
+  private static String previous(RunningCluster site, String command) throws Exception {
+    Tool.Result result =
+        Tool.run(
+            Sandrift.DEADLINE,
+            Stream.of(
+                    List.of(ClassArchive.JAVA),
+                    previousRelease(),
+                    List.of("io.sandrift.deploy.Sandrift"),
+                    List.of(command.split(" ", -1)),
+                    List.of("--admin", site.liveAdmin()))
+                .flatMap(List::stream)
+                .toArray(String[]::new));
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    return result.output();
+  }
+
+  private static void current(RunningCluster site, String command) {
+    Sandrift.runHere(site.liveAdmin(), 0, command);
+  }
+
+  private static TestVolume volume(RunningCluster site) {
+    return new TestVolume(site.server(1).url("db"));
+  }
+}
