@@ -85,6 +85,8 @@ function showForm(state) {
     ),
   );
   preview(state);
+  // The preview hides the fields that don't apply yet.
+  if (document.activeElement.closest("[hidden]") || !dialog.contains(document.activeElement)) at("dialog-close").focus();
 }
 
 async function planOf(form) {

@@ -1,8 +1,9 @@
 // What demoting one mirror would do, and has done. The dialogs for one mirror and for several share this.
 import { send } from "../data/api.js";
 import { mirrorPath } from "../data/mirrors.js";
-import { siteOf } from "../parts/mirrors.js";
+import { adviceOn, siteOf } from "../parts/mirrors.js";
 import { checkField } from "./fields.js";
+import { HOST_CAUSES } from "./mirror-promotion.js";
 
 /** @import { Mirror } from "../data/mirrors.js" */
 /** @import { Result } from "./mirror-promotion.js" */
@@ -14,7 +15,7 @@ export const needsDemotion = ({ role }) => role !== "standby" && role !== "demot
  * Whether this is the site of a split brain that took over last.
  * @param {Mirror} mirror
  */
-export const isNewerSite = ({ state, epoch, peerEpoch }) => state === "split" && peerEpoch != null && epoch > peerEpoch;
+const isNewerSite = ({ state, epoch, peerEpoch }) => state === "split" && peerEpoch != null && epoch > peerEpoch;
 
 /** @param {Mirror} mirror */
 export function demotionWarnings(mirror) {
@@ -23,6 +24,7 @@ export function demotionWarnings(mirror) {
     isNewerSite(mirror) &&
       `This is ${siteOf(mirror)}, which took ${name} over last, and probably runs its hosts. To end the split brain, demote ${pair} instead. To keep the data of ${pair}, first promote the mirror there by force.`,
     !peerRole && `${pair} doesn't answer. Until one site is promoted, no host can use the volumes.`,
+    ...adviceOn(mirror, ["stopped", ...HOST_CAUSES]),
   ].filter((warning) => warning !== false);
 }
 

@@ -1,23 +1,24 @@
 // What promoting one mirror would do, and has done. The dialogs for one mirror and for several share this.
 import { get, send } from "../data/api.js";
 import { mirrorPath } from "../data/mirrors.js";
-import { lagOf, sentence, siteOf } from "../parts/mirrors.js";
+import { adviceOn, lagOf, siteOf } from "../parts/mirrors.js";
 import { ago, listed, time } from "../ui/format.js";
 
 /** @import { Mirror, Point } from "../data/mirrors.js" */
 /** @typedef {{ tone: string, text: string, notes?: (string | false)[], isPending?: boolean }} Result */
 
-const HOST_CAUSES = ["no-access", "name-taken", "unavailable"];
+/** These keep hosts from their volumes after any promotion. */
+export const HOST_CAUSES = ["no-access", "name-taken", "unavailable"];
 
 /** These are about the newest point, so they don't matter if an older one opens. */
-const NEWEST_POINT_CAUSES = ["rewound", "copying", "incomplete", "empty"];
+const NEWEST_POINT_CAUSES = ["rewound", "copying", "incomplete"];
 
 /**
+ * At a demoted site, the problems are those of the other site's standby.
  * @param {Mirror} mirror
  * @param {string[]} causes
  */
-const adviceOn = ({ role, problems }, causes) =>
-  role === "standby" ? problems.filter(({ cause, advice }) => advice && causes.includes(cause)).map(({ cause, advice }) => `${cause}: ${sentence(advice)}`) : [];
+const standbyAdvice = (mirror, causes) => (mirror.role === "standby" ? adviceOn(mirror, causes) : []);
 
 /**
  * The point that a forced promotion opens at a standby; missing if one must be chosen.
@@ -47,13 +48,14 @@ export const stopHosts = (sites) => `Stop the hosts at ${listed(sites)} first. S
  */
 export function promotionWarnings(mirror, force, point) {
   const { pair, role, peerRole, points } = mirror;
-  if (!force) return adviceOn(mirror, HOST_CAUSES);
+  if (!force) return standbyAdvice(mirror, HOST_CAUSES);
   if (role === "active") return [`This keeps the data of ${siteOf(mirror)}, and ${pair} must then be demoted.`];
   const isNewest = role !== "standby" || point === points.at(-1);
   return [
+    point?.volumeCount === 0 && "This recovery point is empty, so no volume opens.",
     peerRole === "active" && `${pair} still answers, and is active. Both sites would accept writes.`,
     peerRole === "demoted" && isNewest && `${pair} answers, and is demoted. Without force, nothing is lost.`,
-    ...adviceOn(mirror, isNewest ? [...HOST_CAUSES, ...NEWEST_POINT_CAUSES] : HOST_CAUSES),
+    ...standbyAdvice(mirror, isNewest ? [...HOST_CAUSES, ...NEWEST_POINT_CAUSES] : HOST_CAUSES),
   ].filter((warning) => warning !== false);
 }
 
@@ -85,7 +87,7 @@ function opened(before, after) {
   const closed = departed.map((each) => each.name);
   const notes = [closed.length > 0 && `These have left the mirror, and stay closed until you release them: ${closed.join(", ")}.`];
   if (volumes.length === 0) return { tone: "warn", text: `${active}, but has opened no volume.`, notes };
-  return adviceOn(before, ["no-access"]).length > 0
+  return standbyAdvice(before, ["no-access"]).length > 0
     ? { tone: "warn", text: `${active}, with ${volumes.join(", ")}. Its hosts still need access rules.`, notes }
     : { tone: "good", text: `${active}, and open to hosts: ${volumes.join(", ")}.`, notes };
 }

@@ -3,7 +3,7 @@ import { refreshed } from "../data/mirrors.js";
 import { followMirror, siteOf } from "../parts/mirrors.js";
 import { many, time } from "../ui/format.js";
 import { checkField, choiceField } from "./fields.js";
-import { demote, demotionEffect, demotionForm, demotionWarnings, isNewerSite, needsDemotion } from "./mirror-demotion.js";
+import { demote, demotionEffect, demotionForm, demotionWarnings, needsDemotion } from "./mirror-demotion.js";
 import { afterPromotion, dataAge, openingPoint, promote, promotionObstacle, promotionWarnings, stopHosts } from "./mirror-promotion.js";
 
 /** @import { Mirror, Point } from "../data/mirrors.js" */
@@ -28,7 +28,7 @@ export const demoteMirror = {
         warnings: [...demotionWarnings(mirror), check(values).warning],
         notes: [volumes.length > 0 && `Detach the hosts of ${volumes.join(", ")} first.`, demotionEffect(mirror)],
         obstacle: check(values).obstacle,
-        command: ["mirror", "demote", name, { force: values.force, yes: isNewerSite(mirror) }],
+        command: ["mirror", "demote", name, { force: values.force, yes: values.anyway }],
         run: () => demote(mirror, values.force),
       }),
     };

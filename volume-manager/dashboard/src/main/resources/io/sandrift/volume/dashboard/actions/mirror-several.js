@@ -7,7 +7,7 @@ import { listed, many } from "../ui/format.js";
 import { column, table } from "../ui/table.js";
 import { notice, soft } from "../ui/widgets.js";
 import { checkField } from "./fields.js";
-import { demote, demotionEffect, demotionForm, demotionWarnings, isNewerSite, needsDemotion } from "./mirror-demotion.js";
+import { demote, demotionEffect, demotionForm, demotionWarnings, needsDemotion } from "./mirror-demotion.js";
 import { afterPromotion, dataAge, openingPoint, promote, promotionObstacle, promotionWarnings, stopHosts } from "./mirror-promotion.js";
 
 /** @import { Mirror, MirrorList } from "../data/mirrors.js" */
@@ -190,7 +190,7 @@ export const demoteSeveral = (ticked) => ({
         notes: ["Detach the hosts of their volumes first.", skipped],
         detail: perMirror(mirrors, "What happens", demotionPlan),
         obstacle: check(values).obstacle,
-        commands: commands("demote", ticked, mirrors, { force: values.force, yes: mirrors.some(isNewerSite) }),
+        commands: commands("demote", ticked, mirrors, { force: values.force, yes: values.anyway }),
         run: () => changeEach(mirrors, "Demoted", (each) => demote(each, values.force)),
       }),
     };

@@ -74,7 +74,15 @@ export function intervalText(seconds) {
  * The server's advice ends without a full stop. Its first word stays as it is, since that may be a site's name.
  * @param {string} advice
  */
-export const sentence = (advice) => (advice.endsWith(".") ? advice : `${advice}.`);
+const sentence = (advice) => (advice.endsWith(".") ? advice : `${advice}.`);
+
+/**
+ * The advice on those of the mirror's problems that have one of these causes.
+ * @param {Mirror} mirror
+ * @param {string[]} causes
+ */
+export const adviceOn = ({ problems }, causes) =>
+  problems.filter(({ cause, advice }) => advice && causes.includes(cause)).map(({ cause, advice }) => `${cause}: ${sentence(advice)}`);
 
 /**
  * Every problem with its advice. A mirror that is ok may still report a failure that the next copy can overcome.
