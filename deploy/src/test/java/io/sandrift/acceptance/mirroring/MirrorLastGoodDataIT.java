@@ -27,7 +27,7 @@ class MirrorLastGoodDataIT extends PairedSitesFixture {
     east.run("volume delete emptied --yes --now");
 
     PairedSites.awaitCause(west, "emptied", "depleted");
-    west.eventually("alerts", "MirrorSourceLost");
+    west.eventually("cluster alerts", "MirrorSourceLost");
     west.run("mirror promote emptied --force --yes");
     west.assertHolds("emptied", last);
     assertThat(west.json("volume show emptied").at("/labels/guest").asText()).isEqualTo("1");

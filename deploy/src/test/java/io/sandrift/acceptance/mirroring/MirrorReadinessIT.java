@@ -1,9 +1,11 @@
 package io.sandrift.acceptance.mirroring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.backup.BackupSite;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,7 @@ class MirrorReadinessIT extends PairedSitesFixture {
         .contains("Warning", "gest=101");
 
     west.eventually("mirror status", "typo +standby +active +empty");
-    east.eventually("alerts", "MirrorNotReady");
+    east.eventually("cluster alerts", "MirrorNotReady");
   }
 
   @Test
@@ -31,7 +33,13 @@ class MirrorReadinessIT extends PairedSitesFixture {
     try {
       assertThat(PairedSites.awaitCause(west, "cut", "unreachable"))
           .contains("promote cut --force");
-      west.eventually("alerts", "(?m)critical.*MirrorUnreachable|MirrorUnreachable.*critical");
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .pollInterval(Duration.ofSeconds(1))
+          .untilAsserted(
+              () ->
+                  assertThat(west.run("cluster alerts"))
+                      .containsPattern("critical.*MirrorUnreachable|MirrorUnreachable.*critical"));
     } finally {
       sites.link.repair();
     }

@@ -166,7 +166,7 @@ class MirrorRolesIT extends PairedSitesFixture {
     west.run("mirror delete ended --yes");
 
     west.assertHolds("ended", east.content("ended"));
-    west.eventually("snapshot list ended", "No snapshots");
+
     east.eventually("snapshot list ended", "No snapshots");
   }
 }

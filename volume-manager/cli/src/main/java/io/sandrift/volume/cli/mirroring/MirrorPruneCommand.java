@@ -56,7 +56,7 @@ final class MirrorPruneCommand implements Runnable {
     shared.printResult(
         after,
         "Deleted %s of mirror '%s'. The space is freed in the background."
-            .formatted(Words.counted((int) deleted, "recovery point"), after.name()),
+            .formatted(Words.counted(deleted, "recovery point"), after.name()),
         after.points().stream()
             .findFirst()
             .map(

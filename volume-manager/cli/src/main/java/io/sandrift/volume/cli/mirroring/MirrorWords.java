@@ -74,7 +74,7 @@ final class MirrorWords {
   static String keep(MirrorView view) {
     long day = Duration.ofDays(1).toSeconds();
     return view.keepSeconds() % day == 0
-        ? Words.counted((int) (view.keepSeconds() / day), "day")
+        ? Words.counted(view.keepSeconds() / day, "day")
         : duration(view.keepSeconds());
   }
 
