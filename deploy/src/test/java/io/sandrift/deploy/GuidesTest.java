@@ -101,6 +101,28 @@ class GuidesTest {
                     }));
   }
 
+  @Test
+  void everyExampleInTheHelpIsAccepted() {
+    List<String> examples =
+        footers(SANDRIFT)
+            .flatMap(line -> Stream.of(line.split("[|;&(] ?(?=sandrift )|\\)$")))
+            .map(COMMAND::matcher)
+            .filter(Matcher::matches)
+            .map(command -> command.group(2))
+            .toList();
+
+    assertThat(examples).hasSizeGreaterThan(200);
+    assertThat(examples.stream().flatMap(example -> refusal(example).stream())).isEmpty();
+  }
+
+  private static Stream<String> footers(CommandLine command) {
+    return Stream.concat(
+        String.join("\n", command.getCommandSpec().usageMessage().footer())
+            .replace("\\\n", " ")
+            .lines(),
+        command.getSubcommands().values().stream().distinct().flatMap(GuidesTest::footers));
+  }
+
   @TestFactory
   Stream<DynamicTest> everyCommandAndOptionThatTheProseNamesExists() throws IOException {
     return pages()

@@ -36,7 +36,13 @@ public final class SharedHelp {
       return; // 'help' has its own, and an alias leads here a second time.
     }
     command.mixinStandardHelpOptions(true).versionProvider(command.root().versionProvider());
-    command.preprocessor(new FormerNames());
+    FormerNames formerNames = new FormerNames();
+    command.preprocessor(
+        (words, spec, none, info) -> {
+          formerNames.preprocess(words, spec, none, info);
+          DashedValues.allowIfUnambiguous(spec, words);
+          return false;
+        });
     UsageMessageSpec usage = command.usageMessage();
     usage.sortOptions(false).autoWidth(true).longOptionsMaxWidth(28);
     usage.exitCodeListHeading("%nExit codes:%n").exitCodeList(exitCodes(line));

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -64,9 +65,15 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
         problem = "there is no command '" + command.qualifiedName() + " " + word + "'";
         meant = commandFor(line, word, List.of(arguments));
       } else {
-        problem = "'" + word + "' is one word too many";
+        Optional<String> refusal = refusalOfValue(command, word);
+        problem = refusal.orElse("'" + word + "' is one word too many");
         boolean hasUnit = stray.size() > 1 && stray.get(1).matches("(?i)[kmgt]i?b?");
-        meant = optionFor(command, hasUnit ? word + stray.get(1) : word);
+        meant =
+            optionFor(command, hasUnit ? word + stray.get(1) : word)
+                // A refused name is rarely the value of a missing option.
+                .filter(
+                    option ->
+                        refusal.isEmpty() || option.equals("--" + word) || word.matches("\\d.*"));
       }
     }
     PrintWriter err = line.getErr();
@@ -75,6 +82,26 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
     err.println("'" + command.qualifiedName() + " --help' shows what there is.");
     err.flush();
     return ExitCode.USAGE;
+  }
+
+  /**
+   * Says why a parameter that could take one more word has refused this one. Picocli drops that
+   * reason if the word is optional, as in a list of names.
+   */
+  private static Optional<String> refusalOfValue(CommandSpec command, String word) {
+    for (PositionalParamSpec parameter : command.positionalParameters()) {
+      boolean isEndless = parameter.isMultiValue() && parameter.arity().max() <= 1;
+      if (parameter.converters().length > 0
+          && (isEndless || parameter.originalStringValues().size() < parameter.arity().max())) {
+        try {
+          parameter.converters()[0].convert(word);
+        } catch (Exception e) {
+          return Optional.of(
+              "Invalid value for %s: %s".formatted(parameter.paramLabel(), e.getMessage()));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Picocli's message, without its own terms. */
@@ -87,6 +114,9 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
     }
     return message
         .replaceAll("positional parameter at index \\S+ \\((.*?)\\)", "$1")
+        .replaceAll(
+            "^Expected parameter for option '(--[a-z-]+)' but found '(-[^-]..*)'$",
+            "$0; if that is its value, write $1=$2")
         .replaceAll("is not (an int|a long)$", "is not a whole number, or is too large")
         .replaceAll("is not a double$", "is not a number");
   }

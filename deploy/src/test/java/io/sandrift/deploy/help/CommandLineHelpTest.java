@@ -10,6 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class CommandLineHelpTest {
@@ -41,6 +42,9 @@ class CommandLineHelpTest {
           volume resize db --szie 1G    | Did you mean --size?
           disk set a:d1 hdd             | Did you mean --disk-class hdd?
           volume show db log            | 'log' is one word too many
+          snapshot list db My_Log       | 'My_Log' is one word too many
+          mirror test shop --suffix -old | write --suffix=-old
+          mirror test shop --suffix=-old --point --admin=x | Expected parameter
           volumes                       | Did you mean 'sandrift volume'?
           snap                          | Did you mean 'sandrift snapshot'?
           list volumes                  | Did you mean 'sandrift volume list'?
@@ -65,6 +69,40 @@ class CommandLineHelpTest {
 
     assertThat(exitCode).isEqualTo(2);
     assertThat(err.toString()).contains(answer).doesNotContain("index", "positional", "secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mirror create shop db, log --to west",
+        "mirror create shop db My_Log --to west",
+        "mirror create shop db My_Log",
+        "mirror set shop --add db,My_Log",
+        "backup create db My_Log",
+        "snapshot create db:a My_Log:a",
+        "snapshot changes db:a My_Log:a",
+        "snapshot list My_Log"
+      })
+  void aMistypedNameIsExplainedWhereverItStands(String line) {
+    StringWriter err = new StringWriter();
+
+    int exitCode = SANDRIFT.setErr(new PrintWriter(err)).execute(line.split(" "));
+
+    assertThat(exitCode).isEqualTo(2);
+    assertThat(err.toString())
+        .containsPattern("Invalid value for .*'(db,|My_Log)")
+        .doesNotContain("too many", "Did you mean");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-old", "-h", "-V2", "--point"})
+  void anAttachedValueMayLookLikeAnOption(String value) {
+    var parsed =
+        SANDRIFT.parseArgs(
+            "mirror", "test", "shop", "--suffix=" + value, "--point", "p", "-o", "json");
+
+    assertThat(parsed.subcommand().subcommand().matchedOptionValue("--suffix", ""))
+        .isEqualTo(value);
   }
 
   @ParameterizedTest
