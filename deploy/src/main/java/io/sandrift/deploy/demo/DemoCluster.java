@@ -1,6 +1,5 @@
 package io.sandrift.deploy.demo;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.server.node.setup.LocalZooKeeper;
@@ -18,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
@@ -111,31 +108,15 @@ final class DemoCluster implements AutoCloseable {
 
   /** From now on, restarts each server that exits, after a pause, and reports it. */
   void restartOnExit(Duration pause, Consumer<String> tell) {
-    ThreadFactory threads = new DefaultThreadFactory("demo-revival", true);
-    servers.forEach(server -> threads.newThread(() -> restartOnExit(server, pause, tell)).start());
-  }
-
-  private void restartOnExit(DemoServer server, Duration pause, Consumer<String> tell) {
-    while (!isClosed) {
-      try {
-        server.process().waitFor();
-        if (isClosed) {
-          return;
-        }
-        Duration away = server.takeRestartDelay(pause);
-        tell.accept(server.id() + " has ended, and is started again in " + away.toSeconds() + " s");
-        TimeUnit.MILLISECONDS.sleep(away.toMillis());
-        server.startAgain();
-        awaitRegistered(server, tell);
-        tell.accept(server.id() + " is back\n" + line(server));
-      } catch (IOException e) {
-        if (!isClosed) {
-          tell.accept(String.valueOf(e.getMessage()));
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
+    ServerRestarts restarts = new ServerRestarts(pause, () -> isClosed, tell);
+    for (DemoServer server : servers) {
+      restarts.watch(
+          server.id().value(),
+          server,
+          () -> {
+            awaitRegistered(server, tell);
+            return line(server);
+          });
     }
   }
 

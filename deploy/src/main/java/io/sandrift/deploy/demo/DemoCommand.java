@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -96,9 +98,9 @@ public final class DemoCommand implements Runnable {
   @Option(
       names = "--restart-after",
       paramLabel = "SECONDS",
-      defaultValue = "15",
-      description = "For how long a server that was killed stays away (default ${DEFAULT-VALUE}).")
-  private int restartAfter = 15;
+      description =
+          "For how long a server that was killed stays away (default 15; with --two-sites 120).")
+  private @Nullable Integer restartAfter;
 
   @Option(
       names = {"--story", "--skew"},
@@ -116,7 +118,7 @@ public final class DemoCommand implements Runnable {
   @Option(
       names = "--two-sites",
       description =
-          "Start two new clusters of one server instead. One mirrors its volumes to the other, is killed, and gets them back after a failover.")
+          "Start two new clusters of one server instead. One mirrors its volumes to the other, is killed, and gets them back after a failover. You can then kill a site yourself.")
   private boolean twoSites;
 
   @Option(
@@ -168,7 +170,7 @@ public final class DemoCommand implements Runnable {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
-    if (restartAfter < 1) {
+    if (restartAfter != null && restartAfter < 1) {
       throw new ParameterException(
           spec.commandLine(), "--restart-after " + restartAfter + " is not 1 or more");
     }
@@ -208,13 +210,7 @@ public final class DemoCommand implements Runnable {
 
   private void refuseOptionsOfOneCluster() {
     for (String option :
-        List.of(
-            "--story",
-            "--slow-disk",
-            "--servers",
-            "--restart-after",
-            "--volume",
-            "--volume-size")) {
+        List.of("--story", "--slow-disk", "--servers", "--volume", "--volume-size")) {
       if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
         throw new ParameterException(
             spec.commandLine(), option + " doesn't go with --two-sites; leave one out");
@@ -237,8 +233,7 @@ public final class DemoCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     try {
       if (twoSites) {
-        ClusterDemo.DemoOptions options = wishes(settings, wanted);
-        TwoSitesDemo.run(version, path, options.portal(), options.admin(), exit, out);
+        TwoSitesDemo.run(version, path, wishes(settings, wanted), out);
         return;
       }
       try (DemoDirectory directory = DemoDirectory.open(path, servers)) {
@@ -269,7 +264,9 @@ public final class DemoCommand implements Runnable {
           spec.commandLine(),
           "--portal and --admin take one address each, with " + servers + " ports after it");
     }
+    // A site must stay down long enough for a failover by hand.
+    int seconds = Objects.requireNonNullElse(restartAfter, twoSites ? 120 : 15);
     return new ClusterDemo.DemoOptions(
-        servers, portals.get(0), api, wanted, scene(), exit, Duration.ofSeconds(restartAfter));
+        servers, portals.get(0), api, wanted, scene(), exit, Duration.ofSeconds(seconds));
   }
 }

@@ -32,6 +32,14 @@ record DemoSite(
     server.awaitReady(READY_TIMEOUT, narrator::detail);
   }
 
+  /** The site's line in the banner. */
+  String line() {
+    return Banner.line(
+        name,
+        "pid %d  portal %s, dashboard http://%s/#/mirrors"
+            .formatted(server.process().pid(), portal, admin));
+  }
+
   String url(String volume) {
     return Banner.url(portal.toString(), new VolumeName(volume));
   }

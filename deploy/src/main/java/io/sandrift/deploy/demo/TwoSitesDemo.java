@@ -47,24 +47,21 @@ final class TwoSitesDemo {
   }
 
   /**
-   * Runs until the process ends, or until the scene does if {@code exits}.
-   *
-   * @param portal east's; west has the next port, as for {@code admin}
+   * Runs until the process ends, or until the scene does if the options say so. Their addresses are
+   * east's; west has the next ports.
    */
-  static void run(
-      String version, Path parent, HostPort portal, HostPort admin, boolean exits, PrintWriter out)
+  static void run(String version, Path parent, ClusterDemo.DemoOptions options, PrintWriter out)
       throws IOException, InterruptedException {
-    Ports.requireLoopback(admin);
+    Ports.requireLoopback(options.admin());
     try (DemoDirectory directory = DemoDirectory.open(parent.resolve(DIRECTORY), NAMES.size())) {
       TwoSitesDemo demo = new TwoSitesDemo(directory, out);
       Runtime.getRuntime().addShutdownHook(new Thread(demo::stop, "stop"));
-      demo.start(portal, admin);
-      demo.mayStop = !exits;
+      demo.start(options.portal(), options.admin());
+      demo.mayStop = !options.exits();
       demo.greet(version);
       boolean hasPassed = demo.play();
-      if (!exits) {
-        demo.tell(
-            "\nThe sites keep running, for you to try 'sandrift mirror' with --admin. Ctrl-C ends the demo.");
+      if (!options.exits()) {
+        demo.offerDrill(options.restartAfter());
         new CountDownLatch(1).await();
       }
       if (!hasPassed) {
@@ -98,13 +95,41 @@ final class TwoSitesDemo {
 
   private void greet(String version) {
     tell("Sandrift " + version + ": two sites are ready, each a cluster of one server");
-    for (DemoSite site : sites) {
-      tell(
-          Banner.line(
-              site.name(),
-              "portal %s, dashboard http://%s/#/mirrors".formatted(site.portal(), site.admin())));
-    }
+    sites.forEach(site -> tell(site.line()));
     tell(Banner.line("data", directory.path()));
+  }
+
+  /** Says how the user can play a disaster, and from now on restarts a site that is killed. */
+  private void offerDrill(Duration restartAfter) {
+    DemoSite east = sites.get(0);
+    DemoSite west = sites.get(1);
+    tell("\nThe sites keep running:");
+    sites.forEach(site -> tell(site.line()));
+    tell(
+        """
+
+        For a drill of your own, kill east, and let west take over:
+          kill -9 %d
+          sandrift mirror status --admin %s
+          sandrift mirror promote shop --force --admin %2$s
+        A killed site is started again after %d s (--restart-after). Then make east the standby:
+          sandrift mirror demote shop --admin %s
+        Ctrl-C ends the demo."""
+            .formatted(
+                east.server().process().pid(),
+                west.admin(),
+                restartAfter.toSeconds(),
+                east.admin()));
+    ServerRestarts restarts = new ServerRestarts(restartAfter, () -> isStopping, this::tell);
+    for (DemoSite site : sites) {
+      restarts.watch(
+          site.name(),
+          site.server(),
+          () -> {
+            site.awaitReady();
+            return site.line();
+          });
+    }
   }
 
   /** Returns whether all steps have succeeded. */
