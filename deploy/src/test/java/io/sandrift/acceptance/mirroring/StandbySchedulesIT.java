@@ -2,6 +2,9 @@ package io.sandrift.acceptance.mirroring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.acceptance.Browser;
+import io.sandrift.acceptance.Dashboard;
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,6 +29,20 @@ class StandbySchedulesIT extends PairedSitesFixture {
     west.run("backup schedule shown --to nas --every 1d --keep 3");
 
     west.eventually("backup status", "shown +nas +1d +never +never +starts at promotion");
+  }
+
+  @Test
+  void theDashboardShowsAScheduleThatWaits(@TempDir Path files) throws Exception {
+    Program.CHROMIUM.require();
+    sites.mirrorNewVolume("paged");
+    west.run("backup schedule paged --to nas --every 1d --keep 3");
+
+    try (Browser browser = Browser.start(files)) {
+      Dashboard dashboard = new Dashboard(browser, west.admin());
+      dashboard.open("/backups");
+
+      dashboard.awaitText("#page", "Starting at a mirror's promotion");
+    }
   }
 
   @Test
