@@ -1,10 +1,13 @@
 package io.sandrift.acceptance.mirroring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.acceptance.Sandrift;
 import io.sandrift.volume.catalog.Labels;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +32,22 @@ class LabelledDrillsIT extends PairedSitesFixture {
     west.run("mirror test db --with-labels");
 
     assertThat(labelsOf("db-test")).isEqualTo("mirror-test=db,mirror-test/tier=gold");
+  }
+
+  @Test
+  void theCloneOfAVolumeThatHasLeftGetsItsLabelsOfThatPoint() throws IOException {
+    for (String volume : List.of("stays", "leaves")) {
+      east.run("volume create " + volume + " --size 8MiB --partitions 4 --label team=old");
+    }
+    east.run("mirror create old --label team=old --to west --every 1h");
+    String point = west.json("mirror test old --suffix=-first").at("/point/name").asText();
+    east.run("volume delete leaves --yes");
+    west.run("mirror sync old");
+    await().atMost(Sandrift.DEADLINE).until(() -> labelsOf("leaves").isEmpty());
+
+    west.run("mirror test old --with-labels --point " + point);
+
+    assertThat(labelsOf("leaves-test")).isEqualTo("mirror-test=old,mirror-test/team=old");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.sandrift.server.mirroring;
 
 import io.sandrift.server.mirroring.site.MirrorRecords;
 import io.sandrift.server.mirroring.site.Site;
+import io.sandrift.server.mirroring.state.KeepRules;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.volume.catalog.CompanionZnodes;
@@ -52,7 +53,7 @@ public final class Drills {
     for (Volume volume : site.findAll(mirror.allVolumes().toList())) {
       Optional<SnapshotPoint> snapshot = site.snapshot(volume, point.name());
       if (snapshot.isPresent()) {
-        Labels labels = withLabels ? cloneLabels(name, volume) : Labels.NONE;
+        Labels labels = withLabels ? cloneLabels(mirror, point.name(), volume) : Labels.NONE;
         clones.put(volume, cloneSpec(volume, snapshot.get(), suffix, labels));
       }
     }
@@ -77,9 +78,18 @@ public final class Drills {
     }
   }
 
-  private static Labels cloneLabels(String mirror, Volume volume) {
+  /** They come from the point, since a volume may have been relabelled, or have left, after it. */
+  private static Labels cloneLabels(Mirror mirror, String point, Volume volume) {
+    Labels labels =
+        mirror
+            .allVolumes()
+            .filter(member -> member.id().equals(volume.id()))
+            .findAny()
+            .flatMap(member -> KeepRules.appearance(mirror.kept(), point, member.key()))
+            .map(former -> new Labels(former.labels()))
+            .orElse(volume.labels());
     try {
-      return DrillLabels.ofClone(mirror, volume.labels());
+      return DrillLabels.ofClone(mirror.name(), labels);
     } catch (IllegalArgumentException e) {
       throw new MirrorException(
           MirrorException.Reason.INVALID,
