@@ -105,7 +105,7 @@ class MirrorDisasterDashboardIT {
   void theDeletionOfASourceNamesItsMirror() throws Exception {
     east.open("/volumes/cache");
 
-    Dashboard.Done done = east.act("delete-volume", "typed=cache");
+    Dashboard.Done done = east.act("delete-volume", "typed=cache", "withSnapshots=true");
 
     assertThat(done.plan()).contains("belongs to the mirror shop", "standby at west");
   }
@@ -135,6 +135,7 @@ class MirrorDisasterDashboardIT {
   @Order(6)
   void aForcedPromotionWarnsThatNoHostCouldLogIn() throws Exception {
     atEast("access allow www --initiator iqn.2027-01.test:host");
+    atEast("access close www");
     atEast("mirror sync web");
     atEast("mirror sync shop");
     west.open("/mirrors/web");
