@@ -82,6 +82,21 @@ class MirrorLastGoodDataIT extends PairedSitesFixture {
   }
 
   @Test
+  void aVolumeThatLeavesThePromotedMirrorKeepsItsPoints() throws Exception {
+    east.run("volume create later --size 4MiB --label guest=2");
+    east.run("mirror create later --label guest=2 --to west --every 1h");
+    String point = PairedSites.points(west, "later").get(0);
+    overwrite("later", 9);
+    west.run("mirror promote later --force --yes");
+    east.run("mirror demote later");
+
+    west.run("volume label later guest-");
+    east.run("mirror sync later");
+
+    assertThat(west.json("snapshot show later:" + point).path("holds")).hasSize(1);
+  }
+
+  @Test
   void thePointsOfADeletedMirrorRemainAsSnapshots() throws Exception {
     sites.mirrorNewVolume("ended");
     byte[] good = east.content("ended");

@@ -72,6 +72,48 @@ class MirrorReadinessIT extends PairedSitesFixture {
   }
 
   @Test
+  void anAdoptedVolumeClosesLikeItsSource() throws Exception {
+    west.run("volume create adopted --size 4MiB --open");
+    east.run("volume create adopted --size 4MiB");
+    east.run("access close adopted");
+    east.run("mirror create adopted adopted --to west --no-wait");
+    PairedSites.awaitCause(west, "adopted", "stopped");
+
+    west.run("mirror adopt adopted --yes");
+
+    assertThat(west.json("access list adopted").path("open").asBoolean(true)).isFalse();
+  }
+
+  @Test
+  void aLossAtTheStandbyIsRepairedWithoutWaitingForTheInterval() throws Exception {
+    sites.mirrorNewVolume("lossy");
+    String point = PairedSites.points(west, "lossy").get(0);
+
+    west.countLoss("lossy");
+
+    west.eventually("mirror status lossy -o json", "\"opens\" ?: ?\"(?!" + point + ")");
+  }
+
+  @Test
+  void aReleasedVolumeCanJoinBesideItsSuccessor() throws Exception {
+    sites.mirrorNewVolume("keyed");
+    east.run("mirror demote keyed");
+    west.run("mirror promote keyed");
+    west.run("volume delete keyed --yes");
+    PairedSites.awaitCause(east, "keyed", "depleted");
+    east.run("mirror release keyed");
+    east.run("volume rename keyed keyed-old");
+    west.run("volume restore keyed");
+    east.run("mirror sync keyed");
+    west.run("mirror demote keyed");
+    east.run("mirror promote keyed");
+
+    east.run("mirror set keyed --add keyed-old");
+
+    sites.assertSameAfterSync("keyed", "keyed-old");
+  }
+
+  @Test
   void aVolumeForAttachedHostsNeedsNoRules() throws Exception {
     east.run("volume create attached --size 4MiB");
     east.run("access close attached");

@@ -87,7 +87,9 @@ class MirrorUpgradeIT {
   }
 
   @Test
-  void anUpgradedStandbyHoldsAVolumeThatLeftBeforeTheUpgrade() throws Exception {
+  void anUpgradedStandbySavesTheLastStateOfAVolumeThatLeftBeforeTheUpgrade() throws Exception {
+    volume(east).write(2, 0, MIB);
+    previous(west, "mirror sync shop");
     previous(east, "volume delete db --yes");
     previous(west, "mirror sync shop");
 
@@ -95,7 +97,11 @@ class MirrorUpgradeIT {
 
     west.awaitOutput("mirror status", "depleted", Sandrift.DEADLINE);
     current(west, "mirror promote shop --force --yes");
-    volume(west).assertHolds(1, 0, MIB);
+    String snapshots = Sandrift.runHere(west.liveAdmin(), 0, "snapshot list db");
+    current(
+        west,
+        "volume create last --from " + snapshots.replaceAll("(?s).*(db:last-state-\\S+).*", "$1"));
+    new TestVolume(west.server(1).url("last")).assertHolds(2, 0, MIB);
   }
 
   @Test

@@ -227,6 +227,11 @@ public final class MirrorCommands {
         adopted.add(MirroredVolume.of(part.key(), volume.id()).savingAs(snapshot));
       }
     }
+    // A restored backup has the openness of its origin, which nobody has chosen for a standby.
+    adopted.stream()
+        .map(MirroredVolume::id)
+        .filter(id -> site.access().of(id).isOpen())
+        .forEach(site.access()::startInheriting);
     Mirror closed =
         records.edit(
             mirror,

@@ -13,7 +13,7 @@ import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirrorReport;
 import io.sandrift.server.mirroring.state.PointContents;
-import io.sandrift.server.mirroring.state.Readiness;
+import io.sandrift.server.mirroring.state.RecoveryPoint;
 import io.sandrift.server.mirroring.state.Verification;
 import io.sandrift.server.mirroring.transfer.Round;
 import io.sandrift.server.mirroring.transfer.Verifier;
@@ -24,11 +24,11 @@ import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.space.Fullness;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -53,6 +53,9 @@ final class MirrorStep {
   /** On a nearly full site, a mirror that has made no progress for so long loses its points. */
   private static final Duration MAX_STANDSTILL = Duration.ofHours(1);
 
+  /** Looking for pending changes visits every volume, so the scheduler's other ticks skip it. */
+  private static final int TICKS_PER_CHANGE_CHECK = 4;
+
   /** What a leader needs for its steps. */
   record Tools(
       Site site,
@@ -69,6 +72,7 @@ final class MirrorStep {
   // Written by the thread that has set isRunning.
   private List<Object> lastTriggers = List.of();
   private List<Object> lastChanges = List.of();
+  private int ticks;
   private long dueAtNanos;
   private boolean hasFailed;
   private boolean wasRoundLast;
@@ -89,11 +93,13 @@ final class MirrorStep {
       lastTriggers = triggers;
       dueAtNanos = now + (mirror.is(MirrorRole.STANDBY) ? 0 : ROLE_CHANGE_GRACE.toNanos());
     }
-    List<Object> changes = pendingChanges(mirror);
-    if (!changes.isEmpty() && !changes.equals(lastChanges)) {
-      dueAtNanos = now;
+    if (++ticks % TICKS_PER_CHANGE_CHECK == 0) {
+      List<Object> changes = pendingChanges(mirror);
+      if (!changes.isEmpty() && !changes.equals(lastChanges)) {
+        dueAtNanos = now;
+      }
+      lastChanges = changes;
     }
-    lastChanges = changes;
     boolean isDue =
         now - dueAtNanos >= 0 || (!hasFailed && mirror.verification() != null && canFollow(mirror));
     isRunning.set(isDue);
@@ -120,12 +126,26 @@ final class MirrorStep {
       return List.of();
     }
     StandbyNames names = new StandbyNames(site, tools.records());
-    return Stream.<Object>concat(
-            Stream.of(peer.readiness())
-                .filter(its -> its.differsFrom(mirror.receivedOutline()))
-                .map(Readiness::outline),
-            names.missing(mirror).stream().filter(name -> names.obstacle(mirror, name).isEmpty()))
-        .toList();
+    List<Object> changes = new ArrayList<>();
+    if (peer.readiness().differsFrom(mirror.receivedOutline())) {
+      changes.add(peer.readiness().outline());
+    }
+    names.missing(mirror).stream()
+        .filter(name -> names.obstacle(mirror, name).isEmpty())
+        .forEach(changes::add);
+    mirror.newestPoint().stream()
+        .flatMap(point -> point.parts().stream())
+        .filter(part -> hasLostData(mirror, part))
+        .forEach(changes::add);
+    return changes;
+  }
+
+  private boolean hasLostData(Mirror mirror, RecoveryPoint.Part part) {
+    return mirror
+        .volume(part.key())
+        .flatMap(member -> site.find(member.id()))
+        .filter(volume -> site.losses(volume) != part.losses())
+        .isPresent();
   }
 
   private static boolean canFollow(Mirror mirror) {
@@ -280,9 +300,7 @@ final class MirrorStep {
                 .records()
                 .change(
                     rest,
-                    now ->
-                        KeepRules.afterPromotion(
-                            now.requireGenerationOf(rest), contents, site.clock().earliest())));
+                    now -> KeepRules.afterPromotion(now.requireGenerationOf(rest), contents)));
   }
 
   private boolean hasPassed(Instant start, Duration time) {

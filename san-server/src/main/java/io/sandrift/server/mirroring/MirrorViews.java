@@ -32,6 +32,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -47,11 +48,7 @@ public final class MirrorViews {
 
   /** What the alerts and the metrics need to know of a mirror. */
   public record Summary(
-      String name,
-      MirrorRole role,
-      List<String> volumes,
-      @Nullable Long lagSeconds,
-      MirrorDiagnosis diagnosis) {}
+      String name, MirrorRole role, List<String> volumes, MirrorDiagnosis diagnosis) {}
 
   private final Site site;
   private final MirrorRecords records;
@@ -135,8 +132,7 @@ public final class MirrorViews {
                 new Summary(
                     mirror.name(),
                     mirror.site().role(),
-                    volumeNames(mirror),
-                    lagSeconds(mirror),
+                    names(site.findAll(mirror.volumes())),
                     diagnosis(mirror)))
         .toList();
   }
@@ -196,6 +192,13 @@ public final class MirrorViews {
                     .formatted(mirror.pair()));
   }
 
+  public long longestLagSeconds() {
+    return records.cached().stream()
+        .mapToLong(mirror -> Objects.requireNonNullElse(lagSeconds(mirror), 0L))
+        .max()
+        .orElse(0);
+  }
+
   private @Nullable Long lagSeconds(Mirror mirror) {
     Instant syncedAt = mirror.syncedAt();
     return syncedAt == null
@@ -209,7 +212,11 @@ public final class MirrorViews {
     List<Volume> volumes =
         isFilling
             ? site.findAll(mirror.inactive())
-            : new SourceVolumes(site, records).chosen(mirror);
+            : new SourceVolumes(site, records).choice(mirror).volumes();
+    return names(volumes);
+  }
+
+  private static List<String> names(List<Volume> volumes) {
     return volumes.stream().map(volume -> volume.name().value()).toList();
   }
 

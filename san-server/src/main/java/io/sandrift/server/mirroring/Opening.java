@@ -21,7 +21,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -31,7 +30,7 @@ import java.util.Optional;
 record Opening(Site site, MirrorRecords records) {
 
   /**
-   * Checks that a standby can open a point, and saves what that would overwrite.
+   * Checks that a standby can open a point.
    *
    * @param wanted empty for {@link PromotionRules#usualPoint}
    * @param acceptsLoss whether the point may be marked as damaged
@@ -44,20 +43,15 @@ record Opening(Site site, MirrorRecords records) {
           "mirror '%s' has no complete recovery point here yet, so there is nothing to open",
           mirror.name());
     }
-    KeptSnapshots snapshots = new KeptSnapshots(site);
-    PointContents contents = snapshots.contents(mirror);
+    PointContents contents = new KeptSnapshots(site).contents(mirror);
     String name =
         wanted.isEmpty()
             ? PromotionRules.usualPoint(mirror, contents)
                 .orElseThrow(() -> mustChoose(mirror, contents))
             : wanted;
-    Mirror chosen = PromotionRules.choosing(mirror, name, contents);
+    Mirror chosen = PromotionRules.choosing(mirror, name, contents, site.now());
     site.findAll(chosen.volumes()).forEach(volume -> requireUsable(volume, name, acceptsLoss));
-    for (MirroredVolume member : mirror.inactive()) {
-      if (!chosen.holds(member.lastPoint()) && contents.of(name).contains(member.key())) {
-        snapshots.handToUser(site.findAll(List.of(member)), member.lastPoint()::equals);
-      }
-    }
+
     return chosen;
   }
 

@@ -107,7 +107,7 @@ public final class PointCommands {
             .filter(KeptPoint::isHeld)
             .map(KeptPoint::name)
             .collect(Collectors.toSet());
-    snapshots.handToUser(site.findAll(mirror.allVolumes().toList()), held::contains);
+    snapshots.handToUser(site.cache().volumes(), held::contains);
     return records.edit(
         mirror,
         draft -> draft.kept = KeepRules.without(draft.kept, point -> held.contains(point.name())));
@@ -121,11 +121,12 @@ public final class PointCommands {
    */
   Mirror releaseAll(Mirror seen, String received, boolean deletesPoints) {
     Mirror mirror = deletesPoints ? records.edit(seen, draft -> draft.kept = List.of()) : seen;
-    Set<String> kept = mirror.kept().stream().map(KeptPoint::name).collect(Collectors.toSet());
+    Mirror rest =
+        mirror.departed().isEmpty() ? mirror : departed.release(mirror, mirror.departed());
     snapshots.handToUser(
-        site.findAll(mirror.volumes()),
-        point -> kept.contains(point) || (!deletesPoints && point.equals(received)));
-    return mirror.departed().isEmpty() ? mirror : departed.release(mirror, mirror.departed());
+        site.cache().volumes(),
+        point -> rest.keeps(point) || (!deletesPoints && point.equals(received)));
+    return rest;
   }
 
   /**

@@ -3,11 +3,10 @@ package io.sandrift.server.mirroring;
 import io.sandrift.server.mirroring.site.MirrorRecords;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
-import io.sandrift.server.mirroring.state.SourceTraits;
+import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.mirroring.MirrorRole;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiPredicate;
 
 /**
  * Refuses requests about a volume that its mirror would silently undo or lose. The import mark
@@ -38,14 +37,16 @@ public final class VolumeGuards {
    */
   public void requireChangeable(Volume before, Volume after) {
     if (!before.labels().equals(after.labels())) {
-      refuseAtStandby(before, "labels", source -> true);
+      refuseAtStandby(before, "labels", (mirror, member) -> true);
     }
     if (!before.live().limits().equals(after.live().limits())) {
-      refuseAtStandby(before, "limits", source -> true);
+      refuseAtStandby(before, "limits", (mirror, member) -> true);
     }
-    if (before.live().multipath() && !after.live().multipath()) {
+    if (before.live().multipath() != after.live().multipath()) {
       refuseAtStandby(
-          before, "multipath setting", source -> source != null && source.isMultipath());
+          before,
+          "multipath setting",
+          (mirror, member) -> mirror.peer() != null && mirror.peer().readiness().isKnown());
     }
   }
 
@@ -53,15 +54,18 @@ public final class VolumeGuards {
    * @throws MirrorException if the volume is a standby whose source is protected
    */
   public void requireUnprotectable(Volume volume) {
-    refuseAtStandby(volume, "protection", source -> source != null && source.isProtected());
+    refuseAtStandby(
+        volume,
+        "protection",
+        (mirror, member) -> member.source() != null && member.source().isProtected());
   }
 
   private void refuseAtStandby(
-      Volume volume, String what, Predicate<@Nullable SourceTraits> travels) {
+      Volume volume, String what, BiPredicate<Mirror, MirroredVolume> travels) {
     Mirror mirror = records.having(volume).filter(its -> its.is(MirrorRole.STANDBY)).orElse(null);
     if (mirror != null
         && mirror.volumes().stream()
-            .anyMatch(member -> member.id().equals(volume.id()) && travels.test(member.source()))) {
+            .anyMatch(member -> member.id().equals(volume.id()) && travels.test(mirror, member))) {
       throw MirrorException.refused(
           "volume '%s' is a standby of mirror '%s', and gets its %s from site '%s'; change that there",
           volume.name(), mirror.name(), what, mirror.pair());

@@ -22,7 +22,6 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.mirroring.MirrorView;
-import java.util.Objects;
 
 /** Starts mirroring, and connects it to the server's volumes, metrics and alerts. */
 final class NodeMirroring {
@@ -96,15 +95,8 @@ final class NodeMirroring {
 
   private static void measure(Measurements metrics, Mirroring mirroring) {
     MirrorViews views = mirroring.views();
-    metrics.register(
-        ServerMetrics.MIRROR_LAG,
-        () ->
-            views.summaries().stream()
-                .map(MirrorViews.Summary::lagSeconds)
-                .filter(Objects::nonNull)
-                .mapToLong(Long::longValue)
-                .max()
-                .orElse(0));
+    metrics.register(ServerMetrics.MIRROR_LAG, views::longestLagSeconds);
+
     metrics.register(ServerMetrics.MIRRORS_BEHIND, () -> count(views, MirrorView.State.BEHIND));
     metrics.register(ServerMetrics.MIRRORS_SPLIT, () -> count(views, MirrorView.State.SPLIT));
     metrics.register(ServerMetrics.MIRROR_RECEIVED, mirroring.pairs()::receivedBytes);

@@ -13,6 +13,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CompanionZnodes;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -38,6 +39,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException.Code;
@@ -238,13 +240,32 @@ public final class AccessLists implements AutoCloseable {
    * Closes or opens a standby volume as its source is, unless an administrator has chosen either. A
    * volume with rules or users of its own is never opened.
    */
-  public void inherit(VolumeId volume, boolean isOpen) {
+  public void inherit(VolumeId volume, boolean isOpen, Precondition isStandby) {
     UnaryOperator<AccessList> following =
         list -> list.isInherited() && (list.isBare() || !isOpen) ? list.inheriting(isOpen) : list;
     AccessList known = lists.get(volume);
-    if (known == null || !following.apply(known).equals(known)) {
-      change(volume, following);
+    if (known != null && following.apply(known).equals(known)) {
+      return;
     }
+    Znodes.retrying(
+        "change an access list",
+        () -> {
+          List<CuratorOp> operations = new ArrayList<>(isStandby.checks());
+          operations.addAll(table.operations(volume.toString(), changing(following)));
+          Znodes.commit(zookeeper, operations);
+          return true;
+        });
+    reread(volume);
+  }
+
+  /** Lets an existing volume {@linkplain #inherit follow} a source from now on. */
+  public void startInheriting(VolumeId volume) {
+    change(volume, list -> list.inheriting(list.isOpen()));
+  }
+
+  private UnaryOperator<Optional<AccessList>> changing(UnaryOperator<AccessList> change) {
+    return before ->
+        Optional.of(change.apply(before.orElse(unlisted.inheriting(unlisted.isOpen()))));
   }
 
   private VolumeCatalog.Creation create(
@@ -274,14 +295,7 @@ public final class AccessLists implements AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public AccessList change(VolumeId volume, UnaryOperator<AccessList> change) {
-    AccessList changed =
-        table
-            .update(
-                volume.toString(),
-                before ->
-                    Optional.of(
-                        change.apply(before.orElse(unlisted.inheriting(unlisted.isOpen())))))
-            .orElseThrow();
+    AccessList changed = table.update(volume.toString(), changing(change)).orElseThrow();
     reread(volume);
     return changed;
   }

@@ -59,17 +59,10 @@ public record Offer(
       VolumeProperties.read(name.requireUnreserved(), properties);
     }
 
-    /**
-     * @param before what was known of the volume, which stands in for what a site of 0.7 leaves out
-     */
-    public SourceTraits traits(@Nullable SourceTraits before) {
-      return access != null
-          ? new SourceTraits(name, access, isMultipath, isProtected)
-          : new SourceTraits(
-              name,
-              isGuarded ? SourceTraits.Access.ATTACHED : SourceTraits.Access.OPEN,
-              before != null && before.isMultipath(),
-              before != null && before.isProtected());
+    public SourceTraits traits() {
+      SourceTraits.Access guessed =
+          isGuarded ? SourceTraits.Access.ATTACHED : SourceTraits.Access.OPEN;
+      return new SourceTraits(name, access == null ? guessed : access, isMultipath, isProtected);
     }
 
     public VolumeSpec spec() {

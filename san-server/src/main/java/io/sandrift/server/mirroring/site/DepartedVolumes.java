@@ -2,6 +2,7 @@ package io.sandrift.server.mirroring.site;
 
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.mirroring.state.DepartureRules;
+import io.sandrift.server.mirroring.state.KeptPoint;
 import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.server.mirroring.state.MirroredVolume;
@@ -10,12 +11,12 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeRefusedException;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotPoint;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,7 @@ public record DepartedVolumes(Site site, MirrorRecords records) {
 
   /**
    * Makes them ordinary volumes, each with the data of its last point, and with its recovery points
-   * as ordinary snapshots. One that is in no known point becomes an incomplete volume.
+   * as ordinary snapshots. One that is in no point becomes an incomplete volume.
    *
    * @return the new record
    */
@@ -56,25 +57,40 @@ public record DepartedVolumes(Site site, MirrorRecords records) {
     return mirror;
   }
 
-  private Mirror release(Mirror mirror, MirroredVolume member) {
-    Set<String> snapshots = new HashSet<>();
+  private Mirror release(Mirror seen, MirroredVolume member) {
     Optional<Volume> volume = site.find(member.id());
-    if (volume.isPresent()) {
+    List<String> snapshots =
+        volume.map(this::snapshotsOf).orElse(List.of()).stream().map(SnapshotPoint::name).toList();
+    Optional<String> point =
+        Stream.concat(seen.kept().stream().map(KeptPoint::name), Stream.of(member.lastPoint()))
+            .filter(snapshots::contains)
+            .reduce((older, newer) -> newer);
+    Mirror mirror =
+        point.isEmpty()
+            ? seen
+            : new StandbyGuard(site, records)
+                .saveUsersData(
+                    records.edit(
+                        seen,
+                        draft ->
+                            draft.changeVolumes(
+                                its ->
+                                    its.equals(member)
+                                        ? its.savingUnknownState(site.now())
+                                        : its)));
+    if (point.isPresent()) {
       new KeptSnapshots(site)
           .handToUser(
-              List.of(volume.get()),
-              point -> mirror.holds(point) || point.equals(member.lastPoint()));
-      snapshotsOf(volume.get()).forEach(snapshot -> snapshots.add(snapshot.name()));
-    }
-    boolean isComplete = snapshots.contains(member.lastPoint());
-    if (isComplete) {
+              List.of(volume.orElseThrow()),
+              name -> mirror.holds(name) || name.equals(member.lastPoint()));
       site.standbys().fence(volume.orElseThrow());
       site.standbys()
-          .discardSince(volume.orElseThrow(), member.lastPoint(), whileDeparted(mirror, member));
+          .discardSince(volume.orElseThrow(), point.get(), whileDeparted(mirror, member));
     }
+
     return records.changeOpening(
         mirror,
-        isComplete ? Set.of(member.id()) : Set.of(),
+        point.isPresent() ? Set.of(member.id()) : Set.of(),
         now ->
             without(now.requireGenerationOf(mirror), member)
                 .change(
@@ -82,10 +98,10 @@ public record DepartedVolumes(Site site, MirrorRecords records) {
                         draft.kept =
                             now.kept().stream()
                                 .map(
-                                    point ->
-                                        snapshots.contains(point.name())
-                                            ? point.withOneVolumeLess()
-                                            : point)
+                                    each ->
+                                        snapshots.contains(each.name())
+                                            ? each.withOneVolumeLess()
+                                            : each)
                                 .toList()));
   }
 

@@ -36,16 +36,14 @@ public record PointHolds(MirrorRecords records) implements Holds.Holders {
   private static Optional<Hold.Kind> kind(Mirror mirror, Volume volume, String point) {
     MirroredVolume member =
         mirror.allVolumes().filter(its -> its.id().equals(volume.id())).findAny().orElse(null);
-    if (member == null) {
-      return Optional.empty();
-    }
-    if (member.lastPoint().equals(point)) {
+    if (member != null && member.lastPoint().equals(point)) {
       return Optional.of(Hold.Kind.MIRROR);
     }
-    if (mirror.uses(point)) {
+    if (member != null && mirror.uses(point)) {
       return Optional.of(isOnlyBase(mirror, point) ? Hold.Kind.MIRROR_BASE : Hold.Kind.MIRROR);
     }
-    return Optional.of(Hold.Kind.MIRROR_KEPT).filter(any -> mirror.holds(point));
+    // Also for a volume that has left the mirror since a promotion.
+    return Optional.of(Hold.Kind.MIRROR_KEPT).filter(any -> mirror.keeps(point));
   }
 
   /** At the active site, a point that no standby is waiting for only saves time. */

@@ -41,15 +41,15 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
       return new Readiness(mirror.receivedOutline(), problems);
     }
     SourceVolumes source = new SourceVolumes(site, records);
-    List<Volume> chosen = source.chosen(mirror);
-    if (chosen.isEmpty()) {
+    SourceVolumes.Choice choice = source.choice(mirror);
+    if (choice.volumes().isEmpty()) {
       problems.add(empty(mirror, name));
     }
-    source.leftOut(mirror).stream()
+    choice.leftOut().stream()
         .findFirst()
         .map(volume -> leftOut(mirror, volume))
         .ifPresent(problems::add);
-    return new Readiness(source.outline(mirror, chosen), problems);
+    return new Readiness(source.outline(mirror, choice.volumes()), problems);
   }
 
   private Optional<MirrorView.Problem> depleted(Mirror mirror) {

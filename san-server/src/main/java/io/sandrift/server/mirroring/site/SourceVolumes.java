@@ -15,10 +15,13 @@ import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirroring.MirrorRole;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,7 +29,7 @@ import java.util.stream.Stream;
 /** Chooses the volumes of an active mirror, and takes its recovery points. */
 public record SourceVolumes(Site site, MirrorRecords records) {
 
-  /** The mirror with the volumes that are {@linkplain #chosen chosen} now. */
+  /** The mirror with the volumes that are {@linkplain #choice chosen} now. */
   public Mirror withCurrentVolumes(Mirror mirror) {
     if (!mirror.is(MirrorRole.ACTIVE)) {
       return mirror;
@@ -38,35 +41,41 @@ public record SourceVolumes(Site site, MirrorRecords records) {
                 member -> site.cache().volume(member.id()).filter(Volume::isInTrash).isPresent())
             .limit(Mirror.MAX_VOLUMES)
             .toList();
-    return withVolumes(mirror, chosen(mirror)).change(draft -> draft.trashed = trashed);
+    return withVolumes(mirror, choice(mirror).volumes()).change(draft -> draft.trashed = trashed);
   }
+
+  /**
+   * The volumes that the administrator has chosen.
+   *
+   * @param leftOut those that have the label and can't join, apart from standbys
+   */
+  public record Choice(List<Volume> volumes, List<Volume> leftOut) {}
 
   /**
    * The named volumes that aren't deleted, or those that have the label. A volume joins once it is
    * complete, and only if it has no other mirror. Doesn't block.
    */
-  public List<Volume> chosen(Mirror mirror) {
+  public Choice choice(Mirror mirror) {
     if (!mirror.is(MirrorRole.ACTIVE)) {
-      return site.findAll(mirror.volumes());
+      return new Choice(site.findAll(mirror.volumes()), List.of());
     }
-    boolean isNamed = mirror.settings().label().isEmpty();
-    return (isNamed ? site.findAll(known(mirror).toList()) : labelled(mirror))
-        .stream()
-            .filter(volume -> canBeIn(mirror, volume))
-            .limit(isNamed ? Mirror.MAX_VOLUMES : Long.MAX_VALUE)
-            .toList();
-  }
-
-  /** The volumes that have the label and can't join, apart from standbys. Doesn't block. */
-  List<Volume> leftOut(Mirror mirror) {
-    return mirror.settings().label().isEmpty() || !mirror.is(MirrorRole.ACTIVE)
-        ? List.of()
-        : labelled(mirror).stream()
-            .filter(volume -> !canBeIn(mirror, volume))
+    if (mirror.settings().label().isEmpty()) {
+      return new Choice(
+          site.findAll(known(mirror).toList()).stream()
+              .filter(volume -> canBeIn(mirror, volume))
+              .limit(Mirror.MAX_VOLUMES)
+              .toList(),
+          List.of());
+    }
+    Map<Boolean, List<Volume>> byFit =
+        labelled(mirror).stream().collect(Collectors.groupingBy(volume -> canBeIn(mirror, volume)));
+    return new Choice(
+        byFit.getOrDefault(true, List.of()),
+        byFit.getOrDefault(false, List.of()).stream()
             .filter(
                 volume ->
                     site.imports().cached(volume.id()).filter(ImportMark::isOfStandby).isEmpty())
-            .toList();
+            .toList());
   }
 
   /** See {@link SourceTraits#outline}. Doesn't block. */
@@ -101,7 +110,18 @@ public record SourceVolumes(Site site, MirrorRecords records) {
     return known(mirror)
         .filter(member -> member.id().equals(id))
         .findFirst()
-        .orElseGet(() -> MirroredVolume.of(id, id));
+        .orElseGet(() -> MirroredVolume.of(freeKey(mirror, id), id));
+  }
+
+  /** A volume that was released from this mirror has an id that may still be another one's key. */
+  private static VolumeId freeKey(Mirror mirror, VolumeId wanted) {
+    return Stream.concat(mirror.allVolumes(), mirror.trashed().stream())
+            .anyMatch(member -> member.key().equals(wanted))
+        ? freeKey(
+            mirror,
+            new VolumeId(
+                UUID.nameUUIDFromBytes(wanted.toString().getBytes(StandardCharsets.US_ASCII))))
+        : wanted;
   }
 
   /** Volumes that stay keep their keys and their order. */

@@ -1,12 +1,10 @@
 package io.sandrift.server.mirroring.state;
 
 import io.sandrift.volume.catalog.VolumeId;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +36,7 @@ public record Arrival(
 
   public Mirror applyTo(Mirror before) {
     RecoveryPoint previous = before.newestPoint().orElse(null);
-    Mirror aged = aged(before);
+    Mirror aged = KeepRules.aged(before, contents, now);
     Set<VolumeId> lost = DepartureRules.lostInBulk(recentPoints(aged), point.keys());
     boolean isNew = previous == null || !previous.name().equals(point.name());
     List<Appearance> changed =
@@ -51,26 +49,15 @@ public record Arrival(
               }
               draft.kept =
                   KeepRules.keepingHourly(KeepRules.remembering(draft.kept, changed), point, now);
+              if (KeepRules.recentCount(draft.kept) <= MAX_POINTS_PER_HOUR) {
+                draft.kept =
+                    KeepRules.keepingLastPoints(draft.kept, before.inactiveAmong(point.keys()));
+              }
               draft.settleOn(point);
             });
     Mirror updated =
         settled.change(draft -> draft.changeVolumes(volume -> updated(settled, volume, lost)));
-    return isNew ? withoutExpired(updated) : updated;
-  }
-
-  private Mirror aged(Mirror mirror) {
-    Duration time = mirror.retention().followedUntil(now, mirror.settings().interval());
-    return mirror.change(
-        draft -> {
-          draft.retention = mirror.retention().counted(now);
-          draft.kept =
-              mirror.kept().stream()
-                  .map(
-                      each ->
-                          each.name().equals(mirror.newestPointName()) ? each : each.olderBy(time))
-                  .toList();
-          draft.changeVolumes(volume -> volume.changingDeparture(its -> its.olderBy(time)));
-        });
+    return isNew ? KeepRules.withoutExpired(updated, contents) : updated;
   }
 
   private Stream<Set<VolumeId>> recentPoints(Mirror mirror) {
@@ -110,14 +97,5 @@ public record Arrival(
             || DepartureRules.wasProtected(mirror, volume.key())
         ? next.changingDeparture(Departure::held)
         : next;
-  }
-
-  private Mirror withoutExpired(Mirror mirror) {
-    Set<String> held = KeepRules.held(mirror, contents);
-    Predicate<KeptPoint> isDropped =
-        each ->
-            !held.contains(each.name())
-                && KeepRules.hasExpired(each, mirror.kept(), mirror.retention().keep());
-    return mirror.change(draft -> draft.kept = KeepRules.without(mirror.kept(), isDropped));
   }
 }

@@ -44,7 +44,7 @@ public final class KeepRules {
   }
 
   /** Whether a point has reached the end of its time, unless something holds it. */
-  static boolean hasExpired(KeptPoint point, List<KeptPoint> kept, Duration keep) {
+  private static boolean hasExpired(KeptPoint point, List<KeptPoint> kept, Duration keep) {
     boolean isFirstOfDay =
         kept.subList(0, kept.indexOf(point)).stream()
             .noneMatch(earlier -> isSame(ChronoUnit.DAYS, earlier.taken(), point.taken()));
@@ -113,27 +113,59 @@ public final class KeepRules {
   }
 
   /**
-   * The record of an active site, without what it kept as a standby if that has expired. It expires
-   * once the other site has a point that is newer than the promotion by the keep time.
-   *
-   * @param now by a clock that believes no jump
+   * The record after the other site has been followed, or has followed, until this time. Held
+   * points don't age, so that they outlast the end of their hold.
    */
-  public static Mirror afterPromotion(Mirror mirror, PointContents contents, Instant now) {
-    Instant syncedAt = mirror.syncedAt();
-    Duration keep = mirror.retention().keep();
-    Instant end = mirror.since().plus(keep);
-    if (syncedAt == null || syncedAt.isBefore(end) || now.isBefore(end)) {
-      return mirror;
-    }
+  static Mirror aged(Mirror mirror, PointContents contents, Instant until) {
+    Duration time = mirror.retention().followedUntil(until, mirror.settings().interval());
     Set<String> held = held(mirror, contents);
     return mirror.change(
         draft -> {
-          draft.kept = without(mirror.kept(), point -> !held.contains(point.name()));
-          draft.changeVolumes(
-              volume ->
-                  volume.changingDeparture(
-                      its ->
-                          its.olderBy(its.ageMillis() < keep.toMillis() ? keep : Duration.ZERO)));
+          draft.retention = mirror.retention().counted(until);
+          draft.kept =
+              mirror.kept().stream()
+                  .map(
+                      each ->
+                          mirror.uses(each.name()) || held.contains(each.name())
+                              ? each
+                              : each.olderBy(time))
+                  .toList();
+          draft.changeVolumes(volume -> volume.changingDeparture(its -> its.olderBy(time)));
         });
+  }
+
+  static Mirror withoutExpired(Mirror mirror, PointContents contents) {
+    Set<String> held = held(mirror, contents);
+    return mirror.change(
+        draft ->
+            draft.kept =
+                without(
+                    mirror.kept(),
+                    each ->
+                        !held.contains(each.name())
+                            && hasExpired(each, mirror.kept(), mirror.retention().keep())));
+  }
+
+  /** At an active site, what it kept as a standby ages only while the other site follows. */
+  public static Mirror afterPromotion(Mirror mirror, PointContents contents) {
+    Instant syncedAt = mirror.syncedAt();
+    return syncedAt == null
+            || syncedAt.equals(mirror.retention().countedAt())
+            || (mirror.kept().isEmpty() && mirror.inactive().isEmpty())
+        ? mirror
+        : withoutExpired(aged(mirror, contents, syncedAt), contents);
+  }
+
+  /** Keeps the last snapshots of departed volumes that are about to be overwritten, as if new. */
+  static List<KeptPoint> keepingLastPoints(List<KeptPoint> kept, List<MirroredVolume> returning) {
+    List<KeptPoint> all = new ArrayList<>(kept);
+    for (String name :
+        returning.stream().map(MirroredVolume::lastPoint).filter(its -> !its.isEmpty()).toList()) {
+      all.replaceAll(point -> point.name().equals(name) ? point.renewed() : point);
+      if (all.stream().map(KeptPoint::name).noneMatch(name::equals)) {
+        all.add(KeptPoint.partial(name));
+      }
+    }
+    return all;
   }
 }

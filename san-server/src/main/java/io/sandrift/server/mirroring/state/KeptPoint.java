@@ -3,10 +3,10 @@ package io.sandrift.server.mirroring.state;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +35,15 @@ public record KeptPoint(
     return new KeptPoint(point.name(), taken, point.parts().size(), 0, false, List.of());
   }
 
+  /** A point of which only some departed volumes have a snapshot, so that it is never complete. */
+  static KeptPoint partial(String name) {
+    return new KeptPoint(name, Names.timeOfPoint(name), Integer.MAX_VALUE, 0, false, List.of());
+  }
+
+  KeptPoint renewed() {
+    return new KeptPoint(name, taken, volumeCount, 0, isHeld, appearances);
+  }
+
   boolean hasReached(Duration age) {
     return ageMillis >= age.toMillis();
   }
@@ -53,13 +62,21 @@ public record KeptPoint(
     return new KeptPoint(name, taken, Math.max(0, volumeCount - 1), ageMillis, isHeld, appearances);
   }
 
-  /** Adds the appearances of those volumes for which it has none. */
+  /** Adds the appearances of those volumes for which it has none, and any later protection. */
   KeptPoint remembering(List<Appearance> later) {
-    Set<VolumeId> known = appearances.stream().map(Appearance::key).collect(Collectors.toSet());
-    List<Appearance> all =
-        Stream.concat(
-                appearances.stream(), later.stream().filter(each -> !known.contains(each.key())))
-            .toList();
-    return new KeptPoint(name, taken, volumeCount, ageMillis, isHeld, all);
+    Map<VolumeId, Appearance> all = new LinkedHashMap<>();
+    Stream.concat(appearances.stream(), later.stream())
+        .forEach(
+            each ->
+                all.merge(
+                    each.key(),
+                    each,
+                    (first, next) ->
+                        new Appearance(
+                            first.key(),
+                            first.name(),
+                            first.labels(),
+                            first.isProtected() || next.isProtected())));
+    return new KeptPoint(name, taken, volumeCount, ageMillis, isHeld, List.copyOf(all.values()));
   }
 }

@@ -3,6 +3,7 @@ package io.sandrift.server.mirroring.state;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ public record Mirror(
   public static final int MAX_MIRRORS = 256;
   public static final int MAX_VOLUMES = 64;
 
-  /** More than all kept points can have, even if each has other volumes. */
+  /** With those that have left. More would make the record too large. */
   private static final int MAX_STANDBY_VOLUMES = 32 * MAX_VOLUMES;
 
   /** A copy of the changeable components, for {@link #change}. */
@@ -246,6 +247,7 @@ public record Mirror(
           draft.pendingPoint = "";
           draft.requestedPoint = "";
           draft.verification = null;
+          draft.retention = retention.counted(null);
           draft.health = health.succeeded();
           if (next.is(MirrorRole.STANDBY)) {
             draft.syncedAt = next.hasHandedOver() ? now : null;
@@ -300,6 +302,10 @@ public record Mirror(
         .toList();
   }
 
+  List<MirroredVolume> inactiveAmong(Collection<VolumeId> keys) {
+    return inactive.stream().filter(volume -> keys.contains(volume.key())).toList();
+  }
+
   public boolean hasDeparted(VolumeId volume) {
     return departed().stream().anyMatch(member -> member.id().equals(volume));
   }
@@ -345,7 +351,11 @@ public record Mirror(
 
   /** Whether the snapshots of this name are needed. A point that was dropped never returns. */
   public boolean holds(String pointName) {
-    return uses(pointName) || kept.stream().anyMatch(point -> point.name().equals(pointName));
+    return uses(pointName) || keeps(pointName);
+  }
+
+  public boolean keeps(String pointName) {
+    return kept.stream().anyMatch(point -> point.name().equals(pointName));
   }
 
   /** Whether a round or a promotion needs the snapshots of this name. */

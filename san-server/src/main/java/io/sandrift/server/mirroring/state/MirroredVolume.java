@@ -1,6 +1,7 @@
 package io.sandrift.server.mirroring.state;
 
 import io.sandrift.volume.catalog.VolumeId;
+import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,13 @@ public record MirroredVolume(
 
   public MirroredVolume savingAs(String snapshot) {
     return new MirroredVolume(key, id, snapshot, source, departure);
+  }
+
+  /**
+   * A volume that left under 0.7 has no snapshot of its last state, which a rollback would drop.
+   */
+  public MirroredVolume savingUnknownState(Instant now) {
+    return lastPoint().isEmpty() ? savingAs(Names.stamped("last-state", now)) : this;
   }
 
   public MirroredVolume following(@Nullable SourceTraits traits) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.mirroring.state;
 
 import io.sandrift.volume.catalog.VolumeId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,11 +31,11 @@ public final class PromotionRules {
 
   /**
    * The standby's record with a point as its newest, which is the one that opens. The newer points
-   * stay, and the volumes that only they have are held.
+   * stay, and the volumes of the newest that it lacks are held.
    *
    * @throws MirrorException if the site lacks the point, or a part of it
    */
-  public static Mirror choosing(Mirror mirror, String name, PointContents contents) {
+  public static Mirror choosing(Mirror mirror, String name, PointContents contents, Instant now) {
     RecoveryPoint newest = mirror.newestPoint().orElseThrow();
     if (name.equals(newest.name())) {
       return mirror;
@@ -57,12 +58,17 @@ public final class PromotionRules {
             .map(key -> new RecoveryPoint.Part(key, 0))
             .toList();
     Transfer transfer = mirror.transfer();
+    List<MirroredVolume> returning = mirror.inactiveAmong(contents.of(name));
     return mirror.change(
         draft -> {
           draft.kept =
-              KeepRules.keeping(mirror.kept(), newest, newest.asOf()).stream()
-                  .map(point -> point.equals(chosen) ? point.held(false) : point)
+              KeepRules.keepingLastPoints(
+                      KeepRules.keeping(mirror.kept(), newest, newest.asOf()), returning)
+                  .stream()
+                  .map(point -> point.name().equals(name) ? point.held(false) : point)
                   .toList();
+          draft.changeVolumes(
+              volume -> returning.contains(volume) ? volume.savingUnknownState(now) : volume);
           // The volumes' counts of losses at that point aren't known, so it serves as no base.
           draft.settleOn(new RecoveryPoint(name, chosen.taken(), parts).distrusting(any -> true));
           draft.changeVolumes(

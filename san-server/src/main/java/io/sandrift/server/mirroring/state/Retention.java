@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the time since the round before, up to a limit. So neither a dead link nor a jump of the clock
  * makes them expire.
  *
- * @param countedAt when the last round ended; null before the first
+ * @param countedAt when the last round ended; null before the first in this role
  */
 public record Retention(long keepSeconds, @Nullable Instant countedAt) {
 
@@ -53,7 +53,7 @@ public record Retention(long keepSeconds, @Nullable Instant countedAt) {
         : Duration.between(countedAt, now);
   }
 
-  Retention counted(Instant now) {
+  Retention counted(@Nullable Instant now) {
     return new Retention(keepSeconds, now);
   }
 }

@@ -3,7 +3,9 @@ package io.sandrift.server.mirroring.state;
 import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds what is wrong with the roles of two sites, and says which command helps at which site.
@@ -28,6 +30,10 @@ record RoleAdvice(String mirror, Side here, Side there) {
     }
   }
 
+  /** Both sites must name the same one, even in a tie. */
+  private static final Comparator<Side> BY_DATA =
+      Comparator.comparing(Side::dataAsOf).thenComparing(side -> side.site.ownsOddEpochs());
+
   MirrorView.Problem split() {
     return Cause.SPLIT.problem(
         "both sites are active, and nothing is copied; to keep the data of %s, which took over last, stop the hosts at %s, and at %2$s, run 'sandrift mirror demote %s'. Its latest writes then stay as snapshots"
@@ -42,9 +48,7 @@ record RoleAdvice(String mirror, Side here, Side there) {
       return isHandingOver
           ? Optional.empty()
           : Optional.of(
-              force(
-                  "both sites are standbys",
-                  here.dataAsOf().isBefore(there.dataAsOf()) ? there : here));
+              force("both sites are standbys", Stream.of(here, there).max(BY_DATA).orElseThrow()));
     }
     if (here.site.epoch() == there.site.epoch()) {
       return Optional.empty();

@@ -11,7 +11,6 @@ import io.sandrift.server.mirroring.state.RecoveryPoint;
 import io.sandrift.server.mirroring.state.SourceTraits;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,12 +23,9 @@ record Arrivals(Site site) {
    * @param mirror the record before the point becomes its newest
    */
   Arrival of(Mirror mirror, Offer offer, RecoveryPoint point) {
-    Map<VolumeId, SourceTraits> sources = new HashMap<>();
-    for (Offer.Part part : offer.parts()) {
-      sources.put(
-          part.key(),
-          part.traits(mirror.volume(part.key()).map(MirroredVolume::source).orElse(null)));
-    }
+    Map<VolumeId, SourceTraits> sources =
+        offer.parts().stream().collect(Collectors.toMap(Offer.Part::key, Offer.Part::traits));
+
     Set<VolumeId> protectedKeys =
         mirror
             .allVolumes()

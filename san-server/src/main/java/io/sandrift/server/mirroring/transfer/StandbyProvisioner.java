@@ -26,9 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.apache.curator.framework.api.transaction.CuratorOp;
-import org.jspecify.annotations.Nullable;
 
 /** Gives the standby a volume for each one that is offered, and keeps their properties in step. */
 final class StandbyProvisioner {
@@ -149,35 +147,35 @@ final class StandbyProvisioner {
    * for the point's data, which may take long.
    */
   void applyTraits(Mirror mirror, Offer offer) {
-    VolumeTransitions transitions =
-        site.transitions().onlyIf(records.whileTrue(mirror, any -> true));
+    Precondition isStandby = records.whileTrue(mirror, any -> true);
+    VolumeTransitions transitions = site.transitions().onlyIf(isStandby);
     for (Offer.Part part : offer.parts()) {
       Volume volume = own(mirror, part).orElse(null);
       if (volume == null) {
         continue;
       }
       if (isAccessKnown(part)) {
-        site.access().inherit(volume.id(), !part.isGuarded());
+        site.access().inherit(volume.id(), !part.isGuarded(), isStandby);
       }
-      SourceTraits before = mirror.volume(part.key()).map(MirroredVolume::source).orElse(null);
-      SourceTraits source = part.traits(before);
-      if (mustChange(volume.live().multipath(), source, before, SourceTraits::isMultipath)) {
+      if (part.access() == null) {
+        continue;
+      }
+      if (volume.live().multipath() != part.isMultipath()) {
         transitions.setOwnProperties(
-            volume, Json.MAPPER.createObjectNode().put("multipath", source.isMultipath()));
+            volume, Json.MAPPER.createObjectNode().put("multipath", part.isMultipath()));
       }
-      if (mustChange(volume.status().isProtected(), source, before, SourceTraits::isProtected)) {
-        transitions.protect(volume, source.isProtected());
+      // What the standby's administrator has protected stays so, until the source lifts its own.
+      boolean wasProtected =
+          mirror
+              .volume(part.key())
+              .map(MirroredVolume::source)
+              .filter(SourceTraits::isProtected)
+              .isPresent();
+      if (volume.status().isProtected() != part.isProtected()
+          && (part.isProtected() || wasProtected)) {
+        transitions.protect(volume, part.isProtected());
       }
     }
-  }
-
-  /** What the standby's administrator has turned on stays on, until the source turns it off. */
-  private static boolean mustChange(
-      boolean isOn,
-      SourceTraits source,
-      @Nullable SourceTraits before,
-      Predicate<SourceTraits> trait) {
-    return trait.test(source) ? !isOn : isOn && before != null && trait.test(before);
   }
 
   /** Gives the volumes their source's names, labels and limits. A name that is taken waits. */

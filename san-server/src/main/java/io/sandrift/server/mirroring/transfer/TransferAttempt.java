@@ -205,7 +205,7 @@ final class TransferAttempt {
           volume.name(),
           KeepRules.oldestSpare(mirror, new KeptSnapshots(site).contents(mirror)).isEmpty()
               ? ""
-              : ". To delete the oldest recovery point, at the standby, run 'sandrift mirror prune "
+              : ". If the source's data are sound, its oldest recovery point can go: at the standby, run 'sandrift mirror prune "
                   + mirror.name()
                   + "'");
     }

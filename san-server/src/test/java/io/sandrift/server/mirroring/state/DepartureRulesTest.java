@@ -69,6 +69,7 @@ class DepartureRulesTest {
 
   @Test
   void aVolumeIsHeldThoughItsProtectionWasLiftedFirst() {
+    standby.receive(ROUND, "a", "b", "c");
     standby.protectedNames.add("c");
     standby.receive(ROUND, "a", "b", "c");
     standby.protectedNames.clear();
@@ -98,6 +99,21 @@ class DepartureRulesTest {
     standby.receive(ROUND, "a");
 
     assertHeld();
+  }
+
+  @Test
+  void aVolumeThatReturnsAfterDaysKeepsItsLastPointForTheKeepTime() {
+    standby.receive(ROUND, "a", "b");
+    String whole = standby.receive(ROUND, "a", "b");
+    String lastOfB = standby.receive(ROUND, "b");
+    standby.receive(ROUND);
+    for (int hour = 0; hour < 72; hour++) {
+      standby.idle(Duration.ofHours(1));
+    }
+
+    standby.receiveHourly(20, "a", "b");
+
+    assertThat(standby.kept()).contains(whole, lastOfB);
   }
 
   private void assertHeld(String... volumes) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -117,20 +117,25 @@ class KeepRulesTest {
   }
 
   @Test
-  void aPromotedSiteKeepsItsPointsUntilTheOtherHasFollowedForTheKeepTime() {
+  void aPromotedSitesPointsAgeOnlyWhileTheOtherSiteFollows() {
     standby.receiveHourly(3, "db");
-    Instant since = standby.mirror.since();
-    Function<Instant, List<KeptPoint>> keptWhenSyncedAt =
-        time ->
-            KeepRules.afterPromotion(
-                    standby.mirror.change(draft -> draft.syncedAt = time),
-                    standby.contents(),
-                    since.plus(Duration.ofDays(9)))
-                .kept();
+    Mirror promoted =
+        standby
+            .mirror
+            .in(MirrorRules.opened(MirrorRules.force(standby.mirror.site(), 1)), standby.now)
+            .change(draft -> draft.points = List.of());
+    List<Integer> counts = new ArrayList<>();
 
-    assertThat(keptWhenSyncedAt.apply(null)).hasSize(3);
-    assertThat(keptWhenSyncedAt.apply(since.plus(Duration.ofHours(23)))).hasSize(3);
-    assertThat(keptWhenSyncedAt.apply(since.plus(DAY))).isEmpty();
+    for (int hour = 0; hour <= 24; hour++) {
+      Instant syncedAt = standby.now.plus(Duration.ofDays(9).plusHours(hour));
+      promoted =
+          KeepRules.afterPromotion(
+              promoted.change(draft -> draft.syncedAt = syncedAt), standby.contents());
+      counts.add(promoted.kept().size());
+    }
+
+    assertThat(counts.subList(0, 23)).containsOnly(3);
+    assertThat(counts).last().isEqualTo(0);
   }
 
   @Test

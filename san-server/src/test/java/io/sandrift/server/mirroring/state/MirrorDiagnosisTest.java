@@ -6,6 +6,7 @@ import io.sandrift.volume.mirroring.MirrorRole;
 import io.sandrift.volume.mirroring.MirrorView;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -111,6 +112,16 @@ class MirrorDiagnosisTest {
             its ->
                 causes(its).equals(List.of("outdated"))
                     && its.advice().contains("promote shop --force"));
+  }
+
+  @Test
+  void twoStandbysWithEqualDataAdviseForcingTheSameSite() {
+    SiteRole odd = SiteRole.following(STANDBY);
+    Function<Mirror, String> advice =
+        mirror -> diagnose(mirror.change(draft -> draft.points = List.of()), "", 0).advice();
+
+    assertThat(advice.apply(mirror(odd, STANDBY))).contains("at west, run");
+    assertThat(advice.apply(mirror(STANDBY, odd))).contains("at east, run");
   }
 
   private static List<String> causes(MirrorDiagnosis diagnosis) {

@@ -48,7 +48,7 @@ class PromotionRulesTest {
     String old = standby.receive(ROUND, "a", "b");
     String newest = standby.receive(ROUND, "a", "b", "c");
 
-    Mirror chosen = PromotionRules.choosing(standby.mirror, old, standby.contents());
+    Mirror chosen = PromotionRules.choosing(standby.mirror, old, standby.contents(), standby.now);
 
     assertThat(chosen.volumes())
         .map(MirroredVolume::key)
@@ -63,7 +63,8 @@ class PromotionRulesTest {
     standby.receive(ROUND, "a", "b");
     standby.deleteSnapshot(old, "b");
 
-    assertThatThrownBy(() -> PromotionRules.choosing(standby.mirror, old, standby.contents()))
+    assertThatThrownBy(
+            () -> PromotionRules.choosing(standby.mirror, old, standby.contents(), standby.now))
         .hasMessageContaining("have been deleted");
   }
 
