@@ -147,6 +147,7 @@ class MirrorReadinessIT extends PairedSitesFixture {
             List.of(
                 "volume label fixed a=b",
                 "volume set fixed --max-iops 50",
+                "volume set fixed --multipath=true",
                 "volume unprotect fixed"))
         .allSatisfy(command -> assertThat(west.run(4, command)).contains("from site 'east'"));
   }

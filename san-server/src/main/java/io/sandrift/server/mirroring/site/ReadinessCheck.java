@@ -99,7 +99,7 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
     return mirror.newestPoint().isPresent()
             && mirror.volumes().isEmpty()
             && peer != null
-            && peer.readiness().outline().isEmpty()
+            && !peer.readiness().isKnown()
         ? Optional.of(empty(mirror, mirror.pair()))
         : Optional.empty();
   }

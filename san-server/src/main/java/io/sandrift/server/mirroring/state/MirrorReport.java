@@ -40,7 +40,7 @@ public record MirrorReport(
 
   /** This report, after an offer has shown the site's volumes as they are now. */
   public MirrorReport withOutline(String outline) {
-    return readiness.outline().isEmpty()
+    return !readiness.isKnown()
         ? this
         : new MirrorReport(
             id,

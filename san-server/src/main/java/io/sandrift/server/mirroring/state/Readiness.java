@@ -1,5 +1,6 @@
 package io.sandrift.server.mirroring.state;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.util.List;
@@ -32,8 +33,14 @@ public record Readiness(String outline, List<MirrorView.Problem> problems) {
             .toList();
   }
 
+  /** A site of 0.7 sends none. */
+  @JsonIgnore
+  public boolean isKnown() {
+    return !outline.isEmpty();
+  }
+
   /** Whether both outlines are known, and differ. */
   public boolean differsFrom(String otherOutline) {
-    return !outline.isEmpty() && !otherOutline.isEmpty() && !outline.equals(otherOutline);
+    return isKnown() && !otherOutline.isEmpty() && !outline.equals(otherOutline);
   }
 }
