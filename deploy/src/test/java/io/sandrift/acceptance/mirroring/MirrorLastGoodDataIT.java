@@ -78,7 +78,7 @@ class MirrorLastGoodDataIT extends PairedSitesFixture {
     west.run("mirror promote ransom --force --yes --point " + point);
 
     west.assertHolds("ransom", good);
-    assertThat(PairedSites.points(west, "ransom")).contains(newest);
+    assertThat(PairedSites.points(west, "ransom")).containsSubsequence(point, newest);
   }
 
   @Test

@@ -240,6 +240,13 @@ public final class MirrorViews {
     BiFunction<String, Instant, MirrorView.Point> view =
         (name, taken) ->
             new MirrorView.Point(name, taken, contents.of(name).size(), held.contains(name));
+    // After a promotion, the point that has opened may be older than kept ones.
+    Comparator<MirrorView.Point> order =
+        Comparator.comparing(
+            point ->
+                mirror.is(MirrorRole.STANDBY) && point.name().equals(mirror.newestPointName())
+                    ? Instant.MAX
+                    : point.taken());
     return Stream.concat(
             mirror.kept().stream()
                 .filter(
@@ -248,6 +255,7 @@ public final class MirrorViews {
                             && !contents.of(point.name()).isEmpty())
                 .map(point -> view.apply(point.name(), point.taken())),
             mirror.points().stream().map(point -> view.apply(point.name(), point.asOf())))
+        .sorted(order)
         .toList();
   }
 }

@@ -93,13 +93,13 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
         : "";
   }
 
-  /** A source of 0.7 doesn't report this itself. */
+  /** The source reports this too, unless it is of 0.7 or can't be reached. */
   private static Optional<MirrorView.Problem> emptyStandby(Mirror mirror) {
     MirrorReport peer = mirror.peer();
     return mirror.newestPoint().isPresent()
             && mirror.volumes().isEmpty()
             && peer != null
-            && !peer.readiness().isKnown()
+            && !peer.readiness().differsFrom(mirror.receivedOutline())
         ? Optional.of(empty(mirror, mirror.pair()))
         : Optional.empty();
   }

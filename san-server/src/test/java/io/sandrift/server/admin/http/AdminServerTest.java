@@ -460,7 +460,8 @@ class AdminServerTest {
     // Said only of incomplete figures, of deleted volumes, and of clones and their relatives.
     names.removeAll(List.of("missing", "deleted", "from", "origin", "relatives", "countedAt"));
     // Added by features that only a whole server has.
-    names.removeAll(List.of("limits", "use", "warnings", "import", "copy", "places", "damaged"));
+    names.removeAll(
+        List.of("limits", "use", "warnings", "import", "copy", "places", "damaged", "mirror"));
     assertThat(names).containsExactlyInAnyOrderElementsOf(fields);
   }
 
