@@ -5,8 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.backup.BackupSite;
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.mirroring.state.Mirror;
+import io.sandrift.server.mirroring.state.MirrorSettings;
+import io.sandrift.server.mirroring.state.SiteRole;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +51,39 @@ class MirrorReadinessIT extends PairedSitesFixture {
       sites.link.repair();
     }
     PairedSites.awaitState(west, "cut", "ok");
+  }
+
+  @Test
+  void twoMirrorsOfOneNameAreReportedAndOneCanBeDeleted() throws Exception {
+
+    west.run("volume create clash-west --size 4MiB");
+    west.run("mirror create clash clash-west --to east");
+    try (CuratorFramework zookeeper = east.zookeeper()) {
+      // As in an old image of the east, which has a former mirror of that name.
+      String id = PairedSites.points(east, "clash").get(0).replaceAll(".*-(.{8}).{8}", "$1");
+      String path = ZnodeTree.MIRRORS.path() + "/";
+      byte[] former =
+          Json.stored(
+              1,
+              Mirror.create(
+                  "0123abcd",
+                  "clash",
+                  "west",
+                  new MirrorSettings(30, "a=b"),
+                  SiteRole.FIRST,
+                  Instant.now()));
+      zookeeper
+          .transaction()
+          .forOperations(
+              zookeeper.transactionOp().delete().forPath(path + id),
+              zookeeper.transactionOp().create().forPath(path + "0123abcd", former));
+    }
+
+    assertThat(PairedSites.awaitCause(west, "clash", "stopped"))
+        .contains("at east, run 'sandrift mirror delete clash'");
+    east.run("mirror delete clash --yes");
+
+    east.eventually("mirror status", "clash +standby");
   }
 
   @Test

@@ -46,6 +46,16 @@ record PeerWatch(Site site, MirrorRecords records, Pairs pairs) {
         if (!mirror.observing(report, site.now()).equals(mirror)) {
           apply(mirror, report);
         }
+        boolean hasNamesake =
+            state.mirrors().stream()
+                .anyMatch(
+                    its ->
+                        its.name().equals(mirror.name())
+                            && !its.id().equals(mirror.id())
+                            && its.site().offersPoints());
+        if (hasNamesake != mirror.hasNamesake()) {
+          records.edit(mirror, draft -> draft.hasNamesake = hasNamesake);
+        }
       } catch (MirrorException e) {
         log.debug("Mirror '{}' is polled again later: {}", mirror.name(), e.getMessage());
       }

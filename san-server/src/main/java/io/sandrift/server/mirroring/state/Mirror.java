@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestedPoint the point with which this standby has asked for the active role; else
  *     empty. The other site can't make it active unasked
  * @param syncedAt the standby has every write from before this time; null if that isn't known
+ * @param hasNamesake whether the other site has another mirror of this name that is no standby
  * @param peer the other site's last report; null if it lacks the mirror, or if it hasn't answered
  *     since this site was forced
  */
@@ -62,6 +63,7 @@ public record Mirror(
     @Nullable Instant syncedAt,
     Health health,
     long syncRequests,
+    boolean hasNamesake,
     @Nullable MirrorReport peer) {
 
   public static final int MAX_MIRRORS = 256;
@@ -90,6 +92,7 @@ public record Mirror(
     public @Nullable Instant syncedAt;
     public Health health;
     public long syncRequests;
+    public boolean hasNamesake;
     public @Nullable MirrorReport peer;
 
     private Draft(Mirror mirror) {
@@ -111,6 +114,7 @@ public record Mirror(
       syncedAt = mirror.syncedAt;
       health = mirror.health;
       syncRequests = mirror.syncRequests;
+      hasNamesake = mirror.hasNamesake;
       peer = mirror.peer;
     }
 
@@ -203,6 +207,7 @@ public record Mirror(
         null,
         Health.NEW,
         0,
+        false,
         null);
   }
 
@@ -231,6 +236,7 @@ public record Mirror(
         draft.syncedAt,
         draft.health,
         draft.syncRequests,
+        draft.hasNamesake,
         draft.peer);
   }
 

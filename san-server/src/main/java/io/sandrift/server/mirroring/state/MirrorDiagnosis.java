@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Sums up a mirror's state for an administrator. The state is ok only if a forced promotion would
@@ -45,10 +46,11 @@ public record MirrorDiagnosis(
       found.add(roles(mirror, peer, facts).split());
     }
     if (!facts.linkFailure.isEmpty() || peer == null) {
-      found.add(facts.linkFailure.isEmpty() ? missing(mirror, facts) : unreachable(mirror, facts));
+      MirrorView.Problem absence =
+          facts.linkFailure.isEmpty() ? missing(mirror, facts) : unreachable(mirror, facts);
+      found.add(absence);
       if (!mirror.hasSplitBrain()) {
-        lagging(mirror, facts, "the lag is over five minutes, and over three intervals")
-            .ifPresent(found::add);
+        lagging(mirror, facts, absence.advice()).ifPresent(found::add);
       }
     } else if (!mirror.hasSplitBrain()) {
       failure = failure(mirror, peer);
@@ -171,6 +173,12 @@ public record MirrorDiagnosis(
   }
 
   private static MirrorView.Problem missing(Mirror mirror, Facts facts) {
+    if (mirror.hasNamesake() && !mirror.is(MirrorRole.STANDBY)) {
+      List<String> sites = Stream.of(facts.site, mirror.pair()).sorted().toList();
+      return Cause.STOPPED.problem(
+          "each site has a mirror '%1$s' of its own, so neither is copied; delete the one that you don't need, which erases no volume: at %2$s, run 'sandrift mirror delete %1$s', or the same at %3$s"
+              .formatted(mirror.name(), sites.get(0), sites.get(1)));
+    }
     return mirror.is(MirrorRole.STANDBY)
         ? Cause.ENDED.problem(
             "site '%s' no longer has this mirror; at %s, run 'sandrift mirror delete %s', which opens the volumes, and keeps the recovery points as snapshots"
