@@ -410,6 +410,11 @@ public final class RunningCluster implements AutoCloseable {
     prepare(id, more).launch();
   }
 
+  /** Adds a server that doesn't run yet, so that it can get its variables first. */
+  public Server addStopped(String id) {
+    return prepare(id);
+  }
+
   /** Kills all servers at the same moment. */
   public void killAll() throws InterruptedException {
     servers().forEach(server -> server.process.destroyForcibly());

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of one run of {@link MirrorFaultsIT}: its steps, its counts, and the first failure in
- * any of its threads, which ends the others' waits. Safe for all threads.
+ * The record of one seed of a search: its steps, its counts, and the first failure in any of its
+ * threads, which ends the others' waits. Safe for all threads.
  */
-final class RunJournal {
+public final class RunJournal {
   /** Nothing has to make progress under faults, so this counts from their end at the earliest. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -34,22 +34,22 @@ final class RunJournal {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile long faultsEnd = System.nanoTime();
 
-  synchronized void note(String text) {
+  public synchronized void note(String text) {
     lines.add(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + text);
   }
 
   /** Counts a fault that has hit something. */
-  synchronized void countFault(Object kind, String where) {
+  public synchronized void countFault(Object kind, String where) {
     note("fault " + kind + ": " + where);
     faults.merge(kind.toString(), 1, Integer::sum);
   }
 
   /** Counts a change of the active site, after its contents were checked. */
-  synchronized void countSwitch(String kind) {
+  public synchronized void countSwitch(String kind) {
     switches.merge(kind, 1, Integer::sum);
   }
 
-  synchronized void countStep(String kind) {
+  public synchronized void countStep(String kind) {
     steps.merge(kind, 1, Integer::sum);
   }
 
@@ -98,7 +98,7 @@ final class RunJournal {
   }
 
   /** Polls a condition in the calling thread. */
-  void await(String what, Callable<Boolean> condition) throws Exception {
+  public void await(String what, Callable<Boolean> condition) throws Exception {
     long began = System.nanoTime();
     requireNoFailure();
     while (!condition.call()) {
@@ -111,11 +111,11 @@ final class RunJournal {
     }
   }
 
-  synchronized List<String> lines() {
+  public synchronized List<String> lines() {
     return List.copyOf(lines);
   }
 
-  synchronized String counts() {
+  public synchronized String counts() {
     return "%d faults %s%n  %d switches %s%n  %d other steps %s"
         .formatted(sum(faults), faults, sum(switches), switches, sum(steps), steps);
   }

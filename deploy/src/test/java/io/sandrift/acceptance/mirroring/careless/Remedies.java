@@ -1,0 +1,75 @@
+package io.sandrift.acceptance.mirroring.careless;
+
+import io.sandrift.acceptance.Sandrift;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Runs an advised command as a person would: it fills in the placeholders, and confirms. */
+final class Remedies {
+  private final TwoSites sites;
+  private final Console console;
+  private int names;
+
+  Remedies(TwoSites sites, Console console) {
+    this.sites = sites;
+    this.console = console;
+  }
+
+  /** The advised commands that change something, and that suit two sites which both run. */
+  List<Command> advisedBy(MirrorStatus status) {
+    Site standby = status.isStandby() ? status.site() : sites.other(status.site());
+    List<Command> all =
+        new Advice(status.advice(), status.site().name(), standby.name())
+            .steps().stream()
+                .map(step -> new Command(sites.named(step.site()), step.line()))
+                .filter(command -> !command.verb().matches(".*(status|list|show|capacity)"))
+                .toList();
+    boolean presumesDisaster = status.cause().equals("unreachable");
+    // Deleting the mirror as a last resort would hide every dead end.
+    return all.stream()
+        .filter(command -> !(presumesDisaster && command.is("mirror promote")))
+        .filter(command -> !command.is("mirror delete") || command.equals(all.get(0)))
+        .toList();
+  }
+
+  void run(Command advised) throws Exception {
+    Site site = advised.site();
+    if (advised.is("mirror token", "mirror pair")) {
+      Site inviting = advised.is("mirror token") ? site : sites.other(site);
+      if (!console.pair(inviting, true)) {
+        console.pair(inviting, false);
+      }
+      return;
+    }
+    List<String> words = new ArrayList<>();
+    for (String word : advised.words()) {
+      words.add(filledIn(word, advised, words.size()));
+    }
+    String help = Sandrift.call(words.get(0), words.get(1), "--help").output();
+    Stream.of("--yes", "--no-wait")
+        .filter(option -> help.contains(" " + option + " ") && !advised.has(option))
+        .forEach(words::add);
+    console.run(new Command(site, words));
+  }
+
+  private String filledIn(String word, Command advised, int position) throws Exception {
+    return switch (word) {
+      case "SIZE" -> "1GiB";
+      case "RATE" -> "none";
+      case "IQN" -> Hosts.APPLICATION;
+      case "NAME", "NEW", "VOLUME" ->
+          advised.is("volume rename", "volume create") && (position > 2 || !word.equals("VOLUME"))
+              ? "advised-" + ++names
+              : newVolume(advised.site());
+      default -> word;
+    };
+  }
+
+  private String newVolume(Site site) throws Exception {
+    String name = "advised-" + ++names;
+    console.run(site, "volume create " + name + " " + VolumeSteps.SMALL + " --open");
+    console.run(site, Command.WRITE + " " + name);
+    return name;
+  }
+}
