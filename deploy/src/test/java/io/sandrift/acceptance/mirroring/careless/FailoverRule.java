@@ -4,9 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.mirroring.RunJournal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,6 +31,9 @@ final class FailoverRule {
   private final Intentions intentions;
   private final RunJournal journal;
   private final Violations violations;
+
+  /** Each gets one promotion, or a lasting fault would undo every recovery. */
+  private final Set<String> testedSuspects = new HashSet<>();
 
   FailoverRule(
       TwoSites sites,
@@ -97,24 +103,33 @@ final class FailoverRule {
       return;
     }
     List<ListedVolume> chosen = intentions.chosen(active.get());
-    if (mustPromote || looksWrong(claim.get(), standby.get(), chosen)) {
-      journal.note("a failover tests " + statuses);
+    List<String> suspects = suspects(claim.get(), standby.get(), chosen);
+    if (testedSuspects.addAll(suspects) || mustPromote) {
+      journal.note("a failover tests " + suspects + " after " + statuses);
       failOver(claim.get(), standby.get().site(), chosen);
     }
   }
 
-  private boolean looksWrong(MirrorStatus claim, MirrorStatus standby, List<ListedVolume> chosen)
+  private List<String> suspects(MirrorStatus claim, MirrorStatus standby, List<ListedVolume> chosen)
       throws Exception {
+    List<String> suspects = new ArrayList<>();
     for (ListedVolume source : chosen) {
       Optional<ListedVolume> copy = standby.site().volume(source.name());
-      if (copy.isEmpty()
-          || !standby.volumes().contains(source.name())
-          || !hasSameProperties(source, copy.get())
-          || accessLooksWrong(source, copy.get())) {
-        return true;
+      if (copy.isEmpty() || !standby.volumes().contains(source.name())) {
+        suspects.add("the name of " + source);
+      } else if (!hasSameProperties(source, copy.get())) {
+        suspects.add("the properties of " + source);
+      } else if (accessLooksWrong(source, copy.get())) {
+        suspects.add("the access list " + copy.get().accessList() + " of " + source);
       }
     }
-    return chosen.isEmpty() || claim.syncedAt().filter(oldestAllowed(claim)::isBefore).isEmpty();
+    if (chosen.isEmpty()) {
+      suspects.add("the emptiness of " + claim.name());
+    }
+    if (claim.syncedAt().filter(oldestAllowed(claim)::isBefore).isEmpty()) {
+      suspects.add("the lag since " + claim.syncedAt());
+    }
+    return suspects;
   }
 
   private boolean accessLooksWrong(ListedVolume source, ListedVolume copy) throws Exception {

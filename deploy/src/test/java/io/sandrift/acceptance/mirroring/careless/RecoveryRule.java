@@ -103,11 +103,11 @@ final class RecoveryRule {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       for (MirrorStatus trouble : troubles) {
         for (Command command : remedies.advisedBy(trouble)) {
-          String key = gist(List.of(trouble)).toString() + command;
+          String key = gist(List.of(trouble)).toString() + trouble.json().path("epoch") + command;
           if (attempts.getOrDefault(key, 0) == attempt) {
             attempts.put(key, attempt + 1);
             journal.countStep("advice followed");
-            remedies.run(command);
+            remedies.run(command, trouble);
             return true;
           }
         }

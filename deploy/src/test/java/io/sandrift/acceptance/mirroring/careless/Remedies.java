@@ -19,12 +19,15 @@ final class Remedies {
   /** The advised commands that change something, and that suit two sites which both run. */
   List<Command> advisedBy(MirrorStatus status) {
     Site standby = status.isStandby() ? status.site() : sites.other(status.site());
-    List<Command> all =
-        new Advice(status.advice(), status.site().name(), standby.name())
-            .steps().stream()
-                .map(step -> new Command(sites.named(step.site()), step.line()))
-                .filter(command -> !command.verb().matches(".*(status|list|show|capacity)"))
-                .toList();
+    List<Command> all = new ArrayList<>();
+    for (Command command : commandsIn(status.advice(), status.site(), standby)) {
+      if (command.is("volume show")) {
+        all.addAll(commandsIn(Console.print(command).output(), command.site(), standby));
+      } else {
+        all.add(command);
+      }
+    }
+    all.removeIf(command -> command.verb().matches(".*(status|list|show|capacity)"));
     boolean presumesDisaster = status.cause().equals("unreachable");
     // Deleting the mirror as a last resort would hide every dead end.
     return all.stream()
@@ -33,7 +36,12 @@ final class Remedies {
         .toList();
   }
 
-  void run(Command advised) throws Exception {
+  private List<Command> commandsIn(String text, Site shownAt, Site standby) {
+    return new Advice(text, shownAt.name(), standby.name())
+        .steps().stream().map(step -> new Command(sites.named(step.site()), step.line())).toList();
+  }
+
+  void run(Command advised, MirrorStatus status) throws Exception {
     Site site = advised.site();
     if (advised.is("mirror token", "mirror pair")) {
       Site inviting = advised.is("mirror token") ? site : sites.other(site);
@@ -44,7 +52,7 @@ final class Remedies {
     }
     List<String> words = new ArrayList<>();
     for (String word : advised.words()) {
-      words.add(filledIn(word, advised, words.size()));
+      words.add(word.equals("LABEL") ? status.label() : filledIn(word, advised));
     }
     String help = Sandrift.call(words.get(0), words.get(1), "--help").output();
     Stream.of("--yes", "--no-wait")
@@ -53,15 +61,12 @@ final class Remedies {
     console.run(new Command(site, words));
   }
 
-  private String filledIn(String word, Command advised, int position) throws Exception {
+  private String filledIn(String word, Command advised) throws Exception {
     return switch (word) {
       case "SIZE" -> "1GiB";
       case "RATE" -> "none";
       case "IQN" -> Hosts.APPLICATION;
-      case "NAME", "NEW", "VOLUME" ->
-          advised.is("volume rename", "volume create") && (position > 2 || !word.equals("VOLUME"))
-              ? "advised-" + ++names
-              : newVolume(advised.site());
+      case "NAME" -> advised.is("volume rename") ? "advised-" + ++names : newVolume(advised.site());
       default -> word;
     };
   }
