@@ -19,7 +19,6 @@ import io.sandrift.server.admin.cluster.ServersResource;
 import io.sandrift.server.admin.cluster.UsersResource;
 import io.sandrift.server.admin.cluster.ZonesResource;
 import io.sandrift.server.admin.http.AdminResource;
-import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.mirrors.LinkResource;
 import io.sandrift.server.admin.mirrors.MirrorsResource;
 import io.sandrift.server.admin.mirrors.PairsResource;
@@ -55,10 +54,10 @@ import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.snapshots.TargetSessions;
 import io.sandrift.server.admin.volumes.AccessResource;
 import io.sandrift.server.admin.volumes.AttachmentsResource;
+import io.sandrift.server.admin.volumes.ChangeGuard;
 import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.DeletionRequests;
-import io.sandrift.server.admin.volumes.Growth;
 import io.sandrift.server.admin.volumes.HostTokensResource;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
@@ -90,7 +89,6 @@ import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
 import io.sandrift.server.monitoring.metrics.WorkerGauges;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.rebuild.CheckWaiver;
 import io.sandrift.server.replication.reconcile.Reconciler;
@@ -254,7 +252,10 @@ final class AdminResources {
                     cacheMode, settings.get(ServerSettings.VOLUME_LOCALITY))),
             admission,
             lineageLookup,
-            new Growth(quotas, volumes.access().imports()::requireManageable),
+            new ChangeGuard(
+                quotas,
+                volumes.access().imports()::requireManageable,
+                jobs.mirroring().guards()::requireChangeable),
             new DeletionRequests(usageQuery, lineageLookup, mounts::requireNone, quotas, deletions),
             link),
         new VolumeStatusResource(
@@ -262,6 +263,7 @@ final class AdminResources {
             transitions,
             detachments,
             volumes.access().imports()::requireManageable,
+            jobs.mirroring().guards()::requireUnprotectable,
             views::settledView,
             link),
         new TrashResource(
@@ -301,7 +303,10 @@ final class AdminResources {
         classes,
         all ->
             RecoveryResource.addedTo(
-                clones.addedTo(imports.addedTo(use.fieldsOf(all))), damage(), storage.mirror()),
+                clones.addedTo(
+                    imports.addedTo(jobs.mirroring().views().addedTo(use.fieldsOf(all)))),
+                damage(),
+                storage.mirror()),
         new VolumeDiskQuery(
             volumes.data().disks().service()::sharesOf,
             volumes.data().online()::mapOf,
@@ -340,7 +345,12 @@ final class AdminResources {
             volumes.hosting(),
             consumers,
             link),
-        new SchedulesResource(catalog, volumes.upkeep().schedules(), link, clock),
+        new SchedulesResource(
+            catalog,
+            volumes.upkeep().schedules(),
+            volumes.access().imports()::isMirrorStandby,
+            link,
+            clock),
         new BackupsResource(jobs.backups(), catalog, link, consumers, clock),
         new MirrorsResource(jobs.mirroring(), lineageLookup, consumers, link),
         new PairsResource(jobs.mirroring(), new HostTokenMaker(settings, status)::endpoint, link),
@@ -384,10 +394,7 @@ final class AdminResources {
 
   private void requireAttachable(Volume volume) {
     volumes.access().imports().requireManageable(volume);
-    Optional<String> refusal = jobs.mirroring().views().attachmentRefusal(volume);
-    if (refusal.isPresent()) {
-      throw new Problem(409, "mirror-refused", refusal.get());
-    }
+    jobs.mirroring().guards().requireAttachable(volume);
   }
 
   private List<AdminResource> limits() {
@@ -398,7 +405,8 @@ final class AdminResources {
                 new WatchedNode(storage, cluster, volumes), cluster.peers().calls()));
     watches.start();
     return List.of(
-        new LimitsResource(catalog, qos.classes(), use, link),
+        new LimitsResource(
+            catalog, qos.classes(), use, jobs.mirroring().guards()::requireChangeable, link),
         new WhyResource(
             catalog,
             qos.classes(),
@@ -419,12 +427,7 @@ final class AdminResources {
         new CatalogRecoveryResource(new CheckWaiver(volumes.data().guard(), cluster::servers)),
         new ServerResource(status),
         new EnsembleResource(new RosterZnodes(storage.zookeeper()), gone, link),
-        new ZonesResource(
-            cluster.zones(),
-            jobs.queries().zones(),
-            this::freeBytes,
-            () -> Feature.SIDES.lackingAmong(status.members()),
-            link),
+        new ZonesResource(cluster.zones(), jobs.queries().zones(), this::freeBytes, link),
         jobs.scrub().resource(status, peerRequests),
         disks,
         new OperationsResource(
