@@ -2,8 +2,8 @@ package io.sandrift.acceptance.mirroring.careless;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.FaultyDisk;
-import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.RunningCluster;
+import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.StoppedClock;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.json.Json;
