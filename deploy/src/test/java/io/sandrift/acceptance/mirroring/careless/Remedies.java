@@ -1,6 +1,7 @@
 package io.sandrift.acceptance.mirroring.careless;
 
 import io.sandrift.acceptance.Sandrift;
+import io.sandrift.acceptance.Tool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,7 +59,20 @@ final class Remedies {
     Stream.of("--yes", "--no-wait")
         .filter(option -> help.contains(" " + option + " ") && !advised.has(option))
         .forEach(words::add);
-    console.run(new Command(site, words));
+    Tool.Result result = console.run(new Command(site, words));
+    if (result.exitCode() != 0) {
+      removeObstacle(result.output(), site, status);
+    }
+  }
+
+  /** A refusal may name what must be done to a volume first. */
+  private void removeObstacle(String refusal, Site site, MirrorStatus status) throws Exception {
+    Site standby = status.isStandby() ? status.site() : sites.other(status.site());
+    for (Command command : commandsIn(refusal, site, standby)) {
+      if (command.is("volume import", "volume unprotect", "attachment delete")) {
+        console.run(command);
+      }
+    }
   }
 
   private String filledIn(String word, Command advised) throws Exception {
