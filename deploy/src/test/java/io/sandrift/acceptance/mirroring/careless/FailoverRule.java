@@ -147,8 +147,11 @@ final class FailoverRule {
     return source.isOpen() && !sites.hosts.admitsOutsider(source);
   }
 
-  private static boolean hasSameProperties(ListedVolume source, ListedVolume copy) {
-    return source.isMultipath() == copy.isMultipath() && source.isProtected() == copy.isProtected();
+  /** The standby's own administrator may add protection, but none may be lost. */
+  private boolean hasSameProperties(ListedVolume source, ListedVolume copy) {
+    return source.isMultipath() == copy.isMultipath()
+        && (source.isProtected() == copy.isProtected()
+            || (copy.isProtected() && intentions.wasProtected(copy)));
   }
 
   private Instant oldestAllowed(MirrorStatus claim) {

@@ -19,6 +19,7 @@ final class Intentions implements Console.Observer {
   private final TwoSites sites;
   private final Set<Choice> named = new HashSet<>();
   private final Set<String> openedIds = new HashSet<>();
+  private final Set<String> protectedIds = new HashSet<>();
   private final Map<Content, Instant> replaced = new HashMap<>();
 
   Intentions(TwoSites sites) {
@@ -34,6 +35,9 @@ final class Intentions implements Console.Observer {
     }
     if (command.is("access open") || (command.is("volume create") && command.has("--open"))) {
       return () -> command.volume().map(ListedVolume::id).ifPresent(openedIds::add);
+    }
+    if (command.is("volume protect")) {
+      return () -> command.volume().map(ListedVolume::id).ifPresent(protectedIds::add);
     }
     if (command.is("volume delete")) {
       String id = command.volume().map(ListedVolume::id).orElse("");
@@ -109,6 +113,11 @@ final class Intentions implements Console.Observer {
   /** Whether the administrator of its own site has ever opened the volume to all hosts. */
   boolean wasOpened(ListedVolume volume) {
     return openedIds.contains(volume.id());
+  }
+
+  /** Whether the administrator of its own site has ever protected the volume. */
+  boolean wasProtected(ListedVolume volume) {
+    return protectedIds.contains(volume.id());
   }
 
   /** Whether the volume had this stamp at some time since then. */
