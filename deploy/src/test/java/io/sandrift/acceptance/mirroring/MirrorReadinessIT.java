@@ -150,7 +150,8 @@ class MirrorReadinessIT extends PairedSitesFixture {
 
     east.run("mirror set keyed --add keyed-old");
 
-    sites.assertSameAfterSync("keyed", "keyed-old");
+    west.run("mirror sync keyed");
+    west.eventually("mirror status", "keyed +standby +active +ok .* keyed keyed-old");
   }
 
   @Test

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param trashed at the active site, the named volumes that are in the trash. They join again if
  *     they are restored
  * @param points the points that may serve as a base, oldest first
+ * @param formerPoints the names of the last points that have left {@code points}
  * @param kept further points that a standby keeps against mistakes, oldest first
  * @param pendingPoint the point that is being taken; else empty
  * @param appliedPoint at a standby, the last point whose names and labels the volumes have got
@@ -53,6 +54,7 @@ public record Mirror(
     List<MirroredVolume> inactive,
     List<MirroredVolume> trashed,
     List<RecoveryPoint> points,
+    List<String> formerPoints,
     List<KeptPoint> kept,
     Retention retention,
     String pendingPoint,
@@ -179,6 +181,7 @@ public record Mirror(
     kept = List.copyOf(kept);
     // The records of 0.7 lack these.
     trashed = List.copyOf(Objects.requireNonNullElse(trashed, List.of()));
+    formerPoints = List.copyOf(Objects.requireNonNullElse(formerPoints, List.of()));
     retention = Objects.requireNonNullElse(retention, Retention.DEFAULT);
   }
 
@@ -193,6 +196,7 @@ public record Mirror(
         site,
         now.toEpochMilli(),
         now,
+        List.of(),
         List.of(),
         List.of(),
         List.of(),
@@ -226,6 +230,7 @@ public record Mirror(
         draft.inactive,
         draft.trashed,
         draft.points,
+        PointRules.former(formerPoints, points, draft.points),
         draft.kept,
         draft.retention,
         draft.pendingPoint,

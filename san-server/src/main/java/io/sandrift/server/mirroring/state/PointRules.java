@@ -3,11 +3,14 @@ package io.sandrift.server.mirroring.state;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Decides which recovery points a site offers, and which it needs as bases. */
 public final class PointRules {
+
+  /** More than a site takes while a faulty link keeps the standby from finishing one. */
+  private static final int MAX_FORMER_POINTS = 32;
 
   private PointRules() {}
 
@@ -49,19 +52,30 @@ public final class PointRules {
     return Stream.concat(own.stream().limit(2), Stream.of(point)).toList();
   }
 
+  /** Adds the names of the points that a change drops. */
+  static List<String> former(
+      List<String> known, List<RecoveryPoint> before, List<RecoveryPoint> after) {
+    List<String> remaining = after.stream().map(RecoveryPoint::name).toList();
+    List<String> all =
+        Stream.concat(
+                known.stream(),
+                before.stream().map(RecoveryPoint::name).filter(name -> !remaining.contains(name)))
+            .toList();
+    return all.subList(Math.max(0, all.size() - MAX_FORMER_POINTS), all.size());
+  }
+
   /**
-   * Whether a site without a common point is known to be no older than the standby: the standby has
-   * told it of that point, or of a later one. A site that was restored from an old image can't say
-   * that.
-   *
-   * @param syncedAt see {@link Mirror#syncedAt}
+   * Whether a site without a common point is known to be no older than the standby: it has dropped
+   * the standby's point itself, or the standby has told it of a later one. A site that was restored
+   * from an old image can say neither.
    */
-  public static boolean isAhead(@Nullable Instant syncedAt, List<String> atStandby) {
-    return syncedAt != null
-        && atStandby.stream()
-            .allMatch(
-                point ->
-                    Names.mirrorOfPoint(point).isPresent()
-                        && !Names.timeOfPoint(point).isAfter(syncedAt));
+  public static boolean isAhead(Mirror source, List<String> atStandby) {
+    Instant syncedAt = source.syncedAt();
+    Predicate<String> isPast =
+        point ->
+            syncedAt != null
+                && Names.mirrorOfPoint(point).isPresent()
+                && !Names.timeOfPoint(point).isAfter(syncedAt);
+    return atStandby.stream().allMatch(isPast.or(source.formerPoints()::contains));
   }
 }

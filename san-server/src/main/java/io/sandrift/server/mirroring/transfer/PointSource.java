@@ -163,7 +163,7 @@ public final class PointSource implements AutoCloseable {
         point.name(),
         base.map(RecoveryPoint::name).orElse(""),
         isCurrent,
-        PointRules.isAhead(mirror.syncedAt(), request.points()),
+        PointRules.isAhead(mirror, request.points()),
         parts);
   }
 

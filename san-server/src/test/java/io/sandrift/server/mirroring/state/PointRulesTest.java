@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.Test;
 class PointRulesTest {
 
   private static final Instant NOON = Instant.parse("2027-01-02T12:00:00Z");
+  private static final Mirror SOURCE =
+      Mirror.create("0123abcd", "shop", "west", new MirrorSettings(30, ""), SiteRole.FIRST, NOON);
   private static final List<RecoveryPoint> ABC =
       Stream.of("a", "b", "c").map(PointRulesTest::point).toList();
 
@@ -45,12 +48,26 @@ class PointRulesTest {
   }
 
   @Test
-  void aSourceIsAheadOnlyIfItHasHeardOfTheStandbysPointOrALaterOne() {
+  void aSourceIsAheadIfItHasHeardOfTheStandbysPointOrALaterOne() {
     List<String> atStandby = List.of(Names.newPoint("0123abcd", NOON));
+    Function<Instant, Boolean> isAhead =
+        syncedAt ->
+            PointRules.isAhead(SOURCE.change(draft -> draft.syncedAt = syncedAt), atStandby);
 
-    assertThat(PointRules.isAhead(NOON, atStandby)).isTrue();
-    assertThat(PointRules.isAhead(NOON.minusSeconds(1), atStandby)).isFalse();
-    assertThat(PointRules.isAhead(null, atStandby)).isFalse();
+    assertThat(isAhead.apply(NOON)).isTrue();
+    assertThat(isAhead.apply(NOON.minusSeconds(1))).isFalse();
+    assertThat(isAhead.apply(null)).isFalse();
+  }
+
+  @Test
+  void aSourceThatHasDroppedTheStandbysPointItselfIsAhead() {
+    Mirror source =
+        SOURCE
+            .change(draft -> draft.points = ABC)
+            .change(draft -> draft.points = PointRules.adding(ABC, point("d")));
+
+    assertThat(PointRules.isAhead(source, List.of("c"))).isTrue();
+    assertThat(PointRules.isAhead(source, List.of("e"))).isFalse();
   }
 
   private static RecoveryPoint point(String name) {
