@@ -42,13 +42,19 @@ class MirrorUpgradeIT {
 
   @BeforeEach
   void mirrorWithThePreviousRelease() throws Exception {
-    east = start("east");
-    west = start("west");
+    east = RunningCluster.empty(Files.createDirectory(directory.resolve("east")));
+    west = RunningCluster.empty(Files.createDirectory(directory.resolve("west")));
+    east.joinFrom(previousRelease(), "server-1");
+    west.joinFrom(previousRelease(), "server-1");
     east.createVolume("db", 8 * MIB);
     volume(east).write(1, 0, MIB);
     String token = previous(east, "mirror token").lines().findFirst().orElseThrow();
     previous(west, "mirror pair east " + token + " --as west");
     previous(east, "mirror create shop db --to west --every 10s");
+    assertThat(west.get(west.server(1), "/v1/mirrors/shop"))
+        .as("the answer of the previous release")
+        .contains("lagSeconds")
+        .doesNotContain("keepSeconds");
   }
 
   @AfterEach
@@ -126,11 +132,6 @@ class MirrorUpgradeIT {
     }
     previous(from, "mirror demote shop --force");
     current(to, "mirror promote shop");
-  }
-
-  private RunningCluster start(String name) throws Exception {
-    return RunningCluster.startWith(
-        previousRelease(), 1, Files.createDirectory(directory.resolve(name)));
   }
 
   private static void restart(RunningCluster site, List<String> classes) throws Exception {
