@@ -41,7 +41,7 @@ class MirrorReadinessIT extends PairedSitesFixture {
       assertThat(PairedSites.awaitCause(west, "cut", "unreachable"))
           .contains("promote cut --force");
       await()
-          .atMost(Duration.ofMinutes(3))
+          .atMost(Duration.ofMinutes(2))
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(
               () ->
@@ -222,6 +222,17 @@ class MirrorReadinessIT extends PairedSitesFixture {
   }
 
   @Test
+  void twoMirrorsWithOneLabelAreToldToEndOne() throws Exception {
+    east.run("volume create shared --size 4MiB --label tier=lead");
+    east.run("mirror create lead1 --label tier=lead --to west");
+
+    east.run("mirror create lead2 --label tier=lead --to west");
+
+    assertThat(PairedSites.awaitCause(west, "lead2", "incomplete"))
+        .contains("at east, run 'sandrift mirror delete lead2'");
+  }
+
+  @Test
   void aNewNameThatIsTakenIsReportedAndGivenOnceItIsFree() throws Exception {
     sites.mirrorNewVolume("former");
     west.run("volume create wanted --size 4MiB");
@@ -244,6 +255,18 @@ class MirrorReadinessIT extends PairedSitesFixture {
 
     west.eventually("mirror status", "undone +standby +active +ok");
     sites.assertSameAfterSync("undone", "undone");
+  }
+
+  @Test
+  void anOlderPointShowsTheTimeOfItsDataAndNotOfItsArrival() throws Exception {
+    sites.mirrorNewVolume("dated");
+    JsonNode first = west.json("mirror status dated").at("/points/0");
+    east.write("dated", 0, 4096, 2);
+
+    west.run("mirror sync dated");
+
+    assertThat(Instant.parse(west.json("mirror status dated").at("/points/0/taken").asText()))
+        .isBeforeOrEqualTo(Instant.parse(first.path("taken").asText()));
   }
 
   @Test

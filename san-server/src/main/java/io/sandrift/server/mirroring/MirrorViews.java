@@ -253,7 +253,7 @@ public final class MirrorViews {
                     point ->
                         mirror.point(point.name()).isEmpty()
                             && !contents.of(point.name()).isEmpty())
-                .map(point -> view.apply(point.name(), point.taken())),
+                .map(point -> view.apply(point.name(), point.asOf())),
             mirror.points().stream().map(point -> view.apply(point.name(), point.asOf())))
         .sorted(order)
         .toList();

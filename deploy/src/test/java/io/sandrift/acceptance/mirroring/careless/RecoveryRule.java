@@ -116,12 +116,24 @@ final class RecoveryRule {
     return false;
   }
 
+  /** Until it has synced, a former active site lists only the points that it needs as a base. */
+  private static boolean hasOldPoints(MirrorStatus standby) {
+    long unheld =
+        standby
+            .json()
+            .path("points")
+            .valueStream()
+            .filter(point -> !point.path("held").asBoolean())
+            .count();
+    return standby.syncedAt().isPresent() && unheld > 1;
+  }
+
   /** No command of a mirror helps a site that is full of other data, so its owner deletes those. */
   private boolean freeSpace(List<MirrorStatus> troubles) throws Exception {
     boolean hasFreed = false;
     for (MirrorStatus trouble : troubles) {
       if (trouble.isStandby()
-          && trouble.points().size() > 1
+          && hasOldPoints(trouble)
           && trouble.site().volume(Disasters.FILLER).isPresent()
           && trouble.advice().matches(".*\\b(full|space)\\b.*")
           && remedies.advisedBy(trouble).isEmpty()) {

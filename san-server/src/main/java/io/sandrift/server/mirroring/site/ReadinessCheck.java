@@ -1,5 +1,6 @@
 package io.sandrift.server.mirroring.site;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.mirroring.state.Cause;
@@ -10,6 +11,7 @@ import io.sandrift.server.mirroring.state.MirrorReport;
 import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.Readiness;
 import io.sandrift.volume.catalog.LabelSelector;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.mirroring.MirrorRole;
@@ -17,6 +19,7 @@ import io.sandrift.volume.mirroring.MirrorView;
 import io.sandrift.volume.text.Words;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +45,7 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
     }
     SourceVolumes source = new SourceVolumes(site, records);
     SourceVolumes.Choice choice = source.choice(mirror);
-    if (choice.volumes().isEmpty()) {
+    if (choice.volumes().isEmpty() && choice.leftOut().isEmpty()) {
       problems.add(empty(mirror, name));
     }
     choice.leftOut().stream()
@@ -80,7 +83,7 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
                 Cause.REWOUND.problem(
                     "the sites have lost their common history, as when one is restored from an old image, and the recovery point of %1$s may have newer data than the source. To accept the source's data, at %2$s, run 'sandrift mirror release %3$s', which keeps that point as ordinary snapshots%4$s"
                         .formatted(
-                            point.taken().truncatedTo(ChronoUnit.SECONDS),
+                            point.asOf().truncatedTo(ChronoUnit.SECONDS),
                             name,
                             mirror.name(),
                             failover(mirror, point))));
@@ -100,6 +103,9 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
             && mirror.volumes().isEmpty()
             && peer != null
             && !peer.readiness().differsFrom(mirror.receivedOutline())
+            && peer.readiness().problems().stream()
+                .map(Cause::of)
+                .noneMatch(Cause.INCOMPLETE::equals)
         ? Optional.of(empty(mirror, mirror.pair()))
         : Optional.empty();
   }
@@ -122,13 +128,28 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
             .having(volume)
             .map(
                 other ->
-                    "belongs to mirror '%s', and a volume can have only one; at %s, take it out of one of them, as with 'sandrift volume label %s %s-'"
-                        .formatted(other.name(), name, volume.name(), labelKey(mirror)))
+                    "belongs to mirror '%s', and a volume can have only one; %s"
+                        .formatted(other.name(), separation(mirror, other, volume)))
             .orElse(
                 "joins only when it is complete; at %s, see 'sandrift volume show %s'"
                     .formatted(name, volume.name()));
     return Cause.INCOMPLETE.problem(
         "volume '%s' has the mirror's label, but %s".formatted(volume.name(), reason));
+  }
+
+  /** The advice must leave the volume in one of the two mirrors, and be the same for both. */
+  private String separation(Mirror mirror, Mirror other, Volume volume) {
+    String key = labelKey(mirror);
+    Labels rest = volume.labels().with(Json.MAPPER.createObjectNode().putNull(key));
+    LabelSelector selector = LabelSelector.parse(other.settings().label());
+    if (!selector.matches(volume.labels())) {
+      return "it joins when that mirror has let it go";
+    }
+    return selector.matches(rest)
+        ? "to leave it there, at %s, run 'sandrift volume label %s %s-'"
+            .formatted(name, volume.name(), key)
+        : "both select it by that label, so end one, whose volumes then join the other: at %s, run 'sandrift mirror delete %s'"
+            .formatted(name, Collections.max(List.of(mirror.name(), other.name())));
   }
 
   private static String labelKey(Mirror mirror) {

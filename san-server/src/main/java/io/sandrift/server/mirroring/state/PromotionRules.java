@@ -70,7 +70,7 @@ public final class PromotionRules {
           draft.changeVolumes(
               volume -> returning.contains(volume) ? volume.savingUnknownState(now) : volume);
           // The volumes' counts of losses at that point aren't known, so it serves as no base.
-          draft.settleOn(new RecoveryPoint(name, chosen.taken(), parts).distrusting(any -> true));
+          draft.settleOn(new RecoveryPoint(name, chosen.asOf(), parts).distrusting(any -> true));
           draft.changeVolumes(
               volume ->
                   newest.keys().contains(volume.key())

@@ -62,7 +62,7 @@ public enum AlertType {
   STANDBY_BEHIND("StandbyBehind", "warning", Duration.ZERO),
   MIRROR_BEHIND("MirrorBehind", "warning", Duration.ofSeconds(30)),
   MIRROR_NOT_READY("MirrorNotReady", "warning", Duration.ofSeconds(30)),
-  MIRROR_UNREACHABLE("MirrorUnreachable", "critical", Duration.ofMinutes(1)),
+  MIRROR_UNREACHABLE("MirrorUnreachable", "critical", Duration.ofSeconds(45)),
   MIRROR_SOURCE_LOST("MirrorSourceLost", "critical", Duration.ofSeconds(10)),
   MIRROR_SPLIT("MirrorSplit", "critical", Duration.ofSeconds(10)),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ofSeconds(10));
