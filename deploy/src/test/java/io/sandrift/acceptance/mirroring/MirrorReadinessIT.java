@@ -233,6 +233,20 @@ class MirrorReadinessIT extends PairedSitesFixture {
   }
 
   @Test
+  void anAttachedVolumeThatHasTheNameIsToBeDetachedFirst() throws Exception {
+    west.run("volume create busy --size 4MiB");
+    west.run("attachment create busy host1");
+    east.run("volume create busy --size 4MiB");
+    east.run("mirror create busy busy --to west --no-wait");
+    assertThat(PairedSites.awaitCause(west, "busy", "stopped"))
+        .contains("'sandrift attachment delete busy host1'");
+
+    west.run("attachment delete busy host1");
+
+    west.eventually("mirror status busy -o json", "volume rename busy");
+  }
+
+  @Test
   void aNewNameThatIsTakenIsReportedAndGivenOnceItIsFree() throws Exception {
     sites.mirrorNewVolume("former");
     west.run("volume create wanted --size 4MiB");

@@ -223,6 +223,11 @@ public final class MirrorCommands {
           && mirror.volume(part.key()).flatMap(member -> site.find(member.id())).isEmpty()
           && records.closing(volume).isEmpty()) {
         requireAdoptable(volume, part);
+        Optional<String> attached = site.hosts().detachAdvice(volume, "this site");
+        if (attached.isPresent()) {
+          throw MirrorException.refused(
+              "volume '%s' can't be adopted: %s", volume.name(), attached.get());
+        }
         vacate.accept(volume);
         adopted.add(MirroredVolume.of(part.key(), volume.id()).savingAs(snapshot));
       }

@@ -6,6 +6,7 @@ import io.sandrift.server.mirroring.state.MirroredVolume;
 import io.sandrift.server.mirroring.state.SourceTraits;
 import io.sandrift.volume.catalog.Volume;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,20 @@ public record HostAccess(
             || !list.admitsUnattached()
             || platformPrefixes.get().stream().anyMatch(source.name().value()::startsWith);
     return isAttached ? SourceTraits.Access.ATTACHED : SourceTraits.Access.RULES;
+  }
+
+  /**
+   * What must be done before a volume can be renamed or adopted, if it is attached. Doesn't block.
+   *
+   * @param site as the advice calls it
+   */
+  public Optional<String> detachAdvice(Volume volume, String site) {
+    return lists.of(volume.id()).attachments().all().stream()
+        .findFirst()
+        .map(
+            attachment ->
+                "it is attached to %1$s, so stop that host's use of it, and then, at %2$s, run 'sandrift attachment delete %3$s %1$s'"
+                    .formatted(attachment.host(), site, volume.name()));
   }
 
   /** Whether the source's hosts need rules, and no rule admits any host here. Doesn't block. */

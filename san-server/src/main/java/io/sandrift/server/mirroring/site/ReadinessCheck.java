@@ -205,6 +205,7 @@ public record ReadinessCheck(Site site, MirrorRecords records, String name) {
                 other ->
                     "that one is a standby of mirror '%s'. If that lasts, rename one of the two at its active site"
                         .formatted(other.name()))
+            .or(() -> site.hosts().detachAdvice(holder, name))
             .orElse("at %s, run 'sandrift volume rename %s NAME'".formatted(name, holder.name()));
     return Cause.NAME_TAKEN.problem(
         "a standby volume can't get its name '%s', since another volume has it; %s"

@@ -83,10 +83,17 @@ final class StandbyProvisioner {
     }
   }
 
-  private static MirrorException nameTaken(Mirror mirror, Offer.Part part) {
+  private MirrorException nameTaken(Mirror mirror, Offer.Part part) {
+    String remedy =
+        "at the standby, run 'sandrift volume rename %s NAME', or let the mirror overwrite it with 'sandrift mirror adopt %s'"
+            .formatted(part.name(), mirror.name());
     return MirrorException.refused(
-        "the standby has another volume named '%1$s'; at the standby, run 'sandrift volume rename %1$s NAME', or let the mirror overwrite it with 'sandrift mirror adopt %2$s'",
-        part.name(), mirror.name());
+        "the standby has another volume named '%s'; %s",
+        part.name(),
+        site.cache()
+            .volume(part.name())
+            .flatMap(holder -> site.hosts().detachAdvice(holder, "the standby"))
+            .orElse(remedy));
   }
 
   private void requireQuota(Mirror mirror, Offer offer) {
