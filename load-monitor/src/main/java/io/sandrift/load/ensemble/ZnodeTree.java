@@ -43,6 +43,7 @@ public enum ZnodeTree {
 
   BACKUP_JOBS("backup-jobs", Recovery.DROPS),
   BACKUP_LEDGERS("backup-ledgers", Recovery.DROPS),
+  CUTS("cuts", Recovery.DROPS),
   NAMES("names", Recovery.DROPS),
   DISK_COUNTERS("disk-counters", Recovery.DROPS),
   FREED("freed", Recovery.DROPS),

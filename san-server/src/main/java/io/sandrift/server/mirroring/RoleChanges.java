@@ -67,7 +67,8 @@ public final class RoleChanges {
     if (mirror.is(MirrorRole.ACTIVE)) {
       SourceVolumes source = new SourceVolumes(site, records);
       List<Volume> volumes = site.findAll(source.withCurrentVolumes(mirror).volumes());
-      volumes.forEach(source::requireComplete);
+      // Before hosts are disturbed: without a final point, neither site would be open.
+      source.requirePointPossible(mirror, volumes);
       volumes.forEach(vacate);
       mirror =
           apply(

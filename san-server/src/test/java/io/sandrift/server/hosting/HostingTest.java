@@ -637,7 +637,7 @@ class HostingTest {
                 Collections.nCopies(
                     SPEC.fixed().partitions(), PartitionState.first(List.of(SELF))));
     new MapMigration(zookeeper).advance(catalog.list());
-    lineages.finish(lineages.begin(List.of(MONDAY), "", any -> {}), List.of(), Labels.NONE);
+    lineages.finish(lineages.begin(List.of(MONDAY), "", any -> {}), Labels.NONE);
     return volume;
   }
 

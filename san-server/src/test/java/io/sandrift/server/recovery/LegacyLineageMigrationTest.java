@@ -192,9 +192,7 @@ class LegacyLineageMigrationTest {
 
   private void take(String name) {
     lineages.finish(
-        lineages.begin(List.of(new SnapshotName(db.name(), name)), "", any -> {}),
-        List.of(),
-        Labels.NONE);
+        lineages.begin(List.of(new SnapshotName(db.name(), name)), "", any -> {}), Labels.NONE);
   }
 
   private void delete(String name) {

@@ -17,6 +17,7 @@ public final class LineageException extends RuntimeException {
 
   private final Reason reason;
   private boolean isAtLimit;
+  private boolean isTooLarge;
 
   public LineageException(Reason reason, String message) {
     super(message);
@@ -33,6 +34,18 @@ public final class LineageException extends RuntimeException {
     LineageException refusal = new LineageException(Reason.REFUSED, message);
     refusal.isAtLimit = true;
     return refusal;
+  }
+
+  /** The refusal of a transaction that is too large for ZooKeeper. */
+  static LineageException tooLarge(IllegalArgumentException cause) {
+    LineageException refusal =
+        new LineageException(Reason.REFUSED, String.valueOf(cause.getMessage()), cause);
+    refusal.isTooLarge = true;
+    return refusal;
+  }
+
+  boolean isTooLarge() {
+    return isTooLarge;
   }
 
   public boolean isAtLimit() {

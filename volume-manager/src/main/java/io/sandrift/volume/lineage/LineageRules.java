@@ -44,15 +44,6 @@ import java.util.function.UnaryOperator;
  */
 public final class LineageRules {
 
-  /** The limit for one volume. */
-  public static final int MAX_SNAPSHOTS = 512;
-
-  /**
-   * The maximum number of points and branches in one lineage. With the longest names they still fit
-   * into a znode.
-   */
-  static final int MAX_ENTRIES = 4096;
-
   private LineageRules() {}
 
   static void requireNoCut(Lineage lineage, Volume volume) {
@@ -65,29 +56,15 @@ public final class LineageRules {
     }
   }
 
+  /** The result may exceed the limits for users, which the caller checks. */
   static Lineage begin(
       Lineage lineage, Volume volume, String name, Instant now, String schedule, long coordinator) {
     Branch branch = lineage.branchOf(volume.id()).orElseThrow(() -> noVolume(volume.name()));
-    List<SnapshotPoint> own =
-        lineage.points().stream()
-            .filter(
-                point ->
-                    point.volume().equals(volume.id())
-                        && point.state() != SnapshotPoint.State.NAMELESS)
-            .toList();
-    if (own.stream().anyMatch(point -> point.name().equals(name))) {
+    if (lineage.points().stream()
+        .anyMatch(point -> point.volume().equals(volume.id()) && point.name().equals(name))) {
       throw new LineageException(
           Reason.EXISTS,
           describe(volume, name) + " exists already; choose another name, or delete it first");
-    }
-    if (own.size() >= MAX_SNAPSHOTS) {
-      throw new LineageException(
-          Reason.REFUSED,
-          "volume '"
-              + volume.name()
-              + "' has "
-              + MAX_SNAPSHOTS
-              + " snapshots, which is the limit; delete some first");
     }
     long number = nextNumber(lineage, now);
     List<SnapshotPoint> points = new ArrayList<>(lineage.points());
@@ -103,7 +80,7 @@ public final class LineageRules {
             false,
             schedule,
             coordinator));
-    return withinLimit(
+    return LineageLimits.requireWithReserve(
         new Lineage(
             lineage.id(),
             lineage.version(),
@@ -115,13 +92,17 @@ public final class LineageRules {
   }
 
   static Lineage finish(Lineage lineage, List<SnapshotPoint> cut) {
+    requireStillThere(lineage, cut);
+    return replace(lineage, cut::contains, point -> point.with(SnapshotPoint.State.READY, false));
+  }
+
+  static void requireStillThere(Lineage lineage, List<SnapshotPoint> cut) {
     if (cut.stream().anyMatch(point -> lineage.point(point.number()).isEmpty())) {
       throw new LineageException(
           Reason.BUSY,
           "the snapshot was abandoned: its volume was deleted, or this server was out of touch"
               + " with ZooKeeper for too long; repeat");
     }
-    return replace(lineage, cut::contains, point -> point.with(SnapshotPoint.State.READY, false));
   }
 
   /** Abandons the matching points, but only those that are still being taken. */
@@ -202,7 +183,7 @@ public final class LineageRules {
     long number = nextNumber(lineage, now);
     List<Branch> branches = new ArrayList<>(lineage.branches());
     branches.add(new Branch(number, origin.number(), owner));
-    return withinLimit(
+    return LineageLimits.requireEntries(
         pruned(
             new Lineage(
                 lineage.id(),
@@ -314,18 +295,6 @@ public final class LineageRules {
         lineage,
         lineage.branches().stream().filter(branch -> needed.contains(branch.number())).toList(),
         lineage.points().stream().filter(point -> needed.contains(point.number())).toList());
-  }
-
-  private static Lineage withinLimit(Lineage lineage, Volume volume) {
-    if (lineage.branches().size() + lineage.points().size() > MAX_ENTRIES) {
-      throw LineageException.atLimit(
-          "volume '"
-              + volume.name()
-              + "' and those that share its data have "
-              + MAX_ENTRIES
-              + " snapshots, clones and rollbacks, which is the limit; delete some first");
-    }
-    return lineage;
   }
 
   private static Lineage with(Lineage lineage, List<Branch> branches, List<SnapshotPoint> points) {

@@ -3,14 +3,15 @@ package io.sandrift.volume.lineage;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
-import io.sandrift.volume.lineage.LineageException.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.curator.framework.CuratorFramework;
@@ -30,6 +31,7 @@ final class LineageTransaction {
   private final Map<VolumeId, Lineage> changed = new LinkedHashMap<>();
   private final Set<Volume> newMembers = new HashSet<>();
   private final List<CuratorOp> operations = new ArrayList<>();
+  private boolean commitsAlways;
 
   LineageTransaction(CuratorFramework zookeeper) {
     this.zookeeper = zookeeper;
@@ -70,6 +72,28 @@ final class LineageTransaction {
     operations.add(operation);
   }
 
+  /** Adds an operation, and has the transaction committed even if no lineage changes. */
+  void addAlways(CuratorOp operation) {
+    add(operation);
+    commitsAlways = true;
+  }
+
+  /** Makes the commit fail if a lineage has changed since it was read. It isn't written. */
+  void requireUnchanged(VolumeId lineage) throws Exception {
+    int version = stored(lineage).lineage().version();
+    add(
+        zookeeper
+            .transactionOp()
+            .check()
+            .withVersion(version)
+            .forPath(LineageMembers.path(lineage)));
+  }
+
+  /** The {@linkplain Volume#key key} of a volume that was in the lineage when it was read. */
+  VolumeName keyOf(VolumeId lineage, VolumeId volume) {
+    return Objects.requireNonNull(stored(lineage).names().get(volume));
+  }
+
   List<Lineage> changed() {
     return List.copyOf(changed.values());
   }
@@ -94,7 +118,7 @@ final class LineageTransaction {
 
   /** Returns false if another change came first. */
   boolean commit() throws Exception {
-    if (changed.isEmpty()) {
+    if (changed.isEmpty() && !commitsAlways) {
       return true;
     }
     for (Lineage lineage : changed.values()) {
@@ -111,7 +135,7 @@ final class LineageTransaction {
       return changed.keySet().stream()
           .anyMatch(lineage -> load(lineage).transactions().contains(id));
     } catch (IllegalArgumentException e) {
-      throw new LineageException(Reason.REFUSED, String.valueOf(e.getMessage()), e);
+      throw LineageException.tooLarge(e);
     }
   }
 

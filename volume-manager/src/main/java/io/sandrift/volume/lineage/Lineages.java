@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes, deletes and publishes snapshots, and makes clones and rollbacks, by changing the lineages
  * in ZooKeeper. Each lineage (a volume with its snapshots and clones) has a znode {@code
- * /sandrift/lineages/<id>}. Every change is one transaction, and none touches volume data. A
- * <em>cut</em> is the step in which one or more snapshots are taken at the same instant.
+ * /sandrift/lineages/<id>}. Every change is atomic, and none touches volume data. A <em>cut</em> is
+ * the step in which one or more snapshots are taken at the same instant.
  *
  * <p>Safe for all threads. Calls block on ZooKeeper unless they say otherwise. They throw {@link
  * LineageException} for a request that isn't possible, and {@code CatalogException} when ZooKeeper
@@ -46,19 +46,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lineages {
 
-  /**
-   * Timeout for a cut. After a lost response, its coordinator may be alive but unaware of the cut.
-   */
-  static final Duration CUT_TIMEOUT = Duration.ofMinutes(5);
-
   /** How long a new volume's partition map may take to get a znode of its own. */
   private static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(8);
 
-  private static final Duration MIGRATION_PAUSE = Duration.ofMillis(50);
-
   private final CuratorFramework zookeeper;
   private final InstantSource clock;
-  private final Duration migrationTimeout;
+  private final Cuts cuts;
   private final ZooKeeperVolumeCatalog catalog;
   private final LineageZnodes znodes;
   private final SnapshotLabels labels;
@@ -74,7 +67,7 @@ public final class Lineages {
   Lineages(CuratorFramework zookeeper, InstantSource clock, Duration migrationTimeout) {
     this.zookeeper = zookeeper;
     this.clock = clock;
-    this.migrationTimeout = migrationTimeout;
+    this.cuts = new Cuts(zookeeper, clock, migrationTimeout);
     this.catalog = new ZooKeeperVolumeCatalog(zookeeper, clock);
     this.znodes = new LineageZnodes(zookeeper);
     this.labels = new SnapshotLabels(zookeeper);
@@ -109,60 +102,35 @@ public final class Lineages {
    * Begins a cut by adding its snapshots as being taken, all or none. A lineage has one cut at a
    * time.
    *
-   * @param schedule the schedule that requests the snapshots; empty if a user does
-   * @param guard throws to refuse a volume; runs again if its lineage changes before the commit
+   * @param onBegun is told of each lineage as soon as it has the cut's snapshots
    */
+  public PendingSnapshots begin(CutRequest request, Consumer<VolumeId> onBegun) {
+    return cuts.begin(request, onBegun);
+  }
+
+  /** The same, for a caller that needs no notification; see {@link CutRequest#of}. */
   public PendingSnapshots begin(List<SnapshotName> names, String schedule, Consumer<Volume> guard) {
-    if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
-      throw new LineageException(Reason.REFUSED, "name at least one snapshot, and each once");
-    }
-    return znodes.change(
-        transaction -> {
-          List<Volume> volumes =
-              names.stream().map(this::volumeOf).map(Volume::requireLive).toList();
-          for (Volume volume : volumes) {
-            Lineage lineage = transaction.get(volume.lineage());
-            guard.accept(volume);
-            LineageRules.requireNoCut(lineage, volume);
-            if (lineage.version() < 0 && !volume.isClone()) {
-              awaitOwnMap(volume);
-              transaction.addFirst(volume);
-            }
-          }
-          Instant now = now();
-          long session = zookeeper.getZookeeperClient().getZooKeeper().getSessionId();
-          for (int i = 0; i < names.size(); i++) {
-            Volume volume = volumes.get(i);
-            Lineage lineage = transaction.get(volume.lineage());
-            transaction.put(
-                LineageRules.begin(lineage, volume, names.get(i).name(), now, schedule, session));
-          }
-          return new PendingSnapshots(transaction.changed());
-        });
+    return begin(CutRequest.of(names, schedule, guard), lineage -> {});
+  }
+
+  /** Throws what {@link #begin} would throw now, and changes nothing. */
+  public void requirePossible(CutRequest request) {
+    cuts.requirePossible(request);
   }
 
   /**
    * Completes a cut, which makes its snapshots ready. Fails for all of them if one is gone.
    *
-   * @param given labels for the cut's snapshots of these names
+   * @param given labels for the cut's snapshots
    * @return their lineages
    */
-  public List<Lineage> finish(PendingSnapshots taking, List<SnapshotName> names, Labels given) {
-    return finish(taking, names, given, Precondition.NONE);
+  public List<Lineage> finish(PendingSnapshots taking, Labels given) {
+    return finish(taking, given, Precondition.NONE);
   }
 
   /** Completes a cut only while a condition holds. */
-  public List<Lineage> finish(
-      PendingSnapshots taking, List<SnapshotName> names, Labels given, Precondition condition) {
-    return znodes.change(
-        transaction -> {
-          condition.checks().forEach(transaction::add);
-          List<Lineage> finished = endCut(transaction, taking, LineageRules::finish);
-          for (SnapshotName name : given.isEmpty() ? List.<SnapshotName>of() : names) {
-            label(transaction, name, given.json());
-          }
-          return finished;
-        });
+  public List<Lineage> finish(PendingSnapshots taking, Labels given, Precondition condition) {
+    return cuts.finish(taking, given, condition);
   }
 
   public DamageMarks damage() {
@@ -201,41 +169,35 @@ public final class Lineages {
    * @return the labels that it has now
    */
   public Labels label(SnapshotName name, JsonNode changes) {
-    return znodes.change(transaction -> label(transaction, name, changes));
-  }
-
-  private Labels label(LineageTransaction transaction, SnapshotName name, JsonNode changes)
-      throws Exception {
-    Volume volume = volumeOf(name);
-    SnapshotPoint snapshot =
-        LineageRules.snapshot(transaction.get(volume.lineage()), volume, name.name());
-    return labels.change(transaction, volume, snapshot, changes);
+    return znodes.change(
+        transaction -> {
+          Volume volume = volumeOf(name);
+          SnapshotPoint snapshot =
+              LineageRules.snapshot(transaction.get(volume.lineage()), volume, name.name());
+          return labels.change(transaction, volume.lineage(), volume.key(), snapshot, changes);
+        });
   }
 
   /** Removes what is left of a cut's points, unless it was finished. */
   public void abandon(PendingSnapshots taking) {
-    znodes.change(
-        transaction ->
-            endCut(
-                transaction,
-                taking,
-                (lineage, cut) -> LineageRules.abandon(lineage, cut::contains)));
+    cuts.abandon(taking);
   }
 
   /**
-   * Removes the points of cuts that nobody will finish.
+   * The lineages of the large cuts that have taken effect, but whose snapshots aren't all ready.
+   */
+  public Set<VolumeId> partlyFinished() {
+    return cuts.decidedLineages();
+  }
+
+  /**
+   * Removes the points of cuts that nobody will finish, and completes those that are {@linkplain
+   * #partlyFinished partly finished}.
    *
    * @param liveSessions the ZooKeeper sessions of the servers that run
    */
   public void removeOrphans(Set<Long> liveSessions) {
-    Instant overdue = now().minus(CUT_TIMEOUT);
-    Predicate<SnapshotPoint> isOrphan =
-        point -> !liveSessions.contains(point.coordinator()) || point.taken().isBefore(overdue);
-    for (Lineage lineage : all()) {
-      if (lineage.beingTaken().stream().anyMatch(isOrphan)) {
-        abandon(new PendingSnapshots(List.of(lineage)));
-      }
-    }
+    cuts.removeOrphans(liveSessions);
   }
 
   /**
@@ -472,32 +434,12 @@ public final class Lineages {
         });
   }
 
-  private static List<Lineage> endCut(
+  private static void endCut(
       LineageTransaction transaction,
       PendingSnapshots taking,
       BiFunction<Lineage, List<SnapshotPoint>, Lineage> rule) {
-    List<Lineage> ended = new ArrayList<>();
     for (Lineage begun : taking.lineages()) {
-      ended.add(transaction.put(rule.apply(transaction.get(begun.id()), begun.beingTaken())));
-    }
-    return ended;
-  }
-
-  /** A map gets a znode of its own soon after it is placed. */
-  private void awaitOwnMap(Volume volume) throws Exception {
-    long deadline = System.nanoTime() + migrationTimeout.toNanos();
-    while (zookeeper.checkExists().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id())) == null) {
-      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.key(), volume.id())) {
-        throw LineageRules.noVolume(volume.name());
-      }
-      if (System.nanoTime() - deadline >= 0) {
-        throw new LineageException(
-            Reason.REFUSED,
-            "volume '"
-                + volume.name()
-                + "' isn't ready for its first snapshot yet; repeat in a few seconds");
-      }
-      Thread.sleep(MIGRATION_PAUSE.toMillis());
+      transaction.put(rule.apply(transaction.get(begun.id()), begun.beingTaken()));
     }
   }
 

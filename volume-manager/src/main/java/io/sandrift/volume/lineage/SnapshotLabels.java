@@ -5,6 +5,8 @@ import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.io.IOException;
@@ -44,11 +46,19 @@ public final class SnapshotLabels {
     return snapshot -> found.getOrDefault(path.apply(snapshot), Labels.NONE);
   }
 
-  /** Adds a change of a snapshot's labels to the transaction; see {@link Labels#with}. */
+  /**
+   * Adds a change of a snapshot's labels to the transaction; see {@link Labels#with}.
+   *
+   * @param key the {@linkplain Volume#key key} of the snapshot's volume
+   */
   Labels change(
-      LineageTransaction transaction, Volume volume, SnapshotPoint snapshot, JsonNode changes)
+      LineageTransaction transaction,
+      VolumeId lineage,
+      VolumeName key,
+      SnapshotPoint snapshot,
+      JsonNode changes)
       throws Exception {
-    String path = path(volume, snapshot);
+    String path = path(key, snapshot);
     Optional<ChildData> znode = Znodes.find(zookeeper, path);
     Labels before = znode.map(SnapshotLabels::decode).orElse(Labels.NONE);
     Labels after = before.with(changes);
@@ -62,13 +72,17 @@ public final class SnapshotLabels {
                   .setData()
                   .withVersion(znode.get().getStat().getVersion())
                   .forPath(path, data));
-      transaction.touch(volume.lineage());
+      transaction.touch(lineage);
     }
     return after;
   }
 
   static String path(Volume volume, SnapshotPoint snapshot) {
-    return ZooKeeperVolumeCatalog.path(volume.key()) + "/labels-" + snapshot.number();
+    return path(volume.key(), snapshot);
+  }
+
+  private static String path(VolumeName key, SnapshotPoint snapshot) {
+    return ZooKeeperVolumeCatalog.path(key) + "/labels-" + snapshot.number();
   }
 
   private static Labels decode(ChildData znode) {

@@ -24,6 +24,20 @@ public record SnapshotPoint(
     String schedule,
     long coordinator) {
 
+  /** What the snapshots of backups and standbys have in place of a schedule's name. */
+  public static final String BACKUP = "backup";
+
+  /** What the recovery points of mirrors have in place of a schedule's name. */
+  public static final String MIRROR = "mirror";
+
+  static boolean isBackupOrMirror(String schedule) {
+    return schedule.equals(BACKUP) || schedule.equals(MIRROR);
+  }
+
+  public boolean isOfBackupOrMirror() {
+    return isBackupOrMirror(schedule);
+  }
+
   SnapshotPoint with(State newState, boolean published) {
     return new SnapshotPoint(
         number, branch, volume, name, taken, sizeBytes, newState, published, schedule, 0);

@@ -3,7 +3,7 @@ package io.sandrift.volume.schedule;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.lineage.LineageRules;
+import io.sandrift.volume.lineage.LineageLimits;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public record VolumeSchedules(
    * Stays below the limit of snapshots, to allow for the snapshot that is taken before the oldest
    * is deleted, and for some manual snapshots.
    */
-  static final int MAX_KEPT = LineageRules.MAX_SNAPSHOTS - 12;
+  static final int MAX_KEPT = LineageLimits.MAX_SNAPSHOTS - 12;
 
   public VolumeSchedules {
     schedules =

@@ -71,7 +71,7 @@ class LineageRulesTest {
   void aFullLineageFitsIntoAZnodeAndTakesNoMore() {
     take(db, "image");
     List<Volume> clones =
-        Stream.generate(LineageRulesTest::volume).limit(LineageRules.MAX_ENTRIES - 3).toList();
+        Stream.generate(LineageRulesTest::volume).limit(LineageLimits.MAX_ENTRIES - 3).toList();
     List<Branch> branches = new ArrayList<>(lineage.branches());
     clones.forEach(
         clone ->

@@ -93,7 +93,7 @@ class LineagesTest extends WithLineages {
     Volume log = migrated("log");
     PendingSnapshots taking = begin("db:x", "log:x");
     catalog.delete(log.name());
-    assertRefused(Reason.BUSY, "abandoned", () -> lineages.finish(taking, List.of(), Labels.NONE));
+    assertRefused(Reason.BUSY, "abandoned", () -> lineages.finish(taking, Labels.NONE));
     lineages.abandon(taking);
     assertThat(lineages.all()).singleElement().matches(left -> left.points().isEmpty());
   }
@@ -101,7 +101,7 @@ class LineagesTest extends WithLineages {
   @Test
   void abandoningLeavesAFinishedCutAndTheNextOneAlone() {
     PendingSnapshots first = begin("db:x");
-    lineages.finish(first, List.of(), Labels.NONE);
+    lineages.finish(first, Labels.NONE);
     begin("db:y");
     lineages.abandon(first);
     assertThat(lineage().points()).hasSize(2);
@@ -118,7 +118,7 @@ class LineagesTest extends WithLineages {
   @Test
   void aLivingCoordinatorsPointStaysUntilTheLimit() throws Exception {
     begin("db:x");
-    now = now.plus(Lineages.CUT_TIMEOUT);
+    now = now.plus(Cuts.TIMEOUT);
     lineages.removeOrphans(Set.of(session()));
     assertThat(lineage().points()).hasSize(1);
     now = now.plusSeconds(1);
@@ -155,7 +155,7 @@ class LineagesTest extends WithLineages {
   void changesWhoseAnswersAreLostHappenOnceAndSucceed() {
     try (FaultInjectingZooKeeper client = meddled()) {
       PendingSnapshots taking = at(client.losingAnAnswer()).begin(List.of(MONDAY), "", any -> {});
-      at(client.losingAnAnswer()).finish(taking, List.of(), Labels.NONE);
+      at(client.losingAnAnswer()).finish(taking, Labels.NONE);
       at(client.losingAnAnswer()).rollback(MONDAY, any -> {});
       assertThat(at(client.losingAnAnswer()).clone(MONDAY, spec("test")).created()).isTrue();
       at(client.losingAnAnswer()).delete(MONDAY, (any, point) -> {});

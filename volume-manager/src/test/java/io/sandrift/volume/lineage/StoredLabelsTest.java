@@ -32,7 +32,7 @@ class StoredLabelsTest extends WithLineages {
 
   @Test
   void aSnapshotGetsLabelsWithItsCutAndLater() {
-    lineages.finish(begin("db:monday"), List.of(MONDAY), GOLD);
+    lineages.finish(begin("db:monday"), GOLD);
     lineages.label(MONDAY, Json.MAPPER.createObjectNode().put("zone", "a"));
     SnapshotPoint monday = lineage().points().get(0);
     assertThat(
@@ -42,7 +42,7 @@ class StoredLabelsTest extends WithLineages {
 
   @Test
   void aSnapshotsLabelsAreDeletedWithIt() throws Exception {
-    lineages.finish(begin("db:monday"), List.of(MONDAY), GOLD);
+    lineages.finish(begin("db:monday"), GOLD);
     String path = SnapshotLabels.path(db, lineage().points().get(0));
     assertThat(zookeeper.checkExists().forPath(path)).isNotNull();
     lineages.delete(MONDAY, (any, point) -> {});

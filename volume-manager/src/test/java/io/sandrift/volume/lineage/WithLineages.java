@@ -44,7 +44,7 @@ abstract class WithLineages extends WithZooKeeper {
   }
 
   void take(String... names) {
-    lineages.finish(begin(names), List.of(), Labels.NONE);
+    lineages.finish(begin(names), Labels.NONE);
   }
 
   Volume cloned(String name) {

@@ -129,7 +129,7 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
     mirror.start();
     Lineages lineages = new Lineages(zookeeper, Clock.systemUTC());
     SnapshotName snapshot = new SnapshotName(parent.name(), "monday");
-    lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), List.of(), Labels.NONE);
+    lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), Labels.NONE);
     Volume clone =
         lineages.clone(snapshot, VolumeSpec.of(new VolumeName("copy"), 1 << 20)).volume();
 

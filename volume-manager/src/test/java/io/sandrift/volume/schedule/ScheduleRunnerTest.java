@@ -216,7 +216,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     Runnable before = beforeNextCut;
     beforeNextCut = () -> {};
     before.run();
-    lineages.finish(lineages.begin(List.of(name), schedule, any -> {}), List.of(), Labels.NONE);
+    lineages.finish(lineages.begin(List.of(name), schedule, any -> {}), Labels.NONE);
   }
 
   @Override

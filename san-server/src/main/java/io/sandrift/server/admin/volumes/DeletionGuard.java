@@ -3,8 +3,8 @@ package io.sandrift.server.admin.volumes;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.UsageQuery;
-import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 
@@ -66,7 +66,7 @@ public final class DeletionGuard {
    * helper snapshot of a clone does.
    */
   static boolean wouldBeMissed(List<Snapshot> snapshots) {
-    return !snapshots.stream().map(Snapshot::point).allMatch(Holds::isOfBackupOrMirror);
+    return !snapshots.stream().map(Snapshot::point).allMatch(SnapshotPoint::isOfBackupOrMirror);
   }
 
   private void requireUnmounted(Volume volume) {

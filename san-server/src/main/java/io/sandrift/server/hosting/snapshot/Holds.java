@@ -32,10 +32,10 @@ import org.slf4j.event.Level;
 public final class Holds {
 
   /** What the snapshots of backups and standbys have in place of a schedule's name. */
-  public static final String BACKUP = "backup";
+  public static final String BACKUP = SnapshotPoint.BACKUP;
 
   /** What the recovery points of mirrors have in place of a schedule's name. */
-  public static final String MIRROR = "mirror";
+  public static final String MIRROR = SnapshotPoint.MIRROR;
 
   /** A volume's id is a UUID of version 8, which common tools don't make. */
   private static final Pattern CLONE_HELPER =
@@ -79,11 +79,7 @@ public final class Holds {
    * hold ends.
    */
   public static boolean isHelper(SnapshotPoint snapshot) {
-    return isOfBackupOrMirror(snapshot) || isHelperName(snapshot.name(), snapshot.volume());
-  }
-
-  public static boolean isOfBackupOrMirror(SnapshotPoint snapshot) {
-    return snapshot.schedule().equals(BACKUP) || snapshot.schedule().equals(MIRROR);
+    return snapshot.isOfBackupOrMirror() || isHelperName(snapshot.name(), snapshot.volume());
   }
 
   /** A mirror replaces its snapshots twice a minute, which would flood the log. */

@@ -3,10 +3,15 @@ package io.sandrift.server.hosting.snapshot;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotPoint;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -43,15 +48,33 @@ final class OrphanedSnapshots {
 
   /** Returns whether another round is needed. */
   boolean runOnce() {
-    check();
-    return volumes.allHosted().stream()
-        .anyMatch(volume -> !volume.gates().snapshotGate().lineage().beingTaken().isEmpty());
+    List<Lineage> watched = watched();
+    check(watched);
+    return watched.stream().anyMatch(lineage -> !lineage.beingTaken().isEmpty());
   }
 
-  private void check() {
+  /**
+   * The open lineages, since only those can have another cut. A closed one matters only if a group
+   * of snapshots is incomplete without it.
+   */
+  private List<Lineage> watched() {
+    List<Lineage> watched = new ArrayList<>();
+    volumes.allHosted().forEach(volume -> watched.add(volume.gates().snapshotGate().lineage()));
+    try {
+      if (zookeeper.getZookeeperClient().isConnected()) {
+        for (VolumeId id : lineages.partlyFinished()) {
+          volumes.known().find(id).map(KnownLineage::lineage).ifPresent(watched::add);
+        }
+      }
+    } catch (CatalogException e) {
+      LOG.debug("Partly finished snapshots are checked again later", e);
+    }
+    return watched;
+  }
+
+  private void check(List<Lineage> watched) {
     Set<SnapshotPoint> taking =
-        volumes.allHosted().stream()
-            .map(volume -> volume.gates().snapshotGate().lineage())
+        watched.stream()
             .filter(lineage -> !isBeingCutHere.test(lineage.id()))
             .flatMap(lineage -> lineage.beingTaken().stream())
             .collect(Collectors.toSet());

@@ -16,6 +16,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeRefusedException;
+import io.sandrift.volume.lineage.CutRequest;
 import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.LineageException;
@@ -26,6 +27,7 @@ import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.lineage.SnapshotPoint;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -252,12 +254,14 @@ public final class Snapshots implements AutoCloseable {
     volumes.forEach(spaceCheck);
     return purgingTrashIfNeeded(
         volumes,
-        () -> takeWithoutSpaceCheck(names, volumes, schedule, labels, guard, Precondition.NONE));
+        () ->
+            takeWithoutSpaceCheck(
+                CutRequest.of(names, schedule, guard), volumes, labels, Precondition.NONE));
   }
 
   /**
    * Takes snapshots of one name, all at the same instant, and only while a condition holds. It
-   * doesn't check the free space.
+   * doesn't check the free space, and may {@linkplain CutRequest#usesReserve use the reserve}.
    *
    * @param guard see {@link #take}
    */
@@ -267,12 +271,36 @@ public final class Snapshots implements AutoCloseable {
       String name,
       String schedule,
       Consumer<Volume> guard) {
+    CutRequest request = request(volumes, name, schedule, guard);
+    return purgingTrashIfNeeded(
+        volumes, () -> takeWithoutSpaceCheck(request, volumes, Labels.NONE, condition));
+  }
+
+  /**
+   * Throws if {@link #takeIf} would be refused now, for a caller that can't easily go back later.
+   */
+  public void requirePossible(List<Volume> volumes, String name, String schedule) {
+    CutRequest request = request(volumes, name, schedule, volume -> {});
+    purgingTrashIfNeeded(
+        volumes,
+        () ->
+            RetryableSnapshotException.retry(
+                runtime,
+                RETRY_TIMEOUT,
+                "no snapshot can be taken",
+                () ->
+                    unlessBusy(
+                        () -> {
+                          lineages.requirePossible(request);
+                          return true;
+                        })));
+  }
+
+  private static CutRequest request(
+      List<Volume> volumes, String name, String schedule, Consumer<Volume> guard) {
     List<SnapshotName> names =
         volumes.stream().map(volume -> new SnapshotName(volume.name(), name)).toList();
-    Consumer<Volume> checked = requireAmong(volumes).andThen(guard);
-    return purgingTrashIfNeeded(
-        volumes,
-        () -> takeWithoutSpaceCheck(names, volumes, schedule, Labels.NONE, checked, condition));
+    return CutRequest.of(names, schedule, requireAmong(volumes).andThen(guard)).usingReserve();
   }
 
   /** Snapshots are named after their volume, whose name another volume may have taken. */
@@ -302,20 +330,11 @@ public final class Snapshots implements AutoCloseable {
   }
 
   private List<SnapshotPoint> takeWithoutSpaceCheck(
-      List<SnapshotName> names,
-      List<Volume> volumes,
-      String schedule,
-      Labels labels,
-      Consumer<Volume> guard,
-      Precondition condition) {
+      CutRequest request, List<Volume> volumes, Labels labels, Precondition condition) {
+    List<SnapshotName> names = request.names();
     List<Lineage> finished =
-        cut(
-            names,
-            volumes,
-            schedule,
-            guard,
-            taking -> lineages.finish(taking, names, labels, condition));
-    LOG.atLevel(Holds.logLevel(schedule)).log("Snapshots {} are taken", names);
+        cut(request, volumes, taking -> lineages.finish(taking, labels, condition));
+    LOG.atLevel(Holds.logLevel(request.schedule())).log("Snapshots {} are taken", names);
     return IntStream.range(0, names.size())
         .mapToObj(i -> pointAmong(finished, volumes.get(i), names.get(i)))
         .toList();
@@ -325,38 +344,44 @@ public final class Snapshots implements AutoCloseable {
    * @param finish commits the cut once it is made
    */
   private <T> T cut(
-      List<SnapshotName> names,
-      List<Volume> volumes,
-      String schedule,
-      Consumer<Volume> guard,
-      Function<PendingSnapshots, T> finish) {
+      CutRequest request, List<Volume> volumes, Function<PendingSnapshots, T> finish) {
     Set<VolumeId> ids = volumes.stream().map(Volume::lineage).collect(Collectors.toSet());
     AtomicInteger cuts = new AtomicInteger();
     return RetryableSnapshotException.retry(
         runtime,
         RETRY_TIMEOUT,
         "no snapshot was taken",
-        () -> cutOnce(names, schedule, guard, ids, cuts, finish));
+        () -> {
+          List<VolumeId> begun = new ArrayList<>();
+          try {
+            SnapshotBarrier barrier = new SnapshotBarrier(ids, hosted, rpc);
+            Consumer<VolumeId> onBegun =
+                id -> {
+                  begun.add(id);
+                  beingCut.add(id);
+                };
+            PendingSnapshots taking = unlessBusy(() -> lineages.begin(request, onBegun));
+            return cutOnce(request, barrier, taking, cuts, finish);
+          } finally {
+            begun.forEach(beingCut::remove);
+          }
+        });
   }
 
   private <T> T cutOnce(
-      List<SnapshotName> names,
-      String schedule,
-      Consumer<Volume> guard,
-      Set<VolumeId> ids,
+      CutRequest request,
+      SnapshotBarrier cut,
+      PendingSnapshots taking,
       AtomicInteger cuts,
       Function<PendingSnapshots, T> finish) {
-    SnapshotBarrier cut = new SnapshotBarrier(ids, hosted, rpc);
-    PendingSnapshots taking = unlessBusy(() -> lineages.begin(names, schedule, guard));
-    beingCut.addAll(ids);
     try {
       cut.announce(taking.lineages());
       cut.make(cuts.incrementAndGet() <= SHORT_HOLDS ? HOLD : SnapshotBarrierHandler.LONGEST);
       // An import begins without changing the lineage, and may have written before the cut.
-      recheck(names, guard, taking);
+      recheck(request, taking);
       return unlessBusy(() -> finish.apply(taking));
     } catch (RetryableSnapshotException retryable) {
-      LOG.debug("A cut for {} has failed: {}", names, retryable.getMessage());
+      LOG.debug("A cut for {} has failed: {}", request.names(), retryable.getMessage());
       lineages.abandon(taking);
       throw retryable;
     } catch (CatalogException unanswered) {
@@ -364,14 +389,12 @@ public final class Snapshots implements AutoCloseable {
     } catch (RuntimeException refused) {
       lineages.abandon(taking);
       throw refused;
-    } finally {
-      ids.forEach(beingCut::remove);
     }
   }
 
-  private void recheck(List<SnapshotName> names, Consumer<Volume> guard, PendingSnapshots taking) {
+  private void recheck(CutRequest request, PendingSnapshots taking) {
     try {
-      names.stream().map(this::volume).forEach(guard);
+      request.names().stream().map(this::volume).forEach(request.guard());
     } catch (RuntimeException refused) {
       lineages.abandon(taking);
       throw refused;
@@ -430,10 +453,8 @@ public final class Snapshots implements AutoCloseable {
             List.of(parent),
             () ->
                 cut(
-                    List.of(from),
+                    CutRequest.of(List.of(from), "", guard).usingReserve(),
                     List.of(parent),
-                    "",
-                    guard,
                     taking -> lineages.copy(taking, from, wanted)));
   }
 
@@ -453,10 +474,8 @@ public final class Snapshots implements AutoCloseable {
         .ifPresent(branch -> foldIfAtBranchLimit(lineage, branch.number()));
     SnapshotName passing = new SnapshotName(parent.name(), "clone-" + wanted.id());
     return cut(
-        List.of(passing),
+        CutRequest.of(List.of(passing), "", guard).usingReserve(),
         List.of(parent),
-        "",
-        guard,
         taking -> lineages.finishAsClone(taking, passing, wanted));
   }
 
@@ -512,7 +531,10 @@ public final class Snapshots implements AutoCloseable {
         keepsStateBefore
             ? Optional.of(
                 takeWithoutSpaceCheck(
-                        List.of(kept), List.of(volume), "", Labels.NONE, guard, Precondition.NONE)
+                        CutRequest.of(List.of(kept), "", guard),
+                        List.of(volume),
+                        Labels.NONE,
+                        Precondition.NONE)
                     .get(0))
             : Optional.empty();
     Lineage restored;

@@ -197,6 +197,15 @@ public record SourceVolumes(Site site, MirrorRecords records) {
         });
   }
 
+  /** Throws if no point of these volumes could be taken now. It changes nothing. */
+  public void requirePointPossible(Mirror mirror, List<Volume> volumes) {
+    volumes.forEach(this::requireComplete);
+    if (!volumes.isEmpty()) {
+      site.snapshots()
+          .requirePossible(volumes, Names.newPoint(mirror.id(), site.now()), Holds.MIRROR);
+    }
+  }
+
   /** Refuses a volume that is being imported or restored. */
   public void requireComplete(Volume volume) {
     Optional<ImportMark> mark = site.imports().read(volume.id());

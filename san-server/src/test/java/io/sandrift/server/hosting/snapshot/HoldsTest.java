@@ -205,7 +205,7 @@ class HoldsTest {
   }
 
   private void take(SnapshotName name, String schedule) {
-    lineages.finish(lineages.begin(List.of(name), schedule, any -> {}), List.of(), Labels.NONE);
+    lineages.finish(lineages.begin(List.of(name), schedule, any -> {}), Labels.NONE);
   }
 
   private List<String> snapshots() {

@@ -67,7 +67,7 @@ class TrashTest {
     db = trash.delete(placed("db"), false, false).orElseThrow();
     placed("origin");
     SnapshotName monday = SnapshotName.parse("origin:monday");
-    lineages.finish(lineages.begin(List.of(monday), "", any -> {}), List.of(), Labels.NONE);
+    lineages.finish(lineages.begin(List.of(monday), "", any -> {}), Labels.NONE);
     clone =
         trash.delete(lineages.clone(monday, spec("clone")).volume(), false, false).orElseThrow();
     mirror.catchUp();
@@ -183,7 +183,7 @@ class TrashTest {
             List::of);
     Volume seen = placed("log");
     SnapshotName kept = SnapshotName.parse("log:kept");
-    lineages.finish(lineages.begin(List.of(kept), "", any -> {}), List.of(), Labels.NONE);
+    lineages.finish(lineages.begin(List.of(kept), "", any -> {}), Labels.NONE);
     off.delete(seen, false, true);
 
     off.deleteIf(Precondition.NONE, seen, false);

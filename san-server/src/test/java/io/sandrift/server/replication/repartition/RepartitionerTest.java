@@ -242,7 +242,7 @@ class RepartitionerTest {
     new MapMigration(zookeeper).advance(cluster.catalog.list());
     Lineages lineages = new Lineages(zookeeper, InstantSource.system());
     SnapshotName snapshot = SnapshotName.parse("v:monday");
-    lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), List.of(), Labels.NONE);
+    lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), Labels.NONE);
     a.allHosted().get(0).gates().snapshotGate().refresh().join();
     a.write(0, 7);
     long allLayers = a.allocatedBytes();
