@@ -346,11 +346,7 @@ final class AdminResources {
             consumers,
             link),
         new SchedulesResource(
-            catalog,
-            volumes.upkeep().schedules(),
-            volumes.access().imports()::isMirrorStandby,
-            link,
-            clock),
+            catalog, volumes.upkeep().schedules(), volumes.limitForecast(), link, clock),
         new BackupsResource(jobs.backups(), catalog, link, consumers, clock),
         new MirrorsResource(jobs.mirroring(), lineageLookup, consumers, link),
         new PairsResource(jobs.mirroring(), new HostTokenMaker(settings, status)::endpoint, link),

@@ -16,6 +16,7 @@ import io.sandrift.server.monitoring.alert.VolumeFindings;
 import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.schedule.LimitForecast;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs the health checks of this server and the cluster, and collects the problems that they find,
@@ -217,6 +219,15 @@ final class NodeFindings {
                 .filter(any -> !volumes.access().imports().isMirrorStandby(id));
     VolumeFindings.ofSchedules(volumes.upkeep().schedules().failing(now, unpaused))
         .ifPresent(findings::add);
+    VolumeFindings.ofLimits(nearLimits()).ifPresent(findings::add);
     return findings;
+  }
+
+  private List<LimitForecast.Warning> nearLimits() {
+    LimitForecast forecast = volumes.limitForecast();
+    return Stream.concat(
+            forecast.ofRecoveryPoints(volumes.mirror().lineages()).stream(),
+            forecast.of(volumes.upkeep().schedules().known(), LimitForecast.ALERT_HORIZON).stream())
+        .toList();
   }
 }

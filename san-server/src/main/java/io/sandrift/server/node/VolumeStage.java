@@ -25,6 +25,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.mirror.MirroredCatalog;
+import io.sandrift.volume.schedule.LimitForecast;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -262,5 +263,10 @@ record VolumeStage(
                     .filter(
                         id -> cluster.servers().contains(id) || !data.departures().isEmptied(id))
                     .collect(Collectors.toSet()));
+  }
+
+  LimitForecast limitForecast() {
+    return new LimitForecast(
+        mirror()::volume, mirror()::lineage, access().imports()::isMirrorStandby);
   }
 }

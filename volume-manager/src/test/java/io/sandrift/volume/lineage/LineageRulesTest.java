@@ -31,14 +31,6 @@ class LineageRulesTest {
   private Lineage lineage = Lineage.plain(db.id());
 
   @Test
-  void aVolumeHasAtMost512Snapshots() {
-    for (int i = 0; i < 512; i++) {
-      take(db, "s" + i);
-    }
-    assertThatThrownBy(() -> take(db, "more")).hasMessageContaining("has 512 snapshots");
-  }
-
-  @Test
   void aLineageThatIsRestoredFromAnOlderCopyGivesNoNumberAgain() {
     Lineage copy = lineage;
     take(db, "a");
@@ -82,7 +74,8 @@ class LineageRulesTest {
     take(db, "last");
     assertThat(StoredLineage.plain(db.id()).next(lineage, clones, 1).encode().length)
         .isLessThan(700_000);
-    assertThatThrownBy(() -> take(db, "more")).hasMessageContaining("4096");
+    Lineage more = LineageRules.begin(lineage, db, "more", NOW, "", 1);
+    assertThatThrownBy(() -> LineageLimits.requireForUsers(more, db)).hasMessageContaining("4096");
     assertThatThrownBy(() -> LineageRules.branch(lineage, db, "image", VolumeId.random(), NOW))
         .hasMessageContaining("4096");
   }

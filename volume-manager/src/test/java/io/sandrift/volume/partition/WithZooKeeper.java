@@ -18,6 +18,8 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.test.TestingServer;
 import org.apache.zookeeper.ZKUtil;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ZKConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,7 +42,15 @@ public abstract class WithZooKeeper {
   @BeforeAll
   protected void startZooKeeper() throws Exception {
     server = TestZooKeeper.start();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
+    // Like the servers' clients, it accepts answers of more than a megabyte.
+    ZKClientConfig configuration = new ZKClientConfig();
+    configuration.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(32 << 20));
+    zookeeper =
+        CuratorFrameworkFactory.builder()
+            .connectString(server.getConnectString())
+            .retryPolicy(new RetryOneTime(50))
+            .zkClientConfig(configuration)
+            .build();
     zookeeper.start();
     catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());
     maps = new PartitionMaps(zookeeper);

@@ -16,6 +16,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.schedule.Interval;
+import io.sandrift.volume.schedule.LimitForecast;
 import io.sandrift.volume.schedule.Schedule;
 import io.sandrift.volume.schedule.Schedules;
 import io.sandrift.volume.schedule.TimeOfDay;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Serves {@code /v1/volumes/{name}/schedules}: manages the schedules that take snapshots
@@ -47,18 +49,20 @@ public final class SchedulesResource implements AdminResource {
   private final VolumeCatalog catalog;
   private final Schedules schedules;
   private final Predicate<VolumeId> isPaused;
+  private final LimitForecast forecast;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
   public SchedulesResource(
       VolumeCatalog catalog,
       Schedules schedules,
-      Predicate<VolumeId> isPaused,
+      LimitForecast forecast,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
     this.schedules = schedules;
-    this.isPaused = isPaused;
+    this.isPaused = forecast.isPaused();
+    this.forecast = forecast;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -86,6 +90,7 @@ public final class SchedulesResource implements AdminResource {
         addTo(list, volume, timetable);
       }
     }
+    addWarnings(view, forecast.of(timetables.values(), LimitForecast.LIST_HORIZON));
     exchange.answer(view);
   }
 
@@ -96,7 +101,7 @@ public final class SchedulesResource implements AdminResource {
 
   private void replace(Exchange exchange) {
     Volume volume = volume(exchange);
-    JsonNode listed = exchange.body("schedules").raw("schedules");
+    JsonNode listed = exchange.body("schedules", "warnings").raw("schedules");
     if (!listed.isArray()) {
       throw new Problem(422, "field 'schedules' is missing or no list");
     }
@@ -174,7 +179,24 @@ public final class SchedulesResource implements AdminResource {
   private ObjectNode view(Volume volume, VolumeSchedules timetable) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     addTo(view.putArray("schedules"), volume, timetable);
+    List<VolumeSchedules> related =
+        Stream.concat(
+                Stream.of(timetable),
+                schedules.known().stream()
+                    .filter(other -> other.lineage().equals(volume.lineage()))
+                    .filter(other -> !other.volume().equals(volume.id())))
+            .toList();
+    addWarnings(
+        view,
+        forecast.of(related, LimitForecast.LIST_HORIZON).stream()
+            .filter(warning -> warning.volumes().contains(volume.name()))
+            .map(warning -> warning.namingOnly(volume.name()))
+            .toList());
     return view;
+  }
+
+  private static void addWarnings(ObjectNode view, List<LimitForecast.Warning> warnings) {
+    warnings.forEach(warning -> view.withArray("warnings").add(warning.text()));
   }
 
   private void addTo(ArrayNode list, Volume volume, VolumeSchedules timetable) {

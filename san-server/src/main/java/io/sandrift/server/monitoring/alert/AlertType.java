@@ -55,6 +55,7 @@ public enum AlertType {
   INTERNAL_ERROR("InternalError", "warning", Duration.ZERO),
   CLOCK_WRONG("ClockWrong", "warning", Duration.ZERO),
   SCHEDULE_FAILING("ScheduleFailing", "warning", Duration.ofMinutes(10)),
+  SNAPSHOT_LIMIT_NEAR("SnapshotLimitNear", "warning", Duration.ZERO),
   BACKUP_OVERDUE("BackupOverdue", "warning", Duration.ofMinutes(1)),
   BACKUP_FAILED("BackupFailed", "warning", Duration.ZERO),
   BACKUP_VERIFICATION_FAILED("BackupVerificationFailed", "critical", Duration.ZERO),

@@ -6,6 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.schedule.LimitForecast;
 import io.sandrift.volume.schedule.Schedules;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -142,6 +143,21 @@ public final class VolumeFindings {
         .findFirst()
         .map(first -> words.formatted(Words.listed(names), first.reason()))
         .map(summary -> new Finding(AlertType.SCHEDULE_FAILING, summary, names));
+  }
+
+  /** One finding for all volumes that are heading for a limit, with the first one's advice. */
+  public static Optional<Finding> ofLimits(List<LimitForecast.Warning> warnings) {
+    List<String> names =
+        warnings.stream()
+            .flatMap(each -> each.volumes().stream())
+            .map(VolumeName::value)
+            .distinct()
+            .toList();
+    String others =
+        warnings.size() > 1 ? "; 'sandrift snapshot schedule list' shows the others" : "";
+    return warnings.stream()
+        .findFirst()
+        .map(first -> new Finding(AlertType.SNAPSHOT_LIMIT_NEAR, first.text() + others, names));
   }
 
   private static Optional<Finding> find(

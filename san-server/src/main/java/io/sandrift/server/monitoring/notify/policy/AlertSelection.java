@@ -33,6 +33,7 @@ final class AlertSelection {
   private static final List<AlertType> REPORTED_PER_VOLUME =
       List.of(
           AlertType.SCHEDULE_FAILING,
+          AlertType.SNAPSHOT_LIMIT_NEAR,
           AlertType.BACKUP_FAILED,
           AlertType.BACKUP_OVERDUE,
           AlertType.BACKUP_VERIFICATION_FAILED,

@@ -14,6 +14,7 @@ import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.TimeOfDayOptions;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
+import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.schedule.Interval;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -119,6 +120,7 @@ final class SnapshotScheduleCommand implements Runnable {
           TimeOfDayOptions.shown(schedule));
     }
     shared.print(answer, () -> table);
+    Warnings.print(answer, shared.format(), shared.err());
   }
 
   /** {@code sandrift snapshot schedule list}. */

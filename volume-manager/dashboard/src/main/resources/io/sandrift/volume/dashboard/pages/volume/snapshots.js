@@ -131,11 +131,12 @@ function schedulesPanel(volume) {
     column("Next", ({ next, paused, lastError }) => [paused ? "starts at promotion" : moment(next), lastError && notice("warn", lastError)], { kind: "text" }),
     buttonColumn((schedule) => [editSchedule, removeSchedule].map((action) => actionButton(action, schedule, "quiet"))),
   ];
-  const schedules = read(`/v1/volumes/${volume}/schedules`, ["schedules"])?.schedules;
+  const { schedules, warnings = [] } = read(`/v1/volumes/${volume}/schedules`, ["schedules", "snapshots"]) ?? {};
   return panel(
     "Schedules",
     actionButton(addSchedule, volume),
     table(columns, schedules, { none: soft("No snapshots are taken automatically.") }),
+    ...warnings.map((warning) => notice("warn", warning)),
   );
 }
 

@@ -1,0 +1,133 @@
+package io.sandrift.acceptance.mirroring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.acceptance.backup.BackupSite;
+import io.sandrift.load.AtLimit;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.catalog.LineageMembers;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.LineageLimits;
+import java.time.Clock;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Mirrors whose volumes have as many snapshots as the limits allow. */
+@Tag("long")
+@Tag("D8")
+class MirrorLimitsIT extends PairedSitesFixture {
+  private static String longestName(String start) {
+    return (start + "-" + "x".repeat(63)).substring(0, 63);
+  }
+
+  /** Adds snapshots without data to the stored lists, since taking so many would take minutes. */
+  private static void addSnapshots(BackupSite site, List<String> volumes, int count)
+      throws Exception {
+    try (CuratorFramework zookeeper = site.zookeeper()) {
+      VolumeCatalog catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());
+      for (String name : volumes) {
+        Volume volume = catalog.find(new VolumeName(name)).orElseThrow();
+        Znodes.retrying("add snapshots", () -> addSnapshots(zookeeper, volume, count));
+      }
+    }
+  }
+
+  private static Stat addSnapshots(CuratorFramework zookeeper, Volume volume, int count)
+      throws Exception {
+    String path = LineageMembers.path(volume.lineage());
+    Stat stat = new Stat();
+    ObjectNode list =
+        (ObjectNode) Json.MAPPER.readTree(zookeeper.getData().storingStatIn(stat).forPath(path));
+    long number = list.path("number").asLong();
+    long branch = list.path("branches").path(list.path("branches").size() - 1).path(0).asLong();
+    for (int i = 0; i < count; i++) {
+      number++;
+      list.withArray("points")
+          .addArray()
+          .add(number)
+          .add(branch)
+          .add(0)
+          .add(longestName("old-" + number))
+          .add(number * 1000)
+          .add(volume.sizeBytes())
+          .add(1)
+          .add(0)
+          .add("")
+          .add(0);
+    }
+    list.put("number", number).put("made", list.path("made").asLong() + count);
+    return zookeeper
+        .setData()
+        .withVersion(stat.getVersion())
+        .forPath(path, Json.MAPPER.writeValueAsBytes(list));
+  }
+
+  @Test
+  @Timeout(600)
+  @AtLimit({"mirrors", "snapshots per volume"})
+  void sixtyFourVolumesWithAllTheirSnapshotsSwitchOverAndBack() throws Exception {
+    List<String> volumes = IntStream.range(0, 64).mapToObj(i -> longestName("v" + i)).toList();
+    String labels =
+        IntStream.range(0, 8)
+            .mapToObj(i -> " --label k" + i + "=" + "v".repeat(247))
+            .collect(Collectors.joining());
+    for (String volume : volumes) {
+      east.run("volume create " + volume + " --size 8MiB --partitions 1" + labels);
+    }
+    east.run("mirror create full " + String.join(" ", volumes) + " --to west --every 1h");
+    addSnapshots(east, volumes, LineageLimits.MAX_SNAPSHOTS);
+    addSnapshots(west, volumes, LineageLimits.MAX_SNAPSHOTS);
+    String last = volumes.get(63);
+
+    east.write(last, 0, BackupSite.MIB, 1);
+    byte[] written = east.content(last);
+    east.run("mirror demote full --yes");
+    west.run("mirror promote full");
+    west.assertHolds(last, written);
+
+    west.write(last, 0, BackupSite.MIB, 2);
+    written = west.content(last);
+    west.run("mirror demote full --yes");
+    east.run("mirror promote full");
+    east.assertHolds(last, written);
+  }
+
+  @Test
+  void aDemotionThatCouldTakeNoFinalPointLeavesTheSiteOpen() throws Exception {
+    sites.mirrorNewVolume("stuffed");
+    addSnapshots(east, List.of("stuffed"), LineageLimits.MAX_ENTRIES_WITH_RESERVE);
+    assertThat(east.run(4, "mirror demote stuffed --yes")).contains("which is the limit");
+    east.write("stuffed", 0, BackupSite.MIB, 1);
+  }
+
+  @Test
+  void aFormerSourceWithAllItsSnapshotsSavesItsDivergedData() throws Exception {
+    sites.mirrorNewVolume("split");
+    addSnapshots(east, List.of("split"), LineageLimits.MAX_SNAPSHOTS);
+    west.run("mirror promote split --force --yes");
+    east.write("split", 0, BackupSite.MIB, 1);
+    east.run("mirror demote split --yes");
+    east.eventually("snapshot list split", "diverged-");
+  }
+
+  @Test
+  void aScheduleThatHeadsForTheLimitIsToldAtOnce() throws Exception {
+    sites.mirrorNewVolume("planned");
+    addSnapshots(east, List.of("planned"), 100);
+    assertThat(east.run("snapshot schedule planned --every 1h --keep 450"))
+        .contains(
+            "will reach the limit of 512 snapshots within 18 days; delete 39 other snapshots");
+    east.eventually("cluster alerts", "SnapshotLimitNear.*planned");
+  }
+}
