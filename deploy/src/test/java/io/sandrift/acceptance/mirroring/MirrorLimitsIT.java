@@ -2,23 +2,14 @@ package io.sandrift.acceptance.mirroring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.acceptance.OldSnapshots;
 import io.sandrift.acceptance.backup.BackupSite;
 import io.sandrift.load.AtLimit;
-import io.sandrift.load.json.Json;
-import io.sandrift.volume.catalog.LineageMembers;
-import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.catalog.VolumeCatalog;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.catalog.Znodes;
-import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.LineageLimits;
-import java.time.Clock;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,57 +18,19 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("D8")
 class MirrorLimitsIT extends PairedSitesFixture {
-  private static String longestName(String start) {
-    return (start + "-" + "x".repeat(63)).substring(0, 63);
-  }
-
-  /** Adds snapshots without data to the stored lists, since taking so many would take minutes. */
   private static void addSnapshots(BackupSite site, List<String> volumes, int count)
       throws Exception {
     try (CuratorFramework zookeeper = site.zookeeper()) {
-      VolumeCatalog catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());
-      for (String name : volumes) {
-        Volume volume = catalog.find(new VolumeName(name)).orElseThrow();
-        Znodes.retrying("add snapshots", () -> addSnapshots(zookeeper, volume, count));
-      }
+      OldSnapshots.add(zookeeper, volumes, count);
     }
-  }
-
-  private static Stat addSnapshots(CuratorFramework zookeeper, Volume volume, int count)
-      throws Exception {
-    String path = LineageMembers.path(volume.lineage());
-    Stat stat = new Stat();
-    ObjectNode list =
-        (ObjectNode) Json.MAPPER.readTree(zookeeper.getData().storingStatIn(stat).forPath(path));
-    long number = list.path("number").asLong();
-    long branch = list.path("branches").path(list.path("branches").size() - 1).path(0).asLong();
-    for (int i = 0; i < count; i++) {
-      number++;
-      list.withArray("points")
-          .addArray()
-          .add(number)
-          .add(branch)
-          .add(0)
-          .add(longestName("old-" + number))
-          .add(number * 1000)
-          .add(volume.sizeBytes())
-          .add(1)
-          .add(0)
-          .add("")
-          .add(0);
-    }
-    list.put("number", number).put("made", list.path("made").asLong() + count);
-    return zookeeper
-        .setData()
-        .withVersion(stat.getVersion())
-        .forPath(path, Json.MAPPER.writeValueAsBytes(list));
   }
 
   @Test
   @Timeout(600)
   @AtLimit({"mirrors", "snapshots per volume"})
   void sixtyFourVolumesWithAllTheirSnapshotsSwitchOverAndBack() throws Exception {
-    List<String> volumes = IntStream.range(0, 64).mapToObj(i -> longestName("v" + i)).toList();
+    List<String> volumes =
+        IntStream.range(0, 64).mapToObj(i -> OldSnapshots.longestName("v" + i)).toList();
     String labels =
         IntStream.range(0, 8)
             .mapToObj(i -> " --label k" + i + "=" + "v".repeat(247))

@@ -3,15 +3,24 @@ package io.sandrift.acceptance.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.ClassArchive;
+import io.sandrift.acceptance.OldSnapshots;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.TestVolume;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.acceptance.VerifiedLoad;
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,6 +132,68 @@ class MirrorUpgradeIT {
     volume(east).write(3, 0, MIB);
     switchOver(east, west);
     volume(west).assertHolds(3, 0, MIB);
+  }
+
+  @Test
+  void aClusterWithManySnapshotsIsUpgradedAndGoesBackWhileAHostWrites() throws Exception {
+    east.joinFrom(previousRelease(), "server-2");
+    east.joinFrom(previousRelease(), "server-3");
+    east.createVolume("busy", 16 * MIB, 4);
+    mirrorOldVolumes(400, "busy");
+    east.awaitWhole("busy");
+    InitiatorOptions patient =
+        InitiatorOptions.DEFAULT.withTimeouts(
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(20),
+            Duration.ofMinutes(3),
+            Duration.ofMinutes(3));
+    try (Initiator initiator = new Initiator(patient);
+        BlockDevice device = initiator.open(DeviceUrl.parse(east.server(1).url("busy")));
+        VerifiedLoad load = VerifiedLoad.start(device, 1).paced()) {
+      for (List<String> release : List.of(ClassArchive.options(), previousRelease())) {
+        restart(west, release);
+        for (RunningCluster.Server server : east.servers()) {
+          assertThat(server.terminate()).isZero();
+          server.restartFrom(release);
+          east.awaitWhole("busy");
+          load.awaitSteps(20);
+          current(west, "mirror sync old");
+        }
+      }
+    }
+    assertThat(previous(east, "snapshot list old-0").lines().filter(line -> line.contains(":old-")))
+        .hasSize(400);
+    byte[] content = new TestVolume(east.server(1).url("busy")).read(0, 16 * MIB);
+    previous(east, "mirror demote old --force");
+    previous(west, "mirror promote old");
+    assertThat(new TestVolume(west.server(1).url("busy")).read(0, 16 * MIB)).isEqualTo(content);
+  }
+
+  @Test
+  void aDemotionThatWasTooLargeForThePreviousReleaseEndsAfterTheUpgrade() throws Exception {
+    mirrorOldVolumes(510);
+    new TestVolume(east.server(1).url("old-0")).write(2, 0, MIB);
+    assertThat(
+            Sandrift.run("mirror", "demote", "old", "--force", "--admin", east.liveAdmin())
+                .output())
+        .contains("ZooKeeper accepts");
+
+    restart(east, ClassArchive.options());
+
+    east.awaitOutput("mirror status", "old .*demoted", Sandrift.DEADLINE);
+    current(west, "mirror promote old");
+    new TestVolume(west.server(1).url("old-0")).assertHolds(2, 0, MIB);
+  }
+
+  /** Creates the mirror "old" of 17 volumes that have so many snapshots each, and of others. */
+  private void mirrorOldVolumes(int snapshots, String... others) throws Exception {
+    List<String> old = IntStream.range(0, 17).mapToObj(i -> "old-" + i).toList();
+    for (String name : old) {
+      east.createVolume(name, MIB, 1);
+    }
+    String all = Stream.concat(old.stream(), Stream.of(others)).collect(Collectors.joining(" "));
+    previous(east, "mirror create old " + all + " --to west --every 10s");
+    OldSnapshots.add(east, old, snapshots);
   }
 
   private static void switchOver(RunningCluster from, RunningCluster to) throws Exception {

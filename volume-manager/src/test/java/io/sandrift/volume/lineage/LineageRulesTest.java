@@ -3,6 +3,7 @@ package io.sandrift.volume.lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.AtLimit;
 import io.sandrift.load.Seeded;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -40,6 +41,7 @@ class LineageRulesTest {
   }
 
   @Test
+  @AtLimit("snapshots, clones and rollbacks of related volumes")
   void aViewIsAtMost64Deep() {
     for (int i = 1; i < 64; i++) {
       take(db, "s" + i);

@@ -3,6 +3,7 @@ package io.sandrift.volume.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.AtLimit;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
@@ -52,6 +53,7 @@ class ScheduleTest {
   }
 
   @Test
+  @AtLimit("snapshot schedules per volume")
   void aVolumesSchedulesKeepAtMost500() {
     VolumeSchedules full = timetable(schedule("1h", 499), schedule("1d", 1));
     assertThatThrownBy(() -> full.replaced(List.of(schedule("1h", 499), schedule("1d", 2))))

@@ -3,13 +3,19 @@ package io.sandrift.server.mirroring.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.AtLimit;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.mirroring.MirrorRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +92,51 @@ class MirrorTest {
 
     assertThat(Json.readStored(Json.stored(1, standby.mirror), 1, Mirror.class))
         .isEqualTo(standby.mirror);
+  }
+
+  @Test
+  @AtLimit("mirrors")
+  void theLargestRecordFitsIntoATransactionWithTheMarksOfItsVolumes() {
+    VolumeName name = new VolumeName("x".repeat(63));
+    SourceTraits source = new SourceTraits(name, SourceTraits.Access.ATTACHED, false, false);
+    Departure departure = new Departure(POINT, Duration.ofDays(60).toMillis(), false, false);
+    String saveAs = Names.stamped("last-state", NOON);
+    List<MirroredVolume> all =
+        Stream.generate(
+                () -> MirroredVolume.of(VolumeId.random(), VolumeId.random()).savingAs(saveAs))
+            .limit(2048)
+            .toList();
+    List<MirroredVolume> current = all.subList(0, Mirror.MAX_VOLUMES);
+    RecoveryPoint point =
+        new RecoveryPoint(
+            POINT,
+            NOON,
+            current.stream().map(its -> new RecoveryPoint.Part(its.key(), 0)).toList());
+    Map<String, String> labels =
+        IntStream.range(0, 8).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "v".repeat(247)));
+    // Six for each hour of a day, one for each other day, and those that are held.
+    List<KeptPoint> kept = List.of();
+    for (int i = 0; i < 6 * 24 + 60 + 8; i++) {
+      kept =
+          KeepRules.remembering(
+              Stream.concat(kept.stream(), Stream.of(KeptPoint.of(point, NOON))).toList(),
+              List.of(new Appearance(VolumeId.random(), name, labels, false)));
+    }
+    List<KeptPoint> allKept = kept;
+    Mirror full =
+        STANDBY.change(
+            draft -> {
+              draft.volumes = current.stream().map(its -> its.following(source)).toList();
+              draft.inactive =
+                  all.stream().skip(current.size()).map(its -> its.with(departure)).toList();
+              draft.points = List.of(point, point, point);
+              draft.kept = allKept;
+            });
+    int reportAndTransferBytes = 30_000;
+    int marksBytes = Mirror.MAX_VOLUMES * 500;
+
+    assertThat(Json.stored(1, full).length + reportAndTransferBytes + marksBytes)
+        .isBetween(800_000, 1_000_000);
   }
 
   private static Mirror mirror(SiteRole role) {
