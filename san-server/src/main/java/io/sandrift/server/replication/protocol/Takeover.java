@@ -61,6 +61,9 @@ final class Takeover {
   private final boolean isUnsure;
   private final boolean hasReaders;
 
+  /** Whether the old primary has finished all its writes, so that the members' copies are equal. */
+  private final boolean isCleanHandOver;
+
   /** The start of the timeout; a member that is still opening the volume restarts it. */
   private long beganRunning;
 
@@ -87,6 +90,7 @@ final class Takeover {
       @Nullable ServerId released,
       boolean hasReaders) {
     this.hasReaders = hasReaders;
+    this.isCleanHandOver = released != null;
     this.replica = replica;
     this.successorWait = new SuccessorWait(replica);
     this.began = replica.now();
@@ -333,10 +337,16 @@ final class Takeover {
     return entry.equals(wanted);
   }
 
-  /** Returns the other members, each with the ranges in which it may differ. */
+  /**
+   * Returns the other members, each with the ranges in which it may differ. A secondary lists its
+   * last writes as unfinished until further writes arrive, however long ago they have ended. After
+   * a clean hand-over they aren't copied: the old primary may have handed over because its disk is
+   * slow, and would fall out of sync over writes that it already has.
+   */
   Map<ServerId, List<Range>> settled() {
     Map<ServerId, List<Range>> others = new HashMap<>();
-    boolean sends = replica.rules().has(SafetyRule.UNFINISHED_WRITES_ARE_SETTLED);
+    boolean sends =
+        !isCleanHandOver && replica.rules().has(SafetyRule.UNFINISHED_WRITES_ARE_SETTLED);
     for (ServerId server : settled.keySet()) {
       others.put(server, sends ? List.copyOf(unfinished) : List.of());
     }

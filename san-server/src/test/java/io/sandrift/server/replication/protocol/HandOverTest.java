@@ -52,6 +52,18 @@ class HandOverTest {
     assertThat(scene.leading(scene.b)).isNotNull();
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, 0", "3, 0", "3, 2"})
+  void aSlowDiskCostsAnUnwrittenPartitionNoCopy(int copies, int slow) {
+    OnePartitionFixture scene = scene(copies);
+    scene.disk(scene.world.servers().get(slow)).holdsNextAccess = true;
+
+    scene.leading(scene.a).handOver(scene.b.id);
+
+    keepsAllCopies(scene, 30_000);
+    assertThat(scene.leading(scene.b)).isNotNull();
+  }
+
   @Test
   void aSuccessorThatIsSlowToOpenIsWaitedFor() {
     OnePartitionFixture scene = scene(2);

@@ -217,8 +217,23 @@ class ReplicaTest {
 
     scene.leading(a).handOver(b.id);
     scene.pass(400);
+    scene.leading(b).readFailed(outcome -> {});
+    scene.pass(400);
 
     assertThat(scene.entry().primary()).isEqualTo(a.id);
+  }
+
+  @Test
+  void aSuccessorThatCantReadAnUnfinishedWritePassesTheLeadOn() {
+    OnePartitionFixture three = new OnePartitionFixture(3, SafetyRule.Book.ALL);
+    three.write(three.a);
+    three.disk(three.b).failsReads = true;
+
+    three.a.kill();
+    three.await(() -> three.entry().primary().equals(three.b.id));
+    three.pass(400);
+
+    assertThat(three.entry().primary()).isEqualTo(three.world.servers().get(2).id);
   }
 
   @Test
