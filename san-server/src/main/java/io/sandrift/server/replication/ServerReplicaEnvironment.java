@@ -80,7 +80,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public void answeredAfter(ServerId server, long nanos) {
     // Under lag, the delay says nothing about the link.
-    if (!StretchLevels.isLagging(stretch(server))) {
+    if (!StretchLevels.isLagging(stretchSince(server, runningTime() - nanos))) {
       slowCopies.answeredAfter(server, nanos);
     }
     resyncs.answeredAfter(server, nanos);
@@ -120,8 +120,13 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
-  public boolean isStarvedButReachable(ServerId server) {
-    return messages.stretch().isStarvedButReachable(server);
+  public int stretchSince(ServerId server, long since) {
+    return messages.stretch().since(server, since);
+  }
+
+  @Override
+  public boolean answersPings(ServerId server) {
+    return messages.stretch().isReachable(server);
   }
 
   @Override

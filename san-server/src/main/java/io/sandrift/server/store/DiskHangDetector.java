@@ -31,6 +31,9 @@ public final class DiskHangDetector {
     private long seenEnded = -1;
     private long movedAt;
 
+    /** The largest factor since the last progress, so that a timeout doesn't shrink. */
+    private int largestStretch = 1;
+
     /** A counter that isn't checked for hangs. */
     static Progress unwatched() {
       return new Progress(HANG_TIMEOUT);
@@ -59,9 +62,13 @@ public final class DiskHangDetector {
       if (endedNow != seenEnded || begun.sum() == endedNow) {
         seenEnded = endedNow;
         movedAt = now;
+        largestStretch = 1;
       }
+      largestStretch = Math.max(largestStretch, stretch);
       long allowed =
-          Math.max(isDeviceWriting ? BUSY_TIMEOUT.toNanos() : 0, stretch * HANG_TIMEOUT.toNanos());
+          Math.max(
+              isDeviceWriting ? BUSY_TIMEOUT.toNanos() : 0,
+              largestStretch * HANG_TIMEOUT.toNanos());
       return now - movedAt <= Math.max(timeout, allowed);
     }
   }

@@ -15,6 +15,15 @@ class DiskHangDetectorTest {
   private final DiskHangDetector watch = new DiskHangDetector();
 
   @Test
+  void aWriteThatWaitedForAProcessorKeepsItsLongerTimeout() {
+    watch.writes.begin();
+    watch.isMakingProgress(0, 10);
+
+    assertThat(watch.isMakingProgress(8 * SECOND, 2)).isTrue();
+    assertThat(watch.isMakingProgress(11 * SECOND, 1)).isFalse();
+  }
+
+  @Test
   void anIdleDiskIsWell() {
     watch.isMakingProgress(0, 1);
     assertThat(watch.isMakingProgress(60 * SECOND, 1)).isTrue();

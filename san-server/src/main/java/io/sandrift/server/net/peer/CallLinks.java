@@ -100,7 +100,7 @@ public final class CallLinks implements PeerCalls {
           StretchedTimeout.start(
               loop,
               deadline,
-              () -> links.stretch().of(to),
+              began -> links.stretch().since(to, began),
               () ->
                   answer.completeExceptionally(
                       new PeerException(

@@ -130,7 +130,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         StretchedTimeout.start(
             channel.eventLoop(),
             limits.connectTimeout(),
-            () -> stretch.of(peer),
+            began -> stretch.since(peer, began),
             this::handshakeTooLong);
   }
 
@@ -427,7 +427,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     long now = RunningClock.SYSTEM.getAsLong();
     long silence = now - lastHeardNanos;
     long waited = inFlight.longestWait(now);
-    int factor = stretch.of(peer);
+    int factor = stretch.since(peer, now - Math.max(silence, waited));
     // The suspicion lasts for as long as a request from its time is unanswered.
     boolean isSuspected = suspectedUntil - (now - waited) > 0;
     suspectFactor = isSuspected ? Math.max(suspectFactor, factor) : 1;

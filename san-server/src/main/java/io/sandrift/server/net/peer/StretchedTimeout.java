@@ -6,7 +6,7 @@ import io.sandrift.load.task.RunningClock;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
+import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,26 +16,27 @@ import org.jspecify.annotations.Nullable;
 final class StretchedTimeout {
   private final EventExecutor loop;
   private final long nanos;
-  private final IntSupplier stretch;
+  private final LongToIntFunction stretchSince;
   private final Runnable onExpiry;
   private final long beganAt = RunningClock.SYSTEM.getAsLong();
   private volatile @Nullable Future<?> timer;
   private volatile boolean isCancelled;
 
   private StretchedTimeout(
-      EventExecutor loop, Duration timeout, IntSupplier stretch, Runnable onExpiry) {
+      EventExecutor loop, Duration timeout, LongToIntFunction stretchSince, Runnable onExpiry) {
     this.loop = loop;
     this.nanos = timeout.toNanos();
-    this.stretch = stretch;
+    this.stretchSince = stretchSince;
     this.onExpiry = onExpiry;
   }
 
   /**
+   * @param stretchSince see {@link TimeoutStretch#since}
    * @throws java.util.concurrent.RejectedExecutionException if the loop has ended
    */
   static StretchedTimeout start(
-      EventExecutor loop, Duration timeout, IntSupplier stretch, Runnable onExpiry) {
-    StretchedTimeout started = new StretchedTimeout(loop, timeout, stretch, onExpiry);
+      EventExecutor loop, Duration timeout, LongToIntFunction stretchSince, Runnable onExpiry) {
+    StretchedTimeout started = new StretchedTimeout(loop, timeout, stretchSince, onExpiry);
     started.checkAfter(started.nanos);
     return started;
   }
@@ -56,7 +57,8 @@ final class StretchedTimeout {
     if (isCancelled) {
       return;
     }
-    long left = nanos * stretch.getAsInt() - (RunningClock.SYSTEM.getAsLong() - beganAt);
+    long left =
+        nanos * stretchSince.applyAsInt(beganAt) - (RunningClock.SYSTEM.getAsLong() - beganAt);
     if (left > 0 && !loop.isShuttingDown()) {
       checkAfter(Math.min(left, nanos));
     } else {

@@ -3,6 +3,7 @@ package io.sandrift.server.net.peer;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
+import io.sandrift.load.task.StretchHistory;
 import io.sandrift.load.task.StretchLevels;
 import java.time.Duration;
 import java.util.Map;
@@ -36,6 +37,9 @@ public final class TimeoutStretch {
   /** When each server last reported, in running time. */
   private final Map<ServerId, Long> reportedAt = new ConcurrentHashMap<>();
 
+  /** The past factors for each server's answers; only of those that have had one above 1. */
+  private final Map<ServerId, StretchHistory> histories = new ConcurrentHashMap<>();
+
   /** The servers whose port has refused the last connection. They are down, not late. */
   private final Set<ServerId> down = ConcurrentHashMap.newKeySet();
 
@@ -55,6 +59,7 @@ public final class TimeoutStretch {
 
   /** Notes the factor that a server has reported. Older versions report 0. */
   public void report(ServerId server, int stretch) {
+    remember(server, of(server)); // The former report has applied until now.
     reportedAt.put(server, runningTime.getAsLong());
     int limited = Math.min(stretch, StretchLevels.MAX);
     if (limited <= 1) {
@@ -65,10 +70,19 @@ public final class TimeoutStretch {
     }
   }
 
+  private void remember(ServerId server, int stretch) {
+    if (StretchLevels.isLagging(stretch)) {
+      histories
+          .computeIfAbsent(server, first -> new StretchHistory())
+          .note(stretch, runningTime.getAsLong());
+    }
+  }
+
   /** Notes whether a server's port has refused a connection, or has accepted one. */
   void setDown(ServerId server, boolean isDown) {
     if (isDown) {
       reports.remove(server);
+      histories.remove(server);
       down.add(server);
     } else {
       down.remove(server);
@@ -79,6 +93,7 @@ public final class TimeoutStretch {
   public void retainOnly(Set<ServerId> registered) {
     reports.keySet().retainAll(registered);
     reportedAt.keySet().retainAll(registered);
+    histories.keySet().retainAll(registered);
   }
 
   /** How many servers are short of processor time, this one included. */
@@ -98,9 +113,22 @@ public final class TimeoutStretch {
     return down.contains(server) ? 1 : Math.max(own(), reportedBy(server));
   }
 
-  /** Whether that server or this one is starved, while pings still pass between them. */
-  public boolean isStarvedButReachable(ServerId server) {
-    Long at = StretchLevels.isStarved(of(server)) ? reportedAt.get(server) : null;
+  /**
+   * The factor for a timeout that began at that running time: the largest since then, as far as
+   * {@link StretchHistory} remembers.
+   */
+  public int since(ServerId server, long beganAt) {
+    int current = of(server);
+    remember(server, current);
+    StretchHistory history = histories.get(server);
+    return history == null
+        ? current
+        : Math.max(current, history.largestSince(beganAt, runningTime.getAsLong()));
+  }
+
+  /** Whether pings still pass between that server and this one. */
+  public boolean isReachable(ServerId server) {
+    Long at = reportedAt.get(server);
     return at != null && runningTime.getAsLong() - at < REACHABLE_FOR.toNanos();
   }
 

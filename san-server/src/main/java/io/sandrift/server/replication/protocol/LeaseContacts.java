@@ -32,7 +32,8 @@ final class LeaseContacts {
    * @param askedAt in running time
    */
   void granted(ServerRun secondary, long askedAt) {
-    boolean isStarved = StretchLevels.isStarved(environment.stretch(secondary.server()));
+    boolean isStarved =
+        StretchLevels.isStarved(environment.stretchSince(secondary.server(), askedAt));
     grants.put(
         secondary.server(),
         new Contact(secondary.number(), isStarved ? environment.runningTime() : askedAt));

@@ -167,7 +167,7 @@ final class LeaseRenewals {
         server,
         leases.ask(server),
         answer -> {
-          delays.answered(server, askedAt, answer, isPeriodic);
+          delays.answered(server, askedAt, askedAtRunning, answer, isPeriodic);
           if (answer instanceof Answer.Granted granted) {
             granted.left().forEach((partition, link) -> heardOfLeft(server, partition, link));
             leases.granted(server, granted, number, askedAt);

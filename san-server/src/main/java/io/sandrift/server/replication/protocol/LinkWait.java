@@ -62,7 +62,8 @@ final class LinkWait {
 
   /** Whether a primary that answers may not have had the processor time to open its link. */
   boolean isPrimaryLagging(ServerId primary, int stretch) {
-    return StretchLevels.isLagging(stretch) && isWithinTimeout(primary);
+    int largest = Math.max(stretch, environment.stretchSince(primary, beganAt));
+    return StretchLevels.isLagging(largest) && isWithinTimeout(primary);
   }
 
   /**
@@ -70,8 +71,11 @@ final class LinkWait {
    *
    * @param delay how much longer this replica lets others go first
    */
-  boolean isWithinStretchedPromise(long delay, int stretch) {
-    long extra = (Leases.PROMISE_DURATION + delay) * stretch - Leases.PROMISE_DURATION;
+  boolean isWithinStretchedPromise(ServerId primary, long delay, int stretch) {
+    int largest =
+        Math.max(
+            stretch, environment.stretchSince(primary, promiseEndsAt - Leases.PROMISE_DURATION));
+    long extra = (Leases.PROMISE_DURATION + delay) * largest - Leases.PROMISE_DURATION;
     return promiseEndsAt + extra - environment.runningTime() > 0;
   }
 }

@@ -59,9 +59,11 @@ final class PeerDelays {
   }
 
   /**
+   * @param askedAtRunning the time of the request in {@link ReplicaEnvironment#runningTime}
    * @param isPeriodic only those renewals count as late, since many others may wait together
    */
-  void answered(ServerId server, long askedAt, Answer answer, boolean isPeriodic) {
+  void answered(
+      ServerId server, long askedAt, long askedAtRunning, Answer answer, boolean isPeriodic) {
     Peer peer = peers.get(server);
     if (peer == null || answer == Answer.Plain.LOST) {
       return;
@@ -71,7 +73,7 @@ final class PeerDelays {
       environment.answeredAfter(server, now - askedAt);
     }
     peer.refuses = !(answer instanceof Answer.Granted);
-    int stretch = environment.stretch(server);
+    int stretch = environment.stretchSince(server, askedAtRunning);
     peer.heardUntil = now + 2 * Leases.RENEWAL_INTERVAL * stretch;
     if (now - askedAt <= MAX_PROMPT_DELAY * stretch || StretchLevels.isStarved(stretch)) {
       peer.lateInARow = 0;

@@ -234,7 +234,7 @@ public final class Replica {
   private boolean isPrimaryJustLate() {
     return !entry.primary().equals(self())
         && secondary.following() == null
-        && linkWait.isWithinStretchedPromise(headStartOfOthers(), stretch());
+        && linkWait.isWithinStretchedPromise(entry.primary(), headStartOfOthers(), stretch());
   }
 
   /** The largest {@link ReplicaEnvironment#stretch} of the in-sync set. */

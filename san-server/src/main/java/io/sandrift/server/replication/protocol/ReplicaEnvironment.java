@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.StretchLevels;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ReplicaEnvironment {
   /**
-   * Added to each timeout for a {@linkplain #isStarvedButReachable starved server}. A common
-   * minimum wouldn't do: the order of the timeouts decides which server acts first.
+   * Added to each timeout for a starved server that {@linkplain #answersPings answers pings}. A
+   * common minimum wouldn't do: the order of the timeouts decides which server acts first.
    */
   long EXTRA_TIME_IF_STARVED = Duration.ofSeconds(20).toNanos();
 
@@ -39,16 +40,26 @@ public interface ReplicaEnvironment {
   int stretch(ServerId server);
 
   /**
-   * Whether that server or the local one gets hardly any processor time, while pings still pass
-   * between them. Pings have their own thread, whereas lease requests may wait behind the work of
-   * thousands of replicas.
+   * The largest {@link #stretch} since that {@link #runningTime}. A timeout must not shrink when a
+   * shortage ends, because its request is still queued then.
    */
-  boolean isStarvedButReachable(ServerId server);
+  int stretchSince(ServerId server, long since);
+
+  /**
+   * Whether pings still pass between that server and the local one. Pings have their own thread,
+   * whereas lease requests may wait behind the work of thousands of replicas.
+   */
+  boolean answersPings(ServerId server);
 
   /** Whether a timeout that began at that {@link #runningTime} has passed, for this server. */
   default boolean hasTimedOut(ServerId server, long since, long timeout) {
-    long overdue = runningTime() - since - timeout * stretch(server);
-    return overdue > 0 && (overdue > EXTRA_TIME_IF_STARVED || !isStarvedButReachable(server));
+    long waited = runningTime() - since;
+    if (waited <= timeout) {
+      return false;
+    }
+    int stretch = stretchSince(server, since);
+    boolean getsExtraTime = StretchLevels.isStarved(stretch) && answersPings(server);
+    return waited > timeout * stretch + (getsExtraTime ? EXTRA_TIME_IF_STARVED : 0);
   }
 
   /**

@@ -56,21 +56,67 @@ class TimeoutStretchTest {
   }
 
   @Test
-  void aStarvedServerIsReachableOnlyWhileItsPingsArrive() {
+  void aServerIsReachableOnlyWhileItsPingsArrive() {
     stretch.report(A, 10);
-    assertThat(stretch.isStarvedButReachable(A)).isTrue();
+    assertThat(stretch.isReachable(A)).isTrue();
 
     now += Duration.ofSeconds(11).toNanos();
-    assertThat(stretch.isStarvedButReachable(A)).isFalse();
+    assertThat(stretch.isReachable(A)).isFalse();
   }
 
   @Test
-  void pingsExcuseNothingUnlessOneEndIsStarved() {
-    stretch.report(A, 7);
-    assertThat(stretch.isStarvedButReachable(A)).isFalse();
+  void aTimeoutThatBeganInAShortageKeepsItsFactor() {
+    stretch.report(A, 10);
+    now += Duration.ofSeconds(5).toNanos();
+    long began = now;
 
-    own = 8;
-    assertThat(stretch.isStarvedButReachable(A)).isTrue();
+    now += Duration.ofSeconds(1).toNanos();
+    stretch.report(A, 1);
+    now += Duration.ofSeconds(20).toNanos();
+
+    assertThat(stretch.since(A, began)).isEqualTo(10);
+    assertThat(stretch.since(B, began)).isEqualTo(1);
+  }
+
+  @Test
+  void aTimeoutThatBeganInThisServersShortageKeepsItsFactor() {
+    own = 10;
+    stretch.report(A, 1);
+
+    own = 1;
+    now += Duration.ofSeconds(20).toNanos();
+
+    assertThat(stretch.since(A, 0)).isEqualTo(10);
+  }
+
+  @Test
+  void aTimeoutThatBeginsAfterAShortageIsNotStretched() {
+    stretch.report(A, 10);
+    stretch.report(A, 1);
+
+    now += Duration.ofSeconds(1).toNanos();
+
+    assertThat(stretch.since(A, now)).isEqualTo(1);
+  }
+
+  @Test
+  void aShortageExcusesNothingHalfAMinuteLater() {
+    stretch.report(A, 10);
+    stretch.report(A, 1);
+
+    now += Duration.ofSeconds(31).toNanos();
+
+    assertThat(stretch.since(A, 0)).isEqualTo(1);
+  }
+
+  @Test
+  void aPastShortageDoesNotExcuseAServerWhosePortIsClosed() {
+    stretch.report(A, 10);
+    stretch.report(A, 1);
+
+    stretch.setDown(A, true);
+
+    assertThat(stretch.since(A, 0)).isEqualTo(1);
   }
 
   @Test

@@ -80,6 +80,37 @@ class OverloadSimulationTest {
   }
 
   @Seeded(8)
+  void aServerKeepsItsCopiesWhileItWorksOffTheBacklogOfAShortageThatHasEnded(long seed) {
+    start(seed, 6);
+    SimulatedServer starved = world.servers().get(world.random(3));
+    giveBacklog(starved, 22);
+    pass(14);
+
+    for (int stretch : List.of(7, 5, 4, 2, 1)) {
+      starved.setStretch(stretch);
+      pass(1);
+    }
+    pass(40);
+
+    assertThat(drops).isZero();
+  }
+
+  @Test
+  void aServerThatHangsAfterItHasRecoveredIsDroppedPromptly() {
+    start(1, 6);
+    SimulatedServer server = world.servers().get(0);
+    server.setStretch(10);
+    pass(5);
+    server.setStretch(1);
+    pass(2);
+
+    server.pause();
+    pass(3);
+
+    assertThat(seen).noneMatch(entry -> entry.inSync().contains(server.id));
+  }
+
+  @Seeded(8)
   void aStarvedServerWhoseDiskHangsIsDroppedDespiteItsPingsAndNoOtherIs(long seed) {
     start(seed, 6, 3);
     SimulatedServer starved = world.servers().get(world.random(3));

@@ -210,10 +210,10 @@ final class ReplicaSimulation {
 
   private void nextOverload() {
     if (world.now() >= TROUBLE) {
-      world.servers().forEach(server -> server.stretch = 1);
+      world.servers().forEach(server -> server.setStretch(1));
       return;
     }
-    any().stretch = world.happens(0.3) ? 1 : 2 + world.random(9);
+    any().setStretch(world.happens(0.3) ? 1 : 2 + world.random(9));
     any().queuedUntil = world.now() + world.random(0, 2 * SimulatedWorld.SECOND);
     world.after(
         world.random(100 * SimulatedWorld.MILLI, 3 * SimulatedWorld.SECOND), this::nextOverload);

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.StretchLevels;
+import io.sandrift.load.task.StretchHistory;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionState;
 import java.time.Duration;
@@ -33,6 +33,8 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   /** The factor for timeouts that it reports. */
   int stretch = 1;
+
+  private final StretchHistory stretches = new StretchHistory();
 
   /** Until then its volumes wait in the queue of openings. */
   long queuedUntil;
@@ -352,9 +354,26 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   @Override
-  public boolean isStarvedButReachable(ServerId server) {
+  public int stretchSince(ServerId server, long since) {
+    // The servers' clocks differ, so compare ages.
+    long began = world.now() - (long) ((runningTime() - since) / speed);
+    return Math.max(
+        stretch(server),
+        Math.max(
+            stretches.largestSince(began, world.now()),
+            world.server(server).stretches.largestSince(began, world.now())));
+  }
+
+  /** Changes the factor that this server reports. */
+  void setStretch(int factor) {
+    stretches.note(stretch, world.now());
+    stretch = factor;
+  }
+
+  @Override
+  public boolean answersPings(ServerId server) {
     SimulatedServer other = world.server(server);
-    return StretchLevels.isStarved(stretch(server)) && other.isUp && !other.isPaused;
+    return other.isUp && !other.isPaused;
   }
 
   @Override
