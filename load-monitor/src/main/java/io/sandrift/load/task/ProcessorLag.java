@@ -3,6 +3,7 @@ package io.sandrift.load.task;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -12,8 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Measures how long this process's event loops wait for a processor, and tells failure detectors
  * how far to stretch their timeouts. Linux counts that wait for each thread, whether other
- * processes or a cgroup's quota cause it. It doesn't count a wait for a disk or the network, or a
- * stopped process, so those are noticed as quickly as ever. Safe for all threads.
+ * processes or a cgroup's quota cause it. The {@link StealTime} of a virtual machine is added.
+ * Linux doesn't count a wait for a disk or the network, or a stopped process, so those are noticed
+ * as quickly as ever. Safe for all threads.
  *
  * <p>See docs/decisions/0023-overload-slows-down.md.
  */
@@ -25,10 +27,23 @@ public final class ProcessorLag {
   /** This process's lag. */
   public static final ProcessorLag SYSTEM = start();
 
+  /**
+   * How long this process has waited for a processor in all, in seconds.
+   *
+   * @param queued behind other threads or a CPU limit; each interval counts the event loop that
+   *     waited longest
+   * @param stolen because the hypervisor ran something else
+   */
+  public record Waits(double queued, double stolen) {
+    public static final Waits NONE = new Waits(0, 0);
+  }
+
   private final Queue<WatchedThread> threads = new ConcurrentLinkedQueue<>();
   private volatile int stretch = 1;
+  private volatile Waits waits = Waits.NONE;
 
   // Owned by the measuring thread.
+  private final StealTime steal = new StealTime(Path.of("/proc/stat"));
   private final StretchRule rule = new StretchRule();
   private long measuredAt = System.nanoTime();
 
@@ -43,6 +58,11 @@ public final class ProcessorLag {
   /** The factor for timeouts: 1 unless this process is short of processor time. */
   public int stretch() {
     return stretch;
+  }
+
+  /** The totals since the start. */
+  public Waits waits() {
+    return waits;
   }
 
   /** Whether this process is short of processor time. */
@@ -63,7 +83,11 @@ public final class ProcessorLag {
     threads.removeIf(thread -> !thread.measure());
     long now = System.nanoTime();
     long longest = threads.stream().mapToLong(thread -> thread.waited).max().orElse(0);
-    stretch = rule.next(now - measuredAt, longest);
+    long interval = now - measuredAt;
+    double stolenShare = steal.nextShare(interval);
+    stretch = rule.next(interval, longest, stolenShare);
+    Waits before = waits;
+    waits = new Waits(before.queued + longest / 1e9, before.stolen + stolenShare * interval / 1e9);
     measuredAt = now;
   }
 

@@ -26,12 +26,14 @@ final class StretchRule {
    * Ends an interval, and returns the factor, from 1 to {@link StretchLevels#MAX}.
    *
    * @param waitedNanos the longest total wait of any one thread
+   * @param stolenShare how much of the remaining time a hypervisor took; see {@link StealTime}
    */
-  int next(long intervalNanos, long waitedNanos) {
+  int next(long intervalNanos, long waitedNanos, double stolenShare) {
     double interval = (double) Math.max(1, intervalNanos);
     double weight = 1 - Math.exp(-interval / (double) SMOOTHING.toNanos());
+    double lost = waitedNanos + stolenShare * Math.max(0, interval - waitedNanos);
     // The kernel counts a wait when it ends, so one interval may get more than its length.
-    share = Math.min(1, share + weight * (waitedNanos / interval - share));
+    share = Math.min(1, share + weight * (lost / interval - share));
     double wanted = share <= TOLERATED_SHARE ? 1 : 1 / Math.max(1 - share, 0.01) - 1;
     double faded = stretch * Math.pow(0.5, interval / (double) HALF_LIFE.toNanos());
     stretch = Math.min(StretchLevels.MAX, Math.max(1, Math.max(wanted, faded)));

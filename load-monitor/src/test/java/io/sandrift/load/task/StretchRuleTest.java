@@ -10,6 +10,21 @@ class StretchRuleTest {
   private static final long INTERVAL = 200_000_000;
 
   private final StretchRule rule = new StretchRule();
+  private double stolenShare;
+
+  @Test
+  void timeThatAHypervisorStealsCountsAsWaiting() {
+    stolenShare = 0.9;
+
+    assertThat(after(10, 0)).isEqualTo(9);
+  }
+
+  @Test
+  void aHypervisorStealsFromTheTimeThatAThreadDoesNotWait() {
+    stolenShare = 0.5;
+
+    assertThat(after(10, 0.5)).isEqualTo(3);
+  }
 
   @Test
   void aServerThatIsMerelyBusyKeepsItsTimeouts() {
@@ -42,7 +57,7 @@ class StretchRuleTest {
   private int after(double seconds, double waitingShare) {
     int stretch = 0;
     for (int i = 0; i < Math.round(seconds * 5); i++) {
-      stretch = rule.next(INTERVAL, (long) (waitingShare * INTERVAL));
+      stretch = rule.next(INTERVAL, (long) (waitingShare * INTERVAL), stolenShare);
     }
     return stretch;
   }

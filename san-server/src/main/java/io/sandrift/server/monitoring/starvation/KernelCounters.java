@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.starvation;
 
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Paging;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Stalls;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Throttling;
@@ -47,13 +48,14 @@ record KernelCounters(Path root) {
     }
   }
 
-  StarvationReading read(double at, double paused) {
+  StarvationReading read(double at, double paused, ProcessorLag.Waits waits) {
     Cgroups own = cgroups();
     String stat = text(root.resolve("proc/self/stat"));
     return new StarvationReading(
         at,
         paused,
         (number(USER_TICKS, stat) + number(SYSTEM_TICKS, stat)) / TICKS_PER_SECOND,
+        waits,
         throttling(own.cpu(), mounts(), own.v1().isPresent()),
         stalls(own.v2()),
         new Paging(

@@ -1,5 +1,7 @@
 package io.sandrift.server.monitoring.starvation;
 
+import io.sandrift.load.task.ProcessorLag;
+
 /**
  * A snapshot of the counters that show whether this process is short of processor time or memory.
  * All times are totals in seconds; what the system doesn't report is 0.
@@ -7,9 +9,16 @@ package io.sandrift.server.monitoring.starvation;
  * @param at the time on the monotonic clock
  * @param paused how long the whole process stood still, garbage collection aside
  * @param used the processor time that the process has used
+ * @param waits what its threads have waited, which is known even without {@link Stalls}
  */
 record StarvationReading(
-    double at, double paused, double used, Throttling throttling, Stalls stalls, Paging paging) {
+    double at,
+    double paused,
+    double used,
+    ProcessorLag.Waits waits,
+    Throttling throttling,
+    Stalls stalls,
+    Paging paging) {
 
   /**
    * The effect of a cgroup's CPU limit.

@@ -69,8 +69,18 @@ final class StarvationRule {
               >= Math.max(MIN_WAITING, rate(StarvationReading::used));
     }
 
-    boolean isCrowdedOut() {
-      return waitsCount() && rate(each -> each.stalls().cgroup()) >= MIN_WAITING;
+    /**
+     * Without the cgroup's figures, threads that wait for each other look the same. That is the
+     * likely cause if the server itself uses half of the processors.
+     */
+    boolean isCrowdedOut(int processors) {
+      return waitsCount()
+          && rate(waiting(to)) >= MIN_WAITING
+          && (hasCgroupStalls(to) || rate(StarvationReading::used) < processors / 2.0);
+    }
+
+    boolean isStolenFrom() {
+      return waitsCount() && rate(each -> each.waits().stolen()) >= MIN_WAITING;
     }
 
     private boolean waitsCount() {
@@ -80,13 +90,16 @@ final class StarvationRule {
 
   private final Deque<Interval> intervals = new ArrayDeque<>();
   private final double startedAt;
+  private final int processors;
   private StarvationReading last;
   private @Nullable String verdict;
 
   /**
    * @param first taken when the server began to serve
+   * @param processors how many the server may use
    */
-  StarvationRule(StarvationReading first) {
+  StarvationRule(StarvationReading first, int processors) {
+    this.processors = processors;
     this.startedAt = first.at();
     this.last = first;
   }
@@ -113,9 +126,13 @@ final class StarvationRule {
       return "is short of processor time: its CPU limit holds it to %.2f cores. Raise or remove the limit of its container or service"
           .formatted(rate(recent, StarvationReading::used));
     }
-    if (lasts(recent, Interval::isCrowdedOut)) {
+    if (lasts(recent, Interval::isStolenFrom)) {
+      return "is short of processor time: the hypervisor withholds its processors %.0f %% of the time. Reserve cores for its virtual machine, or raise that machine's CPU limit"
+          .formatted(100 * Math.min(1, rate(recent, each -> each.waits().stolen())));
+    }
+    if (lasts(recent, each -> each.isCrowdedOut(processors))) {
       return "is short of processor time: it waits for a processor %.0f %% of the time. Stop or move other programs on its machine, or reserve cores for it"
-          .formatted(100 * Math.min(1, rate(recent, each -> each.stalls().cgroup())));
+          .formatted(100 * Math.min(1, rate(recent, waiting(last))));
     }
     List<Double> pauses =
         intervals.stream()
@@ -133,6 +150,18 @@ final class StarvationRule {
             rate(recent, each -> each.stalls().machine()) >= MIN_WAITING
                 ? "Stop or move other programs on its machine, or reserve cores for it"
                 : "If it runs in a virtual machine, reserve cores and memory for that");
+  }
+
+  /** Some kernels report them only with psi=1, and none does before Linux 5.13. */
+  private static boolean hasCgroupStalls(StarvationReading reading) {
+    return reading.stalls().cgroup() > 0;
+  }
+
+  /** The best counter of the wait for a processor that this system has. */
+  private static ToDoubleFunction<StarvationReading> waiting(StarvationReading reading) {
+    return hasCgroupStalls(reading)
+        ? each -> each.stalls().cgroup()
+        : each -> each.waits().queued();
   }
 
   private boolean lasts(List<Interval> recent, Predicate<Interval> shortage) {

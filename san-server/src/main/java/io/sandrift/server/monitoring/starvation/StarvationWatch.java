@@ -36,7 +36,8 @@ public final class StarvationWatch implements AutoCloseable {
 
   private long stoppedNanos = RunningClock.SYSTEM.paused();
   private long collectingMillis = collectingMillis();
-  private volatile StarvationReading last = kernel.read(System.nanoTime() / 1e9, 0);
+  private volatile StarvationReading last =
+      kernel.read(System.nanoTime() / 1e9, 0, ProcessorLag.SYSTEM.waits());
   private volatile Optional<Finding> finding = Optional.empty();
 
   /**
@@ -59,7 +60,7 @@ public final class StarvationWatch implements AutoCloseable {
    * @param onChange told when a shortage begins or ends; must not block
    */
   public void start(Consumer<Optional<Finding>> onChange) {
-    StarvationRule rule = new StarvationRule(read());
+    StarvationRule rule = new StarvationRule(read(), Runtime.getRuntime().availableProcessors());
     thread.every(
         PERIOD,
         () -> {
@@ -90,7 +91,10 @@ public final class StarvationWatch implements AutoCloseable {
     stoppedNanos = stopped;
     collectingMillis = collecting;
     StarvationReading now =
-        kernel.read(System.nanoTime() / 1e9, last.paused() + Math.max(0, paused));
+        kernel.read(
+            System.nanoTime() / 1e9,
+            last.paused() + Math.max(0, paused),
+            ProcessorLag.SYSTEM.waits());
     last = now;
     return now;
   }

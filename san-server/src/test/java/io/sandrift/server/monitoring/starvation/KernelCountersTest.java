@@ -2,6 +2,7 @@ package io.sandrift.server.monitoring.starvation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.task.ProcessorLag.Waits;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Paging;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Stalls;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Throttling;
@@ -20,7 +21,8 @@ class KernelCountersTest {
   @Test
   void aSystemWithoutTheFilesReportsNothing() {
     assertThat(read())
-        .isEqualTo(new StarvationReading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE));
+        .isEqualTo(
+            new StarvationReading(0, 0, 0, Waits.NONE, Throttling.NONE, Stalls.NONE, Paging.NONE));
   }
 
   @Test
@@ -67,7 +69,7 @@ class KernelCountersTest {
   }
 
   private StarvationReading read() {
-    return new KernelCounters(root).read(0, 0);
+    return new KernelCounters(root).read(0, 0, Waits.NONE);
   }
 
   private void write(String name, String text) throws IOException {

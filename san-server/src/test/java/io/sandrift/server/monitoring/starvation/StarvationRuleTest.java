@@ -2,6 +2,7 @@ package io.sandrift.server.monitoring.starvation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.task.ProcessorLag.Waits;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Paging;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Stalls;
 import io.sandrift.server.monitoring.starvation.StarvationReading.Throttling;
@@ -12,11 +13,12 @@ import org.junit.jupiter.api.Test;
 class StarvationRuleTest {
 
   private StarvationReading now =
-      new StarvationReading(0, 0, 0, Throttling.NONE, Stalls.NONE, Paging.NONE);
-  private final StarvationRule rule = new StarvationRule(now);
+      new StarvationReading(0, 0, 0, Waits.NONE, Throttling.NONE, Stalls.NONE, Paging.NONE);
+  private final StarvationRule rule = new StarvationRule(now, 2);
 
   // What happens in each second from now on.
   private double cores = 0.05;
+  private Waits waits = Waits.NONE;
   private Throttling throttling = Throttling.NONE;
   private Stalls stalls = Stalls.NONE;
   private Paging paging = Paging.NONE;
@@ -59,6 +61,43 @@ class StarvationRuleTest {
   void otherProgramsThatTakeTheProcessorsAreNamed() {
     stalls = new Stalls(0.8, 1, 0);
     assertThat(pass(10)).contains("80 %", "other programs");
+  }
+
+  @Test
+  void withoutPressureFiguresTheWaitsOfThreadsNameOtherPrograms() {
+    waits = new Waits(0.9, 0);
+
+    assertThat(pass(10)).contains("90 %", "other programs");
+  }
+
+  @Test
+  void withoutPressureFiguresThreadsThatWaitForEachOtherAreMerelyBusy() {
+    cores = 1.9;
+    waits = new Waits(0.9, 0);
+
+    assertThat(pass(200)).isEmpty();
+  }
+
+  @Test
+  void pressureFiguresOverruleTheWaitsOfThreads() {
+    stalls = new Stalls(0.1, 1, 0);
+    waits = new Waits(0.9, 0);
+
+    assertThat(pass(200)).isEmpty();
+  }
+
+  @Test
+  void aHypervisorThatStealsTheProcessorsIsNamedInsteadOfOtherPrograms() {
+    waits = new Waits(0.6, 0.7);
+
+    assertThat(pass(10)).contains("hypervisor", "70 %");
+  }
+
+  @Test
+  void aLittleStealTimeIsHarmless() {
+    waits = new Waits(0, 0.2);
+
+    assertThat(pass(200)).isEmpty();
   }
 
   @Test
@@ -123,6 +162,9 @@ class StarvationRuleTest {
             now.at() + seconds,
             now.paused() + paused,
             now.used() + seconds * cores,
+            new Waits(
+                now.waits().queued() + seconds * waits.queued(),
+                now.waits().stolen() + seconds * waits.stolen()),
             new Throttling(
                 now.throttling().periods() + seconds * throttling.periods(),
                 now.throttling().waited() + seconds * throttling.waited()),
