@@ -2,6 +2,7 @@ package io.sandrift.server.mirroring.link;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import io.sandrift.server.store.file.Zeros;
 import io.sandrift.volume.text.Hashes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -55,12 +56,7 @@ public final class Pieces {
   }
 
   public static boolean isZero(byte[] content, int from, int to) {
-    for (int i = from; i < to; i++) {
-      if (content[i] != 0) {
-        return false;
-      }
-    }
-    return true;
+    return Zeros.isAll(ByteBuffer.wrap(content, from, to - from));
   }
 
   public static byte[] encode(List<Piece> pieces, List<byte[]> contents) {

@@ -98,7 +98,7 @@ public final class AioQueue {
 
   private final ByteBuffer memory =
       ByteBuffer.allocateDirect(CONTEXT + Long.BYTES).order(ByteOrder.nativeOrder());
-  private final long address = CachedReads.addressOf(memory);
+  private final long address = BufferAddress.of(memory);
   private final LoopDiskCalls loop;
   private final int signal;
 
@@ -185,7 +185,7 @@ public final class AioQueue {
         .putInt(iocb + 12, operation == READ ? WITHOUT_WAITING : DURABLY) // aio_rw_flags
         .putShort(iocb + 16, operation) // aio_lio_opcode
         .putInt(iocb + 20, descriptor) // aio_fildes
-        .putLong(iocb + 24, CachedReads.addressOf(access.bytes)) // aio_buf
+        .putLong(iocb + 24, BufferAddress.of(access.bytes)) // aio_buf
         .putLong(iocb + 32, access.bytes.capacity()) // aio_nbytes
         .putLong(iocb + 40, position) // aio_offset
         .putInt(iocb + 56, WITH_SIGNAL) // aio_flags

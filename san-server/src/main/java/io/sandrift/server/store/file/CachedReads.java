@@ -2,8 +2,6 @@ package io.sandrift.server.store.file;
 
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
-import com.sun.jna.Pointer;
-import io.netty.util.internal.PlatformDependent;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -37,20 +35,14 @@ final class CachedReads {
    */
   static long read(int descriptor, ByteBuffer destination, long position) {
     ByteBuffer vector = VECTORS.get();
-    vector.putLong(0, addressOf(destination) + destination.position());
+    vector.putLong(0, BufferAddress.of(destination) + destination.position());
     vector.putLong(Long.BYTES, destination.remaining());
     try {
-      long count = preadv2(descriptor, addressOf(vector), 1, position, WITHOUT_WAITING);
+      long count = preadv2(descriptor, BufferAddress.of(vector), 1, position, WITHOUT_WAITING);
       return count < 0 ? -Native.getLastError() : count;
     } finally {
       Reference.reachabilityFence(destination);
     }
-  }
-
-  static long addressOf(ByteBuffer direct) {
-    return PlatformDependent.hasUnsafe()
-        ? PlatformDependent.directBufferAddress(direct)
-        : Pointer.nativeValue(Native.getDirectBufferPointer(direct));
   }
 
   private static native long preadv2(

@@ -47,10 +47,10 @@ final class DirectRead {
   }
 
   private static boolean fill(int descriptor, ByteBuffer pages, long position) throws IOException {
-    long address = CachedReads.addressOf(pages);
+    long address = BufferAddress.of(pages);
     while (pages.hasRemaining()) {
       int done = pages.position();
-      long count = pread64(descriptor, address + done, pages.remaining(), position + done);
+      long count = pread(descriptor, address + done, pages.remaining(), position + done);
       int errno = count < 0 ? Native.getLastError() : 0;
       if (errno == EINVAL) {
         return false;
@@ -69,5 +69,6 @@ final class DirectRead {
     return true;
   }
 
-  private static native long pread64(int descriptor, long address, long length, long position);
+  /** Takes 64-bit positions on 64-bit Linux. The name pread64 is missing in musl. */
+  private static native long pread(int descriptor, long address, long length, long position);
 }

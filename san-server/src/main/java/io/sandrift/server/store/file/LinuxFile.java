@@ -173,7 +173,11 @@ final class LinuxFile implements AutoCloseable {
     return whileOpen(
         () -> {
           int opened = directDescriptor();
-          return opened >= 0 && DirectRead.read(opened, destination, position);
+          try {
+            return opened >= 0 && DirectRead.read(opened, destination, position);
+          } catch (LinkageError missingInThisCLibrary) {
+            return false;
+          }
         });
   }
 

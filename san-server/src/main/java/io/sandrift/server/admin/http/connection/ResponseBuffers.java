@@ -1,12 +1,14 @@
 package io.sandrift.server.admin.http.connection;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
@@ -78,8 +80,13 @@ final class ResponseBuffers {
         super.write(last, content, written);
         return;
       }
-      while (content != null && content.hasRemaining()) {
-        text.write(content.get());
+      if (content != null) {
+        try {
+          BufferUtil.writeTo(content, text);
+        } catch (IOException e) {
+          written.failed(e);
+          return;
+        }
       }
       if (last) {
         CompletableFuture<Void> sending = new CompletableFuture<>();
