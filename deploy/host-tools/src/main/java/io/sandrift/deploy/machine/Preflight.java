@@ -24,10 +24,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The checks that {@code cluster init} and {@code cluster join} run before they change anything:
- * ports, firewall, clock and memory.
+ * ports, firewall, clock, memory and swap.
  */
 final class Preflight {
   static final String OPEN_PORTS =
@@ -64,6 +65,29 @@ final class Preflight {
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     warnings(isWitness, memoryBytes, local.services.isClockUnsynchronized(), hasFirewall())
         .forEach(local::tell);
+    swapWarning(Path.of("/")).ifPresent(local::tell);
+  }
+
+  /**
+   * The units forbid swapping with a setting that only the memory controller of cgroup v2 obeys.
+   *
+   * @param root the root of the file system
+   */
+  static Optional<String> swapWarning(Path root) throws IOException {
+    boolean hasSwap = lines(root.resolve("proc/swaps")).size() > 1; // the first is a heading
+    boolean hasController =
+        lines(root.resolve("sys/fs/cgroup/cgroup.controllers")).stream()
+            .anyMatch(line -> List.of(line.split(" ")).contains("memory"));
+    return hasSwap && !hasController
+        ? Optional.of(
+            "Warning: this machine has swap, but no memory controller of cgroup v2, so Linux may swap Sandrift out. Turn swap off, or boot with 'systemd.unified_cgroup_hierarchy=1 cgroup_enable=memory'.")
+        : Optional.empty();
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    return Files.isReadable(file)
+        ? Files.readAllLines(file, StandardCharsets.ISO_8859_1)
+        : List.of();
   }
 
   static List<String> warnings(
@@ -86,10 +110,8 @@ final class Preflight {
   }
 
   private static boolean hasFirewall() throws IOException {
-    Path ufw = Path.of("/etc/ufw/ufw.conf");
     return Files.exists(Path.of("/run/firewalld"))
-        || (Files.isReadable(ufw)
-            && Files.readAllLines(ufw, StandardCharsets.ISO_8859_1).contains("ENABLED=yes"));
+        || lines(Path.of("/etc/ufw/ufw.conf")).contains("ENABLED=yes");
   }
 
   static void requireFreeMemberPorts(Machine machine) throws IOException {
