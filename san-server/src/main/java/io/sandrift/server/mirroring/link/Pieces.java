@@ -2,7 +2,6 @@ package io.sandrift.server.mirroring.link;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import io.sandrift.server.store.file.Zeros;
 import io.sandrift.volume.text.Hashes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -45,6 +44,8 @@ public final class Pieces {
     }
   }
 
+  private static final byte[] ZERO_BYTES = new byte[4096];
+
   private Pieces() {}
 
   public static long bytes(List<Piece> pieces) {
@@ -56,7 +57,13 @@ public final class Pieces {
   }
 
   public static boolean isZero(byte[] content, int from, int to) {
-    return Zeros.isAll(ByteBuffer.wrap(content, from, to - from));
+    for (int at = from; at < to; at += ZERO_BYTES.length) {
+      int length = Math.min(ZERO_BYTES.length, to - at);
+      if (!Arrays.equals(content, at, at + length, ZERO_BYTES, 0, length)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   public static byte[] encode(List<Piece> pieces, List<byte[]> contents) {

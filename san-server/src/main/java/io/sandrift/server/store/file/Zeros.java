@@ -17,18 +17,6 @@ public final class Zeros {
     }
   }
 
-  /** Whether all that remains of a buffer is zero. Leaves its position alone. */
-  public static boolean isAll(ByteBuffer data) {
-    for (int done = 0; done < data.remaining(); ) {
-      ByteBuffer zeros = buffer(data.remaining() - done);
-      if (data.slice(data.position() + done, zeros.remaining()).mismatch(zeros) >= 0) {
-        return false;
-      }
-      done += zeros.remaining();
-    }
-    return true;
-  }
-
   /** At most {@code length} zeros, or as many as there are at once. */
   public static ByteBuffer buffer(int length) {
     return ZEROS.duplicate().limit(Math.min(length, BYTES));
