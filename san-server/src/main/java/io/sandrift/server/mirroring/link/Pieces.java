@@ -44,6 +44,8 @@ public final class Pieces {
     }
   }
 
+  private static final byte[] ZERO_BYTES = new byte[4096];
+
   private Pieces() {}
 
   public static long bytes(List<Piece> pieces) {
@@ -55,8 +57,9 @@ public final class Pieces {
   }
 
   public static boolean isZero(byte[] content, int from, int to) {
-    for (int i = from; i < to; i++) {
-      if (content[i] != 0) {
+    for (int at = from; at < to; at += ZERO_BYTES.length) {
+      int length = Math.min(ZERO_BYTES.length, to - at);
+      if (!Arrays.equals(content, at, at + length, ZERO_BYTES, 0, length)) {
         return false;
       }
     }
