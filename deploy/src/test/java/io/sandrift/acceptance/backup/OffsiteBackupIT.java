@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
+import io.sandrift.load.AtLimit;
 import io.sandrift.load.Program;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.DamageMarks;
@@ -342,6 +343,7 @@ class OffsiteBackupIT {
 
   @Test
   @Tag("long")
+  @AtLimit("volume size")
   void aThinVolumeOf64TibIsReadOnlyWhereItChanged() throws Exception {
     site.run("volume create huge --size 64TiB");
     site.write("huge", (64L << 40) - MIB, MIB, 4);

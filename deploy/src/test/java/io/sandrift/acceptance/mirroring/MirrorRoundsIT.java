@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.backup.BackupSite;
 import io.sandrift.client.BlockDevice;
+import io.sandrift.load.AtLimit;
 import io.sandrift.load.ensemble.ZnodeTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,6 +52,7 @@ class MirrorRoundsIT extends PairedSitesFixture {
   }
 
   @Test
+  @AtLimit("volume size")
   void aThinVolumeOf64TibIsCopiedInProportionToItsData() throws Exception {
     east.run("volume create huge --size 64TiB");
     east.write("huge", 63L << 40, 4096, 4);

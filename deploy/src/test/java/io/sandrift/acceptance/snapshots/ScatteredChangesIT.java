@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.TestVolume;
+import io.sandrift.load.AtLimit;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ class ScatteredChangesIT {
 
   /** The changed units lie at both sides of where steps and jumps end. */
   @Test
+  @AtLimit("volume size")
   void allChangesOfAThin64TiBAreListed(@TempDir Path directory) throws Exception {
     List<Long> before = offsetsOf(0L, 1024L, 1600L, 2624L, 4671L, 5000L, 90_000L, UNITS - 2);
     List<Long> changed = offsetsOf(1024L, 1279L, 1280L, 4671L, 1L << 25, UNITS - 1);

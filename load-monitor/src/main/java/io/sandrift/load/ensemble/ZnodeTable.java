@@ -49,6 +49,21 @@ public final class ZnodeTable<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ZnodeTable.class);
   private static final int ATTEMPTS = 20;
 
+  /**
+   * The largest value. ZooKeeper drops the connection of a client whose request exceeds 1 MiB, and
+   * a request also has a path and an access list.
+   */
+  public static final int MAX_VALUE_BYTES = (1 << 20) - 2048;
+
+  /** The cause of a failure if a value exceeds {@link #MAX_VALUE_BYTES}. Nothing was sent. */
+  public static final class TooLargeException extends Exception {
+    private TooLargeException(int bytes) {
+      super(
+          "it would take %d bytes, and ZooKeeper stores up to %d"
+              .formatted(bytes, MAX_VALUE_BYTES));
+    }
+  }
+
   /** Reads one znode, and decides what a damaged one means. */
   @FunctionalInterface
   public interface Decoder<T> {
@@ -90,6 +105,9 @@ public final class ZnodeTable<T> implements AutoCloseable {
    * Keys whose own write has had no event yet. Earlier events must not undo it. Guarded by this.
    */
   private final Set<String> awaitingEvent = new HashSet<>();
+
+  /** Keys whose copy has a former value, because the present one is refused. Guarded by this. */
+  private final Set<String> unreadable = new HashSet<>();
 
   private final CountDownLatch loaded = new CountDownLatch(1);
   private volatile boolean isStarted;
@@ -158,6 +176,23 @@ public final class ZnodeTable<T> implements AutoCloseable {
     return callZooKeeper("read", key, () -> decoded(fetch(key)));
   }
 
+  /** As {@link #read}, but fetches the value only if the cached copy has another version of it. */
+  public Optional<T> readIfChanged(String key) {
+    return callZooKeeper(
+            "read", key, () -> cachedAt(key, zookeeper.checkExists().forPath(path(key))))
+        .or(() -> read(key));
+  }
+
+  private synchronized Optional<T> cachedAt(String key, @Nullable Stat current) {
+    Stat shown = versions.get(key);
+    return current != null
+            && shown != null
+            && shown.getMzxid() == current.getMzxid()
+            && !unreadable.contains(key)
+        ? cached(key)
+        : Optional.empty();
+  }
+
   /**
    * Changes a value by compare-and-set, and returns the result. An equal result is not written.
    *
@@ -206,7 +241,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
       if (zookeeper.checkExists().forPath(parent) == null) {
         zookeeper.create().orSetData().creatingParentsIfNeeded().forPath(parent, new byte[0]);
       }
-      return operation.create().forPath(path(key), format.encoder().apply(after.orElseThrow()));
+      return operation.create().forPath(path(key), encoded(after.orElseThrow(), null));
     }
     int version = read.getStat().getVersion();
     if (after.equals(before)) {
@@ -214,10 +249,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
     }
     return after.isEmpty()
         ? operation.delete().withVersion(version).forPath(path(key))
-        : operation
-            .setData()
-            .withVersion(version)
-            .forPath(path(key), format.encoder().apply(after.get()));
+        : operation.setData().withVersion(version).forPath(path(key), encoded(after.get(), read));
   }
 
   /** Makes the cached copy show a value that this process has changed in a transaction. */
@@ -248,7 +280,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
         "change",
         key,
         () -> {
-          byte[] data = format.encoder().apply(value);
+          byte[] data = encoded(value, null);
           Stat stat = new Stat();
           zookeeper
               .create()
@@ -271,6 +303,16 @@ public final class ZnodeTable<T> implements AutoCloseable {
     cache.close();
   }
 
+  /** A value that an earlier version has stored slightly above the limit may still shrink. */
+  private byte[] encoded(T value, @Nullable ChildData before) throws TooLargeException {
+    byte[] data = format.encoder().apply(value);
+    if (data.length
+        > Math.max(MAX_VALUE_BYTES, before == null ? 0 : before.getStat().getDataLength())) {
+      throw new TooLargeException(data.length);
+    }
+    return data;
+  }
+
   private @Nullable ChildData fetch(String key) throws Exception {
     try {
       Stat stat = new Stat();
@@ -287,7 +329,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
       if (value.isEmpty()) {
         return delete(key, Objects.requireNonNull(read).getStat().getVersion());
       }
-      byte[] data = format.encoder().apply(value.get());
+      byte[] data = encoded(value.get(), read);
       Stat stat = new Stat();
       if (read == null) {
         zookeeper.create().storingStatIn(stat).creatingParentsIfNeeded().forPath(path(key), data);
@@ -396,6 +438,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
 
   private synchronized boolean forget(String key) {
     awaitingEvent.remove(key);
+    unreadable.remove(key);
     values.remove(key);
     return versions.remove(key) != null;
   }
@@ -408,7 +451,9 @@ public final class ZnodeTable<T> implements AutoCloseable {
     versions.put(key, znode.getStat());
     try {
       decoded(znode).ifPresentOrElse(value -> values.put(key, value), () -> values.remove(key));
+      unreadable.remove(key);
     } catch (IOException e) {
+      unreadable.add(key);
       LOG.warn("Ignoring {}: {}", znode.getPath(), e.getMessage());
     }
   }
@@ -428,6 +473,10 @@ public final class ZnodeTable<T> implements AutoCloseable {
   private <R> R callZooKeeper(String verb, String key, Callable<R> request) {
     try {
       return request.call();
+    } catch (TooLargeException e) {
+      throw format
+          .failure()
+          .apply("could not %s %s: %s".formatted(verb, path(key), e.getMessage()), e);
     } catch (IOException e) {
       throw format.failure().apply(path(key) + " in ZooKeeper can't be read: " + e.getMessage(), e);
     } catch (Exception e) {

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorWatcher;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -140,6 +141,54 @@ class ZnodeTableTest {
     await().until(() -> there.cached("b").isPresent());
 
     assertThat(there.cached("a")).contains(new Count(1));
+  }
+
+  @Test
+  void aValueThatZooKeeperCannotStoreIsRefusedBeforeItIsSent() {
+    ZnodeTable<Integer> sizes =
+        ZnodeTable.beneath(
+            zookeeper,
+            root,
+            new ZnodeTable.Format<>(
+                byte[]::new, znode -> znode.getData().length, IllegalStateException::new));
+    String key = "k".repeat(200);
+    int tooLarge = ZnodeTable.MAX_VALUE_BYTES + 1;
+    sizes.put(key, ZnodeTable.MAX_VALUE_BYTES);
+
+    List<ThrowingCallable> changes =
+        List.of(
+            () -> sizes.put(key, tooLarge),
+            () -> sizes.create("new", tooLarge),
+            () -> sizes.update(key, any -> Optional.of(tooLarge)),
+            () -> sizes.operations(key, any -> Optional.of(tooLarge)),
+            () -> sizes.operations("new", any -> Optional.of(tooLarge)));
+
+    changes.forEach(
+        change ->
+            assertThatThrownBy(change).hasCauseInstanceOf(ZnodeTable.TooLargeException.class));
+    assertThat(sizes.read(key)).contains(ZnodeTable.MAX_VALUE_BYTES);
+  }
+
+  @Test
+  void aValueIsFetchedAgainOnlyIfItHasChanged() {
+    here.put("a", new Count(1));
+    assertThat(here.readIfChanged("a")).containsSame(here.cached("a").orElseThrow());
+    here.close();
+
+    there.put("a", new Count(2));
+    assertThat(here.readIfChanged("a")).contains(new Count(2));
+    there.delete("a");
+    assertThat(here.readIfChanged("a")).isEmpty();
+  }
+
+  @Test
+  void theFormerValueOfAnUnreadableZnodeDoesNotPassAsCurrent() throws Exception {
+    here.put("a", new Count(1));
+    zookeeper.setData().forPath(root + "/a", new byte[] {'?'});
+    there.put("later", new Count(1));
+    await().until(() -> here.cached("later").isPresent());
+
+    assertThatThrownBy(() -> here.readIfChanged("a")).hasMessageContaining("can't be read");
   }
 
   private ZnodeTable<Count> started() {

@@ -1,12 +1,16 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +76,9 @@ public record BackupStatus(
 
     static final Verified NEVER = new Verified(null, Map.of(), Map.of(), null);
 
+    /** Leaves space for the rest of the status to grow. */
+    private static final int MAX_BYTES = ZnodeTable.MAX_VALUE_BYTES - (16 << 10);
+
     boolean hasDamage() {
       return !damaged.isEmpty();
     }
@@ -82,6 +89,29 @@ public record BackupStatus(
       keptTimes.keySet().removeIf(ids.negate());
       keptDamage.keySet().removeIf(ids.negate());
       return new Verified(at, keptTimes, keptDamage, failure);
+    }
+
+    /**
+     * These results, with less detail if they are too large to be stored. Each damaged backup then
+     * has one range that includes all its bad pieces, and the oldest backups lose their times.
+     */
+    private Verified fitted() {
+      if (fits()) {
+        return this;
+      }
+      Map<String, PieceRanges> joined = new HashMap<>(damaged);
+      joined.replaceAll((id, ranges) -> ranges.joined());
+      NavigableMap<String, Instant> newest = new TreeMap<>(times);
+      while (!newest.isEmpty() && !new Verified(at, newest, joined, failure).fits()) {
+        for (int drop = newest.size() / 4; drop >= 0; drop--) {
+          newest.pollFirstEntry();
+        }
+      }
+      return new Verified(at, newest, joined, failure);
+    }
+
+    private boolean fits() {
+      return Json.bytes(this).length <= MAX_BYTES;
     }
 
     Verified failed(Failure latest) {
@@ -125,7 +155,8 @@ public record BackupStatus(
   }
 
   BackupStatus with(Verified results) {
-    return new BackupStatus(target, volume, newest, lastScheduled, failure, results, noted);
+    return new BackupStatus(
+        target, volume, newest, lastScheduled, failure, results.fitted(), noted);
   }
 
   Notes notes() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionLists {
   /** The maximum number of sessions in one response; a call carries up to 4 MiB. */
-  static final int MAX_SESSIONS_PER_RESPONSE = 2000;
+  static final int MAX_SESSIONS_PER_RESPONSE = 1000;
 
   /** The sessions topic, with the extended request and response. */
   private static final Topic<PageRequest, PageResponse> PAGE =

@@ -2,10 +2,13 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.AtLimit;
+import io.sandrift.load.Longest;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +47,7 @@ class SessionListsTest {
   void eachServerSendsOnlyWhatThePageCanNeed() {
     SessionPage page = lists.page(query("", "-since"), "", 1, 2).join();
 
-    assertThat(ids(page)).containsExactly("s4098", "s4097");
+    assertThat(ids(page)).containsExactly("s2098", "s2097");
     assertThat(page.total()).isEqualTo(SESSIONS);
     assertThat(page.silent()).containsExactly(C);
     assertThat(answerSizes).containsExactly(4, 4);
@@ -85,6 +88,54 @@ class SessionListsTest {
     assertThat(answer.sessions()).isEqualTo(sessionsAt(A));
   }
 
+  @Test
+  @Tag("long")
+  @AtLimit("sessions per server")
+  void aFullServersSessionsWithTheLongestNamesAreAllListed() {
+    List<SessionInfo> own = IntStream.range(0, 16_384).mapToObj(SessionListsTest::longest).toList();
+    SessionLists alone = new SessionLists(() -> List.of(A), rpc(A));
+    alone.serve(id -> CompletableFuture.completedFuture(own));
+
+    assertThat(alone.listAll(SessionQuery.ALL).join().sessions().size()).isEqualTo(own.size());
+  }
+
+  private static SessionInfo longest(int number) {
+    String id = "%016x".formatted(number);
+    String name = Longest.name(number);
+    String host = Longest.initiator(number);
+    Map<String, Double> loads = new HashMap<>();
+    IntStream.range(0, 3).forEach(server -> loads.put(Longest.name(server), Math.PI));
+    return new SessionInfo(
+        id,
+        host,
+        "0x00023d000001",
+        "[fd00:1111:2222:3333:4444:5555:6666:7777]:65535",
+        VolumeName.TARGET_PREFIX + name,
+        name,
+        name,
+        name,
+        Long.MAX_VALUE,
+        Long.MAX_VALUE,
+        Long.MAX_VALUE,
+        Long.MAX_VALUE,
+        name,
+        new Assignment(
+            Long.MAX_VALUE,
+            Assignment.Kind.MOVE,
+            id,
+            host,
+            name,
+            name,
+            name,
+            name,
+            "least-loaded",
+            name,
+            name + " has less load than " + name,
+            loads,
+            id),
+        Longest.padded("user", 255));
+  }
+
   private static SessionQuery query(String search, String sort) {
     return new SessionQuery("", "", "", search, sort);
   }
@@ -117,6 +168,13 @@ class SessionListsTest {
         .toList();
   }
 
+  private static byte[] withinLimit(byte[] answer) {
+    if (answer.length > PeerCalls.MAX_BYTES) {
+      throw new PeerException(PeerException.Reason.REFUSED, "the answer is too long");
+    }
+    return answer;
+  }
+
   private PeerRpc rpc(ServerId self) {
     PeerCalls calls =
         new PeerCalls() {
@@ -130,6 +188,7 @@ class SessionListsTest {
             return handlers
                 .get(server)
                 .handle(self, request)
+                .thenApply(SessionListsTest::withinLimit)
                 .whenComplete(
                     (answer, failure) ->
                         answerSizes.add(

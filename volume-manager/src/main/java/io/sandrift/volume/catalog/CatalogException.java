@@ -1,5 +1,6 @@
 package io.sandrift.volume.catalog;
 
+import io.sandrift.load.ensemble.ZnodeTable;
 import java.io.IOException;
 
 /**
@@ -26,6 +27,9 @@ public abstract sealed class CatalogException extends RuntimeException
    * unreadable.
    */
   public static CatalogException ofTable(String message, Exception cause) {
+    if (cause instanceof ZnodeTable.TooLargeException) {
+      return new CatalogRefusedException(message, cause);
+    }
     return cause instanceof IOException
         ? new DamagedCatalogException(message, cause)
         : new UnavailableException(message, cause);

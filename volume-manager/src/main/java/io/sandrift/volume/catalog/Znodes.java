@@ -41,6 +41,15 @@ public final class Znodes {
    */
   public static void commit(CuratorFramework zookeeper, List<CuratorOp> operations)
       throws Exception {
+    commit(
+        zookeeper, operations, "name fewer volumes, or delete some of their snapshots or clones");
+  }
+
+  /**
+   * @param advice what to do if they are too large
+   */
+  static void commit(CuratorFramework zookeeper, List<CuratorOp> operations, String advice)
+      throws Exception {
     DataOutputStream request = new DataOutputStream(OutputStream.nullOutputStream());
     new MultiOperationRecord(operations.stream().map(CuratorOp::get).toList())
         .serialize(new BinaryOutputArchive(request), "request");
@@ -50,7 +59,8 @@ public final class Znodes {
               + request.size()
               + " bytes, and ZooKeeper accepts "
               + MAX_TRANSACTION_BYTES
-              + " at once; name fewer volumes, or delete some of their snapshots or clones");
+              + " at once; "
+              + advice);
     }
     zookeeper.transaction().forOperations(operations);
   }

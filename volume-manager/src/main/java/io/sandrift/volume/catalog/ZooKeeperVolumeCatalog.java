@@ -221,7 +221,10 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
                   .withVersion(now.version())
                   .forPath(path(now.key()), VolumeJson.encode(changed, znode.get().getData())));
           operations.addAll(changesOfRelatives(now, changed));
-          Znodes.commit(zookeeper, operations);
+          Znodes.commit(
+              zookeeper,
+              operations,
+              "a volume's replicas, min-in-sync and disk class change together with those of its linked clones, so remove labels from these, or delete some and purge them from the trash");
           return Optional.of(changed.written());
         });
   }

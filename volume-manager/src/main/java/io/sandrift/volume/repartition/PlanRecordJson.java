@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlanRecordJson {
 
-  /** ZooKeeper's default limit for one znode's data (jute.maxbuffer). */
-  static final int MAX_BYTES = 0xfffff;
+  /** Leaves space for the record to grow, since a plan must be able to record its end. */
+  private static final int MAX_NEW_BYTES = ZnodeTable.MAX_VALUE_BYTES - (8 << 10);
 
   /** No server writes a longer report. */
   private static final int MAX_REPORT_BYTES = 64 << 10;
@@ -47,8 +48,22 @@ final class PlanRecordJson {
   private PlanRecordJson() {}
 
   /**
+   * Encodes the record of a plan that is to begin.
+   *
    * @throws CatalogException if the plan is too large for a znode
    */
+  static byte[] encodeNew(PlanRecord record) {
+    byte[] bytes = encode(record);
+    if (bytes.length > MAX_NEW_BYTES) {
+      throw new CatalogRefusedException(
+          "the plan has "
+              + record.plan().moves().size()
+              + " moves, too many to be kept in ZooKeeper; plan for fewer volumes at a time, with"
+              + " --volume");
+    }
+    return bytes;
+  }
+
   static byte[] encode(PlanRecord record) {
     ObjectNode node =
         Json.MAPPER.valueToTree(
@@ -60,15 +75,7 @@ final class PlanRecordJson {
                 record.created(),
                 record.note(),
                 record.ended()));
-    byte[] bytes = compressed(node.set("plan", PlanJson.encode(record.plan())));
-    if (bytes.length >= MAX_BYTES) {
-      throw new CatalogRefusedException(
-          "the plan has "
-              + record.plan().moves().size()
-              + " moves, too many to be kept in ZooKeeper; plan for fewer volumes at a time, with"
-              + " --volume");
-    }
-    return bytes;
+    return compressed(node.set("plan", PlanJson.encode(record.plan())));
   }
 
   static PlanRecord decode(byte[] bytes, int version) {

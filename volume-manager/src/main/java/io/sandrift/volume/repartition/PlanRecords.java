@@ -129,7 +129,7 @@ public final class PlanRecords implements AutoCloseable {
                   zookeeper
                       .transactionOp()
                       .create()
-                      .forPath(path(id), PlanRecordJson.encode(record)));
+                      .forPath(path(id), PlanRecordJson.encodeNew(record)));
           forgetOldest();
           return new Beginning.Begun(record);
         });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.AtLimit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ class VolumeSpecTest {
 
   @ParameterizedTest
   @ValueSource(longs = {-1, 0, 1, (1 << 20) - 512, (1 << 20) + 1, (1L << 46) + 512, Long.MAX_VALUE})
+  @AtLimit("volume size")
   void aSizeOutOfRangeOrNotInWholeBlocksIsRefused(long size) {
     assertThatThrownBy(() -> VolumeSpec.of(NAME, size))
         .hasMessageContaining("size can't be " + size);
@@ -53,6 +55,7 @@ class VolumeSpecTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1 << 20, 1L << 46, (1 << 20) + 512})
+  @AtLimit("volume size")
   void aSizeInRangeIsAccepted(long size) {
     assertThat(VolumeSpec.of(NAME, size).live().sizeBytes()).isEqualTo(size);
   }

@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.AtLimit;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.repartition.PlanRecords.Beginning;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +124,7 @@ class PlanRecordsTest {
 
   @Test
   @Tag("long")
+  @AtLimit("submitted repartition plan")
   void aPlanThatDoesNotFitIsRefusedWithAdvice() {
     List<Move> moves =
         IntStream.range(0, 60_000).mapToObj(i -> move(VolumeId.random(), i)).toList();
@@ -126,6 +132,54 @@ class PlanRecordsTest {
         .isInstanceOf(CatalogException.class)
         .hasMessageContaining("--volume");
     begun(plan(VolumeId.random(), 1));
+  }
+
+  @Test
+  @Tag("long")
+  @AtLimit("submitted repartition plan")
+  void aPlanOfTheMostMovesFitsIfItsPartitionsAreAlike() {
+    List<Move> moves = new ArrayList<>();
+    while (moves.size() < PlanReader.MAX_MOVES) {
+      moves.addAll(plan(VolumeId.random(), 1000).moves());
+    }
+
+    PlanRecord begun = begun(new Plan("p", moves, 0, List.of()));
+
+    assertThat(records.find(begun.id()).orElseThrow().plan().moves().equals(moves)).isTrue();
+  }
+
+  /** A plan that could not record its end would keep its volumes busy for ever. */
+  @Test
+  @Tag("long")
+  @AtLimit("submitted repartition plan")
+  void theLargestPlanThatBeginsCanRecordItsFailure() {
+    String noise = noise(1_500_000);
+    int fits = 0;
+    for (int step = 1 << 20; step >= 16; step /= 2) {
+      if (fits + step < noise.length() && beginsAndFails(noise.substring(0, fits + step))) {
+        fits += step;
+      }
+    }
+
+    assertThat(fits).isBetween(1_300_000, 1_400_000);
+  }
+
+  /** The purpose stands for many moves, and is faster to encode. */
+  private boolean beginsAndFails(String purpose) {
+    PlanRecord begun;
+    try {
+      begun = begun(new Plan(purpose, List.of(), 0, List.of()));
+    } catch (CatalogRefusedException tooLarge) {
+      return false;
+    }
+    records.update(begun.id(), record -> record.as(PlanState.FAILED, NOW, noise(3000)));
+    return true;
+  }
+
+  private static String noise(int length) {
+    byte[] bytes = new byte[length * 3 / 4];
+    new Random(length).nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
   }
 
   private PlanRecord begun(Plan plan) {

@@ -12,6 +12,7 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.CompanionZnodes;
 import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -94,7 +95,17 @@ public final class AccessLists implements AutoCloseable {
             new ZnodeTable.Format<>(
                 AccessListJson::encode,
                 znode -> AccessListJson.decode(znode.getData()),
-                CatalogException::ofTable));
+                AccessLists::failure));
+  }
+
+  private static CatalogException failure(String message, Exception cause) {
+    return cause instanceof ZnodeTable.TooLargeException
+        ? new CatalogRefusedException(
+            "the volume's access list is full: "
+                + cause.getMessage()
+                + "; tie its CHAP users to fewer initiators, of which one with * at its end stands for many",
+            cause)
+        : CatalogException.ofTable(message, cause);
   }
 
   /**

@@ -39,7 +39,9 @@ public record LinkCall<Q, A>(String name, Class<Q> request, Class<A> answer, Dur
 
   /** A little more than the longest real answer, since decoding takes many times its size. */
   int maxAnswerBytes() {
-    return answer == ChangedRanges.class ? 4 << 20 : Pieces.MAX_BYTES + (64 << 10);
+    return answer == ChangedRanges.class || answer == Messages.State.class
+        ? 4 << 20
+        : Pieces.MAX_BYTES + (64 << 10);
   }
 
   public String path() {

@@ -112,7 +112,9 @@ public final class MirrorRecords implements AutoCloseable {
   }
 
   public List<Mirror> readAll() {
-    return Znodes.children(zookeeper, ROOT).stream().flatMap(id -> read(id).stream()).toList();
+    return Znodes.children(zookeeper, ROOT).stream()
+        .flatMap(id -> table.readIfChanged(id).stream())
+        .toList();
   }
 
   /** The current records of a pair's mirrors. */

@@ -56,6 +56,18 @@ public record Alert(
     return new Alert(name, severity, server, words, List.of(), sinceMillis, updatedMillis);
   }
 
+  /** The same alert, with at most so many characters of its summary, and so many volumes. */
+  Alert shortened(int characters, int maxVolumes) {
+    return new Alert(
+        name,
+        severity,
+        server,
+        Words.shortened(summary, characters),
+        volumes.stream().limit(maxVolumes).toList(),
+        sinceMillis,
+        updatedMillis);
+  }
+
   public boolean is(AlertType type) {
     return name.equals(type.toString());
   }

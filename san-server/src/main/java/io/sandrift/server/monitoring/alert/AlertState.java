@@ -1,6 +1,7 @@
 package io.sandrift.server.monitoring.alert;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.server.monitoring.audit.AuditJson;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -200,6 +202,36 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
                                 each.getKey(),
                                 each.getValue().state() == State.LOST ? "is down" : "was stopped",
                                 each.getKey())));
+  }
+
+  /**
+   * This state if it fits, and otherwise one with shorter summaries and lists of volumes. It keeps
+   * every alert and event.
+   */
+  AlertState shortenedUntil(Predicate<AlertState> fits) {
+    AlertState state = this;
+    for (int characters = 512; characters >= 32 && !fits.test(state); characters /= 2) {
+      state = shortened(characters, characters / 64);
+    }
+    return state;
+  }
+
+  private AlertState shortened(int characters, int volumes) {
+    return new AlertState(
+        servers,
+        alerts.stream().map(alert -> alert.shortened(characters, volumes)).toList(),
+        events.stream().map(event -> shortened(event, characters, volumes)).toList());
+  }
+
+  private static JsonNode shortened(JsonNode event, int characters, int volumes) {
+    ObjectNode copy = event.deepCopy();
+    copy.put("summary", Words.shortened(event.path("summary").asText(), characters));
+    if (copy.get("volumes") instanceof ArrayNode names) {
+      while (names.size() > volumes) {
+        names.remove(volumes);
+      }
+    }
+    return copy;
   }
 
   List<Alert> alertsOf(String server) {

@@ -55,8 +55,18 @@ final class AlertStateZnode implements AutoCloseable {
   void change(UnaryOperator<AlertState> change) {
     AlertState known = known();
     if (!change.apply(known).equals(known)) {
-      table.update(KEY, before -> Optional.of(change.apply(before.orElse(AlertState.EMPTY))));
+      table.update(
+          KEY,
+          before ->
+              Optional.of(
+                  change
+                      .apply(before.orElse(AlertState.EMPTY))
+                      .shortenedUntil(AlertStateZnode::fits)));
     }
+  }
+
+  private static boolean fits(AlertState state) {
+    return Json.stored(FORMAT, state).length <= ZnodeTable.MAX_VALUE_BYTES;
   }
 
   @Override

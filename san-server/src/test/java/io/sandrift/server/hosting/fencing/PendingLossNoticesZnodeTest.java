@@ -3,6 +3,8 @@ package io.sandrift.server.hosting.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.AtLimit;
+import io.sandrift.load.Longest;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.volume.catalog.VolumeId;
 import org.junit.jupiter.api.Tag;
@@ -58,14 +60,15 @@ class PendingLossNoticesZnodeTest {
   }
 
   @Test
+  @AtLimit("hosts of a volume that are remembered, to be told of lost writes")
   void onlyTheNewestHostsAreKept() {
     write(FIRST);
     for (int i = 1; i < WritingHosts.MAX_HOSTS; i++) {
-      owed.noteWriter("host" + i, 0);
+      owed.noteWriter(Longest.initiator(i), 0);
     }
     write(OTHER_HOST);
     assertThat(owed.isInheritedBy(FIRST, 1).join()).isFalse();
-    assertThat(owed.isInheritedBy("host1", 1).join()).isTrue();
+    assertThat(owed.isInheritedBy(Longest.initiator(1), 1).join()).isTrue();
   }
 
   private void write(String nexus) {

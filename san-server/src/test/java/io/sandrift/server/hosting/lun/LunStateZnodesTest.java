@@ -3,10 +3,16 @@ package io.sandrift.server.hosting.lun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.AtLimit;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.scsi.unit.FullUnitState;
+import io.sandrift.server.scsi.unit.UnitState;
+import io.sandrift.server.scsi.unit.UnitStateCodec;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
@@ -120,5 +126,21 @@ class LunStateZnodesTest {
     assertThatThrownBy(() -> get(impatient.read(NAME)));
     assertThatThrownBy(() -> get(impatient.compareAndSet(NAME, 0, new byte[] {1})));
     assertThatThrownBy(() -> get(impatient.find(SERVER)));
+  }
+
+  @Test
+  @AtLimit("reservation keys per volume")
+  void theMostKeysWithTheLongestNamesFitAZnodeAndAMessage() throws Exception {
+    byte[] content = UnitStateCodec.encode(FullUnitState.create());
+
+    assertThat(get(znodes.compareAndSet(NAME, 0, content))).isTrue();
+
+    UnitState read = UnitStateCodec.decode(get(znodes.read(NAME)).orElseThrow().content());
+    assertThat(read.reservations().keys()).hasSize(1024);
+    assertThat(
+            new LunStateMessage(LunStateMessage.Kind.TAKE_OVER, VolumeId.random(), 1, content)
+                .encode()
+                .length)
+        .isLessThan(PeerCalls.MAX_BYTES);
   }
 }

@@ -5,16 +5,32 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.sandrift.load.AtLimit;
+import io.sandrift.load.Longest;
 import io.sandrift.load.json.Json;
+import io.sandrift.server.mirroring.state.Health;
+import io.sandrift.server.mirroring.state.Mirror;
 import io.sandrift.server.mirroring.state.MirrorException;
+import io.sandrift.server.mirroring.state.MirrorReport;
+import io.sandrift.server.mirroring.state.MirrorSettings;
+import io.sandrift.server.mirroring.state.Names;
+import io.sandrift.server.mirroring.state.Position;
+import io.sandrift.server.mirroring.state.Readiness;
+import io.sandrift.server.mirroring.state.SiteRole;
+import io.sandrift.volume.mirroring.MirrorRole;
+import io.sandrift.volume.mirroring.MirrorView;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,6 +144,38 @@ class LinkClientTest {
       assertThatThrownBy(() -> Pieces.decode(pieces, wrong))
           .isInstanceOf(IllegalArgumentException.class);
     }
+  }
+
+  @Test
+  @AtLimit("mirrors")
+  void theStateOfTheMostMirrorsWithTheLongestTextsArrives() throws IOException {
+    String label =
+        IntStream.range(0, 4)
+            .mapToObj(i -> Longest.padded("k" + i + "=", 255))
+            .collect(Collectors.joining(","));
+    MirrorView.Problem problem = new MirrorView.Problem("c".repeat(99), "a".repeat(9999));
+    List<MirrorReport> reports = new ArrayList<>();
+    for (int i = 0; i < Mirror.MAX_MIRRORS; i++) {
+      String id = "%08x".formatted(i);
+      String point = Names.newPoint(id, Instant.EPOCH);
+      reports.add(
+          new MirrorReport(
+              id,
+              Longest.name(i),
+              new MirrorSettings(86_400, label),
+              new SiteRole(MirrorRole.STANDBY, 1L << 52, true, point, true),
+              point,
+              true,
+              new Position(63, 64L << 40, Long.MAX_VALUE, 1 / 3.0),
+              new Health("\u0001".repeat(9999), true, Instant.EPOCH, Long.MAX_VALUE),
+              Long.MAX_VALUE,
+              new Readiness("o".repeat(99), Collections.nCopies(99, problem))));
+    }
+    LinkClient link = linkTo(serveChecked(LinkCodec.encodeAnswer(new Messages.State(reports))));
+
+    assertThat(link.call(LinkCall.STATE, REQUEST).mirrors())
+        .map(MirrorReport::id)
+        .isEqualTo(reports.stream().map(MirrorReport::id).toList());
   }
 
   private static LinkClient linkTo(String... addresses) {

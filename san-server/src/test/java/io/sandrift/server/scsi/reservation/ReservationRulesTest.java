@@ -2,6 +2,7 @@ package io.sandrift.server.scsi.reservation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.AtLimit;
 import io.sandrift.load.Draws;
 import io.sandrift.server.scsi.reservation.ReservationOutcome.Accepted;
 import io.sandrift.server.scsi.reservation.ReservationRequest.ServiceAction;
@@ -99,6 +100,7 @@ class ReservationRulesTest {
   }
 
   @Test
+  @AtLimit("reservation keys per volume")
   void aMoveToANewPortIsRefusedAtTheLimitOfRegistrations() {
     NexusId holder = new NexusId("iqn.holder,i,0x000000000001", 1);
     Map<Registrant, Long> keys = new LinkedHashMap<>(Map.of(Registrant.of(holder), 1L));

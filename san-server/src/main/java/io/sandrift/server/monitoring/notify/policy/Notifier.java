@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.notify.policy;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
@@ -37,6 +38,9 @@ public final class Notifier {
 
   /** The other servers give the first one this many runs to send, before they poll each other. */
   private static final int HEAD_START = 2;
+
+  /** A message between servers has up to 4 MiB, and also carries this server's own alerts. */
+  private static final int MAX_SHARED_BYTES = 3584 << 10;
 
   private final ServerId self;
   private final NotifierEnvironment environment;
@@ -84,7 +88,28 @@ public final class Notifier {
             .filter(
                 alert -> alert.server().equals(self.value()) && !alert.is(AlertType.SERVER_DOWN))
             .toList(),
-        Map.copyOf(outboxes));
+        shared());
+  }
+
+  /**
+   * The outboxes that fit into one message to another server, the smallest first. The server that
+   * has one of the others sends its notifications alone; a successor may repeat them.
+   */
+  private Map<String, Outbox> shared() {
+    Map<String, Outbox> all = new TreeMap<>(outboxes);
+    Map<String, Integer> sizes = new HashMap<>();
+    all.forEach((id, outbox) -> sizes.put(id, Json.bytes(outbox).length));
+    long bytes = 0;
+    for (Map.Entry<String, Integer> size :
+        sizes.entrySet().stream()
+            .sorted(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry::getKey))
+            .toList()) {
+      bytes += size.getValue();
+      if (bytes > MAX_SHARED_BYTES) {
+        all.remove(size.getKey());
+      }
+    }
+    return all;
   }
 
   public void runOnce() {
@@ -123,9 +148,14 @@ public final class Notifier {
       if (senders.get(0).equals(self) && queue(channels)) {
         publish();
       }
+      Set<String> shared = shared().keySet();
       List<Delivery> deliveries =
           channels.stream()
-              .filter(channel -> isDue(channel) && nextSender(channel, senders).equals(self))
+              .filter(this::isDue)
+              .filter(
+                  channel ->
+                      (outboxes.containsKey(channel.id()) && !shared.contains(channel.id()))
+                          || nextSender(channel, senders).equals(self))
               .map(each -> new Delivery(each, outbox(each).next()))
               .toList();
       if (!deliveries.isEmpty()) {
@@ -200,7 +230,7 @@ public final class Notifier {
     List<ServerId> others =
         environment.servers().stream().filter(server -> !server.equals(self)).toList();
     Instant asked = clock.instant();
-    Map<ServerId, NotifierStatus> answers = environment.share(others, Map.copyOf(outboxes));
+    Map<ServerId, NotifierStatus> answers = environment.share(others, shared());
     answers.values().forEach(standing -> merge(standing.outboxes()));
     others.forEach(server -> silentSince.putIfAbsent(server, asked));
     silentSince

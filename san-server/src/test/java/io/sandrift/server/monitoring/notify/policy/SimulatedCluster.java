@@ -1,8 +1,10 @@
 package io.sandrift.server.monitoring.notify.policy;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.net.peer.PeerCalls;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
  */
 final class SimulatedCluster {
   static final int GATHER_ROUNDS = 10;
+
+  /** The largest outbox that {@code NotifyTables} stores. */
+  private static final int MAX_STORED_BYTES = 512 << 10;
 
   record Received(ServerId from, Message message) {
     @Override
@@ -47,6 +52,7 @@ final class SimulatedCluster {
   final Map<String, Outbox> stored = new HashMap<>();
   Instant now = Instant.parse("2026-11-02T03:00:00Z");
   Predicate<Alert> isRefused = alert -> false;
+  boolean isSizeLimited;
   int heartbeats;
   int shares;
   private final Random random;
@@ -57,8 +63,12 @@ final class SimulatedCluster {
   }
 
   static Channel channel(Channel.Kind kind, boolean onlyCritical) {
+    return channel("hook", kind, onlyCritical);
+  }
+
+  static Channel channel(String name, Channel.Kind kind, boolean onlyCritical) {
     return new Channel(
-        "hook",
+        name,
         Instant.EPOCH,
         kind,
         "",
@@ -177,8 +187,11 @@ final class SimulatedCluster {
     public void store(Map<String, Outbox> outboxes) {
       if (awaySince == null) {
         outboxes.forEach(
-            (key, outbox) ->
-                stored.merge(key, outbox, (old, next) -> old.merged(next, now.toEpochMilli())));
+            (key, outbox) -> {
+              if (!isSizeLimited || Json.bytes(outbox).length <= MAX_STORED_BYTES) {
+                stored.merge(key, outbox, (old, next) -> old.merged(next, now.toEpochMilli()));
+              }
+            });
       }
     }
 
@@ -186,6 +199,9 @@ final class SimulatedCluster {
     public Map<ServerId, NotifierStatus> share(
         List<ServerId> others, Map<String, Outbox> outboxes) {
       shares++;
+      if (isSizeLimited && Json.bytes(outboxes).length > PeerCalls.MAX_BYTES) {
+        throw new IllegalArgumentException("the call is too long");
+      }
       return others.stream()
           .map(other -> server(other.value()))
           .filter(other -> other.isUp && !other.isCut && !isCut)

@@ -69,6 +69,11 @@ public record PieceRanges(List<Range> ranges) {
     sorted.set(index - 1, new Range(earlier.first(), Math.max(earlier.end(), later.end())));
   }
 
+  /** One range that includes all of these. */
+  public PieceRanges joined() {
+    return hasAny() ? with(ranges.get(0).first(), ranges.get(ranges.size() - 1).end()) : this;
+  }
+
   public boolean contains(long piece) {
     return ranges.stream().anyMatch(range -> range.first() <= piece && piece < range.end());
   }
