@@ -60,6 +60,7 @@ class BackupLimitsIT {
 
     assertThat(site.json("backup list nas").required("backups")).hasSize(64);
     site.run("backup restore nas " + names.get(63) + " --as restored");
+    site.run("access open restored");
     site.assertHolds("restored", site.content(names.get(63)));
   }
 
