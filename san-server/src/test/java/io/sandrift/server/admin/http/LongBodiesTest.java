@@ -3,6 +3,7 @@ package io.sandrift.server.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.AtLimit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -87,6 +88,13 @@ class LongBodiesTest {
     }
     assertThat(isRepeated("key-2")).isTrue();
     assertThat(isRepeated("key-0")).isFalse();
+  }
+
+  @Test
+  @AtLimit("submitted repartition plan")
+  void aBodyOf16MibIsRead() throws Exception {
+    released.countDown();
+    assertThat(answer(post("/long", " ".repeat(16 << 20))).statusCode()).isEqualTo(204);
   }
 
   private boolean isRepeated(String key) throws Exception {
