@@ -139,7 +139,7 @@ class MirrorUpgradeIT {
     east.joinFrom(previousRelease(), "server-2");
     east.joinFrom(previousRelease(), "server-3");
     east.createVolume("busy", 16 * MIB, 4);
-    mirrorOldVolumes(400, "busy");
+    mirrorOldVolumes(350, "busy");
     east.awaitWhole("busy");
     InitiatorOptions patient =
         InitiatorOptions.DEFAULT.withTimeouts(
@@ -162,7 +162,7 @@ class MirrorUpgradeIT {
       }
     }
     assertThat(previous(east, "snapshot list old-0").lines().filter(line -> line.contains(":old-")))
-        .hasSize(400);
+        .hasSize(350);
     byte[] content = new TestVolume(east.server(1).url("busy")).read(0, 16 * MIB);
     previous(east, "mirror demote old --force");
     previous(west, "mirror promote old");
@@ -171,7 +171,7 @@ class MirrorUpgradeIT {
 
   @Test
   void aDemotionThatWasTooLargeForThePreviousReleaseEndsAfterTheUpgrade() throws Exception {
-    mirrorOldVolumes(510);
+    mirrorOldVolumes(500);
     new TestVolume(east.server(1).url("old-0")).write(2, 0, MIB);
     assertThat(
             Sandrift.run("mirror", "demote", "old", "--force", "--admin", east.liveAdmin())
@@ -185,9 +185,9 @@ class MirrorUpgradeIT {
     new TestVolume(west.server(1).url("old-0")).assertHolds(2, 0, MIB);
   }
 
-  /** Creates the mirror "old" of 17 volumes that have so many snapshots each, and of others. */
+  /** Creates the mirror "old" of 20 volumes that have so many snapshots each, and of others. */
   private void mirrorOldVolumes(int snapshots, String... others) throws Exception {
-    List<String> old = IntStream.range(0, 17).mapToObj(i -> "old-" + i).toList();
+    List<String> old = IntStream.range(0, 20).mapToObj(i -> "old-" + i).toList();
     for (String name : old) {
       east.createVolume(name, MIB, 1);
     }

@@ -86,6 +86,10 @@ final class CreateBackupTask implements BackupJobTask {
 
   private void takeSnapshots(BackupJob job) {
     String name = JobSnapshots.name(job.id());
+    if (job.parts().size() > 1) {
+      // The job's former server may have died while its snapshots became ready.
+      host.snapshots().lineages().finishDecided();
+    }
     if (job.parts().get(0).checkpoint() == null
         && host.snapshot(volume(job, job.parts().get(0)), name).isEmpty()) {
 

@@ -250,6 +250,11 @@ final class Cuts {
             znodes.all().stream()
                 .filter(lineage -> lineage.beingTaken().stream().anyMatch(isOrphan))
                 .toList()));
+    finishDecided();
+  }
+
+  void finishDecided() {
+    znodes.catchUp();
     decisions.all().forEach(this::carryOut);
   }
 

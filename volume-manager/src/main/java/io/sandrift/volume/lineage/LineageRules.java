@@ -37,6 +37,9 @@ import java.util.function.UnaryOperator;
  *              └─ abandon ─▶ gone
  * </pre>
  *
+ * <p>A result may use the {@linkplain LineageLimits reserve}. The caller checks the limits for
+ * users.
+ *
  * <p>A number is never reused, since stores may still have layers of a point or a branch that is
  * gone.
  *
@@ -56,7 +59,6 @@ public final class LineageRules {
     }
   }
 
-  /** The result may exceed the limits for users, which the caller checks. */
   static Lineage begin(
       Lineage lineage, Volume volume, String name, Instant now, String schedule, long coordinator) {
     Branch branch = lineage.branchOf(volume.id()).orElseThrow(() -> noVolume(volume.name()));
@@ -183,7 +185,7 @@ public final class LineageRules {
     long number = nextNumber(lineage, now);
     List<Branch> branches = new ArrayList<>(lineage.branches());
     branches.add(new Branch(number, origin.number(), owner));
-    return LineageLimits.requireEntries(
+    return LineageLimits.requireWithReserve(
         pruned(
             new Lineage(
                 lineage.id(),

@@ -190,6 +190,11 @@ public final class Lineages {
     return cuts.decidedLineages();
   }
 
+  /** Completes the partly finished cuts, for a caller that must see all of a group or none. */
+  public void finishDecided() {
+    cuts.finishDecided();
+  }
+
   /**
    * Removes the points of cuts that nobody will finish, and completes those that are {@linkplain
    * #partlyFinished partly finished}.
@@ -243,15 +248,24 @@ public final class Lineages {
    */
   public Lineage rollback(SnapshotName name, Consumer<Volume> guard) {
     Consumer<Volume> unprotected = volume -> volume.requireUnprotected("rolled back");
-    return rollbackStandby(name, unprotected.andThen(guard), Precondition.NONE);
+    return rollback(
+        name, unprotected.andThen(guard), Precondition.NONE, LineageLimits::requireEntries);
   }
 
   /**
    * Rolls a volume back only while a condition holds, even if it is protected. Protection guards
-   * the writes of hosts, and a standby has none.
+   * the writes of hosts, and a standby has none. It may use the {@linkplain LineageLimits reserve}.
    */
   public Lineage rollbackStandby(
       SnapshotName name, Consumer<Volume> guard, Precondition condition) {
+    return rollback(name, guard, condition, LineageLimits::requireWithReserve);
+  }
+
+  private Lineage rollback(
+      SnapshotName name,
+      Consumer<Volume> guard,
+      Precondition condition,
+      BiFunction<Lineage, Volume, Lineage> limit) {
     return znodes.change(
         transaction -> {
           condition.checks().forEach(transaction::add);
@@ -264,7 +278,8 @@ public final class Lineages {
                   .check()
                   .withVersion(volume.version())
                   .forPath(ZooKeeperVolumeCatalog.path(volume.key())));
-          return transaction.put(LineageRules.rollBack(lineage, volume, name.name(), now()));
+          return transaction.put(
+              limit.apply(LineageRules.rollBack(lineage, volume, name.name(), now()), volume));
         });
   }
 
@@ -420,7 +435,9 @@ public final class Lineages {
             0,
             lineage.id(),
             status);
-    transaction.put(LineageRules.branch(lineage, parent, from.name(), wanted.id(), now()));
+    transaction.put(
+        LineageLimits.requireEntries(
+            LineageRules.branch(lineage, parent, from.name(), wanted.id(), now()), parent));
     wanted.records().creating(wanted.id()).forEach(transaction::add);
     transaction.addClone(clone, parent);
     return new VolumeCatalog.Creation(clone, true);

@@ -143,13 +143,14 @@ public record LimitForecast(
     return all.stream()
         .filter(lineage -> LineageLimits.allEntries(lineage) > SAFE_ENTRIES)
         .map(this::ofRecoveryPoints)
+        .filter(warning -> !warning.volumes().isEmpty())
         .toList();
   }
 
   private Warning ofRecoveryPoints(Lineage lineage) {
     List<VolumeName> names =
         lineage.points().stream()
-            .filter(SnapshotPoint::isOfBackupOrMirror)
+            .filter(point -> point.schedule().equals(SnapshotPoint.MIRROR))
             .map(SnapshotPoint::volume)
             .distinct()
             .flatMap(id -> volumes.apply(id).stream())

@@ -16,7 +16,6 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,15 +30,15 @@ class LargeLineagesTest extends WithLineages {
   @Test
   void aVolumeWithTheMostLabelledAndPublishedSnapshotsIsRenamedAndPurged() throws Exception {
     Volume volume = migrated(Longest.name(0));
-    for (int i = 0; i < LineageRules.MAX_SNAPSHOTS; i++) {
+    for (int i = 0; i < LineageLimits.MAX_SNAPSHOTS; i++) {
       SnapshotName name = new SnapshotName(volume.name(), Longest.name(i));
-      lineages.finish(begin(name.toString()), List.of(name), LABELS);
+      lineages.finish(begin(name.toString()), LABELS);
       long number =
           lineages.publish(name, true).snapshot(volume.id(), name.name()).orElseThrow().number();
       zookeeper.create().forPath(ZooKeeperVolumeCatalog.unitPath(volume.key(), number));
     }
     assertThat(Znodes.children(zookeeper, ZooKeeperVolumeCatalog.path(volume.key())))
-        .hasSizeGreaterThan(2 * LineageRules.MAX_SNAPSHOTS);
+        .hasSizeGreaterThan(2 * LineageLimits.MAX_SNAPSHOTS);
     VolumeTransitions transitions = new VolumeTransitions(zookeeper, () -> now);
 
     Volume renamed =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.AtLimit;
 import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.Precondition;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.LineageException.Reason;
@@ -53,6 +54,29 @@ class LineageLimitsTest extends WithLineages {
         Reason.REFUSED,
         "5632",
         () -> lineages.requirePossible(request("db:more", SnapshotPoint.MIRROR)));
+  }
+
+  /** Fills the lineage, in which a clone then has the last snapshot. */
+  private void reachTheLimitOfEntries() {
+    take("db:monday");
+    cloned("test");
+    SnapshotHistory.add(zookeeper, db, LineageLimits.MAX_ENTRIES - 4, "");
+    take("test:last");
+  }
+
+  @Test
+  void usersAddNothingToAFullLineage() {
+    reachTheLimitOfEntries();
+    assertRefused(Reason.REFUSED, "4096", () -> take("test:more"));
+    assertRefused(Reason.REFUSED, "4096", () -> cloned("other"));
+    assertRefused(Reason.REFUSED, "4096", () -> lineages.rollback(MONDAY, any -> {}));
+  }
+
+  @Test
+  void aStandbyInAFullLineageStillReturnsToItsPoint() {
+    reachTheLimitOfEntries();
+    Lineage restored = lineages.rollbackStandby(MONDAY, any -> {}, Precondition.NONE);
+    assertThat(restored.branchOf(db.id()).orElseThrow().origin()).isEqualTo(1);
   }
 
   /** Clones with the longest names take the most bytes for each entry. */

@@ -62,7 +62,7 @@ class LineageRulesTest {
   }
 
   @Test
-  void aFullLineageFitsIntoAZnodeAndTakesNoMore() {
+  void aFullLineageFitsIntoAZnode() {
     take(db, "image");
     List<Volume> clones =
         Stream.generate(LineageRulesTest::volume).limit(LineageLimits.MAX_ENTRIES - 3).toList();
@@ -76,10 +76,7 @@ class LineageRulesTest {
     take(db, "last");
     assertThat(StoredLineage.plain(db.id()).next(lineage, clones, 1).encode().length)
         .isLessThan(700_000);
-    Lineage more = LineageRules.begin(lineage, db, "more", NOW, "", 1);
-    assertThatThrownBy(() -> LineageLimits.requireForUsers(more, db)).hasMessageContaining("4096");
-    assertThatThrownBy(() -> LineageRules.branch(lineage, db, "image", VolumeId.random(), NOW))
-        .hasMessageContaining("4096");
+    assertThat(LineageLimits.usersEntries(lineage)).isEqualTo(LineageLimits.MAX_ENTRIES);
   }
 
   @Seeded(5)

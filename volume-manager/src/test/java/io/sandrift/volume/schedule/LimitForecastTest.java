@@ -129,6 +129,12 @@ class LimitForecastTest {
   }
 
   @Test
+  void snapshotsThatAnEndedMirrorHasLeftAreNoRecoveryPoints() {
+    add(5100, "");
+    assertThat(forecast.ofRecoveryPoints(List.of(lineage))).isEmpty();
+  }
+
+  @Test
   void recoveryPointsWarnBeforeTheReserveEnds() {
     add(5000, SnapshotPoint.MIRROR);
     assertThat(forecast.ofRecoveryPoints(List.of(lineage))).isEmpty();

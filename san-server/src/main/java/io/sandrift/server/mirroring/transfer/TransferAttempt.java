@@ -227,11 +227,17 @@ final class TransferAttempt {
     }
   }
 
-  /** Step 5. An attempt that died after it may have left the snapshots. */
+  /**
+   * Step 5. An attempt that died in it may have left some of the snapshots, or all. Nothing has
+   * written to the volumes since.
+   */
   private void takePoint() {
     site.catchUp();
-    List<Volume> volumes = volumes();
-    if (volumes.stream().anyMatch(volume -> site.snapshot(volume, transfer.point()).isEmpty())) {
+    List<Volume> volumes =
+        volumes().stream()
+            .filter(volume -> site.snapshot(volume, transfer.point()).isEmpty())
+            .toList();
+    if (!volumes.isEmpty()) {
       for (Volume volume : volumes.stream().filter(site::isDamaged).toList()) {
         // It was compared, since a damaged volume has no trusted base.
         site.snapshots().lineages().clearDamageIf(isWriter, volume);

@@ -153,8 +153,7 @@ public final class VolumeFindings {
             .map(VolumeName::value)
             .distinct()
             .toList();
-    String others =
-        warnings.size() > 1 ? "; 'sandrift snapshot schedule list' shows the others" : "";
+    String others = warnings.size() > 1 ? "; near a limit in all: " + Words.listed(names) : "";
     return warnings.stream()
         .findFirst()
         .map(first -> new Finding(AlertType.SNAPSHOT_LIMIT_NEAR, first.text() + others, names));
