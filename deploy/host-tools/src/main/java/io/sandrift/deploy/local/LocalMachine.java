@@ -274,8 +274,18 @@ public final class LocalMachine {
             return znodes
                 .read()
                 .filter(now -> now.runs(self) && VoterPlan.next(now, Set.of()).isEmpty());
-          });
+          },
+          () -> catchUpOf(self, client));
     }
+  }
+
+  private static Optional<String> catchUpOf(Machine self, CuratorFramework client) {
+    return Optional.of(client)
+        .filter(its -> its.getZookeeperClient().isConnected())
+        .flatMap(its -> new RosterZnodes(its).read())
+        .flatMap(ensemble -> ensemble.catchUpOf(self))
+        .filter(progress -> !progress.isStalled())
+        .map(progress -> "Receiving the catalog: " + progress.inWords() + ".");
   }
 
   /** Restarts the member, and waits until it serves, and the new process shows as running. */
@@ -326,14 +336,32 @@ public final class LocalMachine {
 
   /** Waits for a result that needs a service which was just started. */
   public <T> T await(Service service, Supplier<Optional<T>> result) throws IOException {
+    return await(service, result, Optional::empty);
+  }
+
+  /**
+   * @param progress describes work that is advancing, during which the wait doesn't time out
+   */
+  private <T> T await(
+      Service service, Supplier<Optional<T>> result, Supplier<Optional<String>> progress)
+      throws IOException {
     long start = System.nanoTime();
     long told = start;
     for (int round = 1; ; round++) {
       String trouble = "";
+      boolean isReportDue = System.nanoTime() - told > PROGRESS_INTERVAL.toNanos();
       try {
         Optional<T> found = result.get();
         if (found.isPresent()) {
           return found.get();
+        }
+        if (isReportDue) {
+          Optional<String> advance = progress.get();
+          if (advance.isPresent()) {
+            tell(advance.get());
+            start = System.nanoTime();
+            told = start;
+          }
         }
       } catch (CommandFailure | RosterException e) {
         trouble = e.getCause() instanceof ConnectException ? "" : " (" + e.getMessage() + ")";
@@ -352,7 +380,7 @@ public final class LocalMachine {
             "'%s' isn't ready%s; fix the cause, then repeat. %s"
                 .formatted(name, trouble, services.log(service)));
       }
-      if (now - told > PROGRESS_INTERVAL.toNanos()) {
+      if (isReportDue && now - told > PROGRESS_INTERVAL.toNanos()) {
         told = now;
         tell("Still waiting%s; %s".formatted(trouble, services.log(service)));
       }

@@ -1,5 +1,6 @@
 package io.sandrift.load.ensemble.roster;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -58,21 +59,44 @@ public record EnsembleState(
   }
 
   /**
-   * Names the members that are down; empty if all run.
+   * Names the members that are down or catching up; empty if all run.
    *
    * @param excused the names of machines that may be down
    */
   public Optional<String> problem(Set<String> excused) {
-    List<String> down =
-        roster.machines().stream()
-            .filter(each -> !runs(each) && !each.leaving() && !excused.contains(each.name()))
-            .map(Machine::name)
-            .toList();
-    return down.isEmpty()
+    List<String> down = new ArrayList<>();
+    List<String> sentences = new ArrayList<>();
+    for (Machine each : roster.machines()) {
+      if (!runs(each) && !each.leaving() && !excused.contains(each.name())) {
+        catchUpOf(each)
+            .ifPresentOrElse(
+                progress -> sentences.add(catchingUp(each, progress)), () -> down.add(each.name()));
+      }
+    }
+    if (!down.isEmpty()) {
+      sentences.add(
+          0,
+          "ZooKeeper is down on %s; start sandrift-zookeeper there, or remove the machine."
+              .formatted(String.join(", ", down)));
+    }
+    return sentences.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            "ZooKeeper is down on %s; start sandrift-zookeeper there, or remove the machine. %s"
-                .formatted(String.join(", ", down), summary()));
+        : Optional.of(String.join(" ", sentences) + " " + summary());
+  }
+
+  private static String catchingUp(Machine machine, CatchUp progress) {
+    return (progress.isStalled()
+            ? "ZooKeeper on %s has stopped receiving the catalog (%s); check that machine and its link."
+            : "ZooKeeper on %s is catching up (%s); leave it running, since a restart begins the transfer again.")
+        .formatted(machine.name(), progress.inWords());
+  }
+
+  /** Empty unless the leader is bringing that machine's member up to date. */
+  public Optional<CatchUp> catchUpOf(Machine machine) {
+    return running.values().stream()
+        .filter(status -> status.leader() && !runs(machine))
+        .flatMap(status -> Optional.ofNullable(status.catchingUp().get(machine.number())).stream())
+        .findAny();
   }
 
   /** Says what safety the removal of a machine costs; empty if it costs none. */

@@ -66,6 +66,15 @@ public final class EnsembleResource implements AdminResource {
         .put("witness", machine.witness())
         .put("hasServer", hasServer(machine))
         .put("leaving", machine.leaving());
+    state
+        .catchUpOf(machine)
+        .ifPresent(
+            progress ->
+                view.putObject("catchUp")
+                    .put("percent", progress.percent())
+                    .put("sentBytes", progress.sentBytes())
+                    .put("totalBytes", progress.totalBytes())
+                    .put("stalled", progress.isStalled()));
     state.costOfRemoving(machine).ifPresent(cost -> view.put("removalCost", cost));
     if (state.votes(machine) && state.runs(machine) && state.spareVoters() == 0) {
       view.put(

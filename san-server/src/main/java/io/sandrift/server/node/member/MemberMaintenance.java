@@ -1,6 +1,7 @@
 package io.sandrift.server.node.member;
 
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.roster.CatchUp;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.MemberStatus;
@@ -86,7 +87,8 @@ final class MemberMaintenance {
   }
 
   /** Returns false if the machine has been removed. */
-  boolean run(boolean isLeader) throws IOException, GeneralSecurityException {
+  boolean run(boolean isLeader, Map<Integer, CatchUp> catchingUp)
+      throws IOException, GeneralSecurityException {
     MachineState state = site.state();
     Machine self = state.machine();
     AddressMoves.deliver(directory, znodes);
@@ -111,7 +113,8 @@ final class MemberMaintenance {
       site.follow(ensemble.roster());
     }
     znodes.announce(
-        self.number(), new MemberStatus(isLeader, keys.certificateEnd().toEpochMilli(), keyStep));
+        self.number(),
+        new MemberStatus(isLeader, keys.certificateEnd().toEpochMilli(), keyStep, catchingUp));
     save(ensemble.witnessesFirst());
     DiskKeys.synchronize(zookeeper, directory, self.number());
     if (self.witness()) {

@@ -5,7 +5,6 @@ import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.SmallFrames;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
@@ -28,9 +27,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.security.sasl.SaslException;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.common.X509Exception;
-import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
-import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +51,7 @@ public final class MemberProcess {
   private final Duration replaceAfter;
   private final MachineKeys keys;
   private final RestoreGuard guard;
+  private final CatchUps catchUps;
 
   private volatile @Nullable QuorumPeer peer;
   private volatile boolean isRemoved;
@@ -76,6 +73,7 @@ public final class MemberProcess {
     this.profile = profile;
     this.replaceAfter = replaceAfter;
     this.keys = new MachineKeys(directory, InstantSource.system());
+    this.catchUps = new CatchUps(runtime::nanoTime);
     this.guard = new RestoreGuard(directory, state.machine(), runtime);
   }
 
@@ -140,6 +138,7 @@ public final class MemberProcess {
                 runtime);
         AbsentMemberNotifier absent = new AbsentMemberNotifier(tls, runtime);
         Worker renewals = runtime.worker("certificate");
+        Worker transfers = runtime.worker("catch-up");
         Worker thread = runtime.worker("member")) {
       ClusterEndpointsSync site = new ClusterEndpointsSync(directory, state, profile, keys, client);
       MemberMaintenance rounds =
@@ -150,6 +149,7 @@ public final class MemberProcess {
       Path configuration = MemberConfiguration.write(directory, state);
       client.start();
       renewals.every(renewalPause, () -> renew(site.state()));
+      transfers.every(PAUSE, catchUps::poll);
       thread.every(PAUSE, () -> runMaintenance(client, rounds));
       runZooKeeper(configuration);
     }
@@ -218,7 +218,7 @@ public final class MemberProcess {
     }
     try {
       QuorumPeer.ServerState role = now.getPeerState();
-      if (rounds.run(role == QuorumPeer.ServerState.LEADING)) {
+      if (rounds.run(role == QuorumPeer.ServerState.LEADING, catchUps.progress())) {
         logStatus("is " + role.toString().toLowerCase(Locale.ROOT));
       } else {
         isRemoved = true;
@@ -245,28 +245,9 @@ public final class MemberProcess {
 
     @Override
     protected QuorumPeer getQuorumPeer() throws SaslException {
-      QuorumPeer made = new SmallFramesPeer();
+      QuorumPeer made = new MemberPeer(catchUps);
       peer = made;
       return made;
-    }
-  }
-
-  /** A leader opens a new listener for its followers at each election. */
-  private static final class SmallFramesPeer extends QuorumPeer {
-
-    SmallFramesPeer() throws SaslException {}
-
-    @Override
-    protected Leader makeLeader(FileTxnSnapLog log) throws IOException, X509Exception {
-      Leader made = super.makeLeader(log);
-      SmallFrames.useInProcess();
-      return made;
-    }
-
-    @Override
-    public void run() {
-      SmallFrames.useInProcess();
-      super.run();
     }
   }
 }
