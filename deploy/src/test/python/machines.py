@@ -128,6 +128,11 @@ def address(machine, net="lan"):
     return f"{NETS[net]}.{NUMBERS[machine]}"
 
 
+def limit_towards(machine, rate):
+    """Slows down what the machine receives, to a rate such as 2mbit."""
+    sh(f"tc qdisc replace dev {machine}-lan root tbf rate {rate} burst 32k latency 200ms")
+
+
 def cable(machine, net, state):
     sh(f"ip link set {machine}-{net} {state}")
 

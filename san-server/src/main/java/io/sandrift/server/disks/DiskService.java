@@ -141,6 +141,11 @@ public final class DiskService implements AutoCloseable {
   private void checkDrives(boolean mayDrain) {
     reports.encrypts = setup.encrypts().getAsBoolean();
     drives.poll(mayDrain);
+    Map<Integer, Path> paths = new HashMap<>(Map.of(Disk.FIRST, setup.dataDirectory()));
+    for (Disk disk : disks.working()) {
+      watcher.mountOf(disk.number()).ifPresent(mount -> paths.putIfAbsent(disk.number(), mount));
+    }
+    reports.enlarged.poll(paths);
   }
 
   private void startMoves(Function<VolumeId, List<PartitionHealth>> queryCopies) {
@@ -403,18 +408,10 @@ public final class DiskService implements AutoCloseable {
   }
 
   /** The same without the disks that are being added, which would look missing. */
-  List<DiskStatus> settledStatuses() {
+  public List<DiskStatus> settledStatuses() {
     return registry.list().disks().stream()
         .filter(entry -> entry.number() < firstArriving)
         .map(reports::status)
-        .toList();
-  }
-
-  /** The names of the disks that are missing, hung or failed. Doesn't wait for added disks. */
-  public List<String> deadDisks() {
-    return settledStatuses().stream()
-        .filter(DiskStatus::lacksCopies)
-        .map(DiskStatus::name)
         .toList();
   }
 

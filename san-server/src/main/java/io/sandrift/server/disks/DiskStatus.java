@@ -4,10 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.sandrift.server.disks.drive.Drive;
+import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.space.Fullness;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param hot its drive's temperature or enclosure warning; null if nothing says so
  * @param smartAgeSeconds the age of its drives' oldest report; null if one has none
  * @param plain null unless it lacks the encryption that the cluster has
+ * @param canGrowToBytes the space of its device; null unless its file system is clearly smaller
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DiskStatus(
@@ -45,7 +48,8 @@ public record DiskStatus(
     @Nullable String worn,
     @Nullable String hot,
     @Nullable Long smartAgeSeconds,
-    @Nullable Plain plain) {
+    @Nullable Plain plain,
+    @Nullable Long canGrowToBytes) {
   public DiskStatus {
     drives = List.copyOf(Objects.requireNonNullElse(drives, List.of()));
   }
@@ -99,6 +103,20 @@ public record DiskStatus(
             .collect(
                 Collectors.joining(
                     "; ", " [" + name + (state == State.MISSING ? " was " : " is "), "]"));
+  }
+
+  static String growthAdvice(String server, String disk, long deviceBytes) {
+    return "it can grow to about %s; run 'sandrift disk grow %s:%s' on its machine"
+        .formatted(new ByteSize(deviceBytes), server, disk);
+  }
+
+  /** A note for the cluster's status, if the disk doesn't use all of its device. */
+  public Optional<String> growthNote() {
+    return Optional.ofNullable(canGrowToBytes)
+        .map(
+            bytes ->
+                "disk %s:%s doesn't use all of its device: %s"
+                    .formatted(server, name, growthAdvice(server, name, bytes)));
   }
 
   public String trouble() {

@@ -43,6 +43,8 @@ final class DiskStatusReporter {
   private volatile IntFunction<Activity> activity = disk -> Activity.NONE;
   private volatile Supplier<BalanceState> balance = () -> BalanceState.EMPTY;
 
+  final EnlargedDisks enlarged = new EnlargedDisks();
+
   /** Whether the cluster encrypts its disks, as of the last check of the drives. */
   volatile boolean encrypts;
 
@@ -110,8 +112,14 @@ final class DiskStatusReporter {
     Optional<String> problem =
         Optional.ofNullable(mover.work(number).problem)
             .or(() -> registry.takesCopies(number) ? Optional.empty() : preserved(number));
+    Optional<Long> canGrowTo =
+        enlarged.possibleBytes(number).filter(any -> condition.state == State.OK);
+    String growth =
+        canGrowTo
+            .map(bytes -> DiskStatus.growthAdvice(setup.server().value(), entry.name(), bytes))
+            .orElse("");
     String advice =
-        Stream.concat(Stream.of(condition.advice), problem.stream())
+        Stream.of(condition.advice, problem.orElse(""), growth)
             .filter(words -> !words.isEmpty())
             .collect(Collectors.joining("; "));
     Fullness fullness = disk == null ? Fullness.NONE : disks.fullness(disk);
@@ -144,7 +152,8 @@ final class DiskStatusReporter {
             .reportedAt(number)
             .map(time -> Math.max(0, Duration.between(time, Instant.now()).toSeconds()))
             .orElse(null),
-        encrypts && drives.isUnencrypted(number) ? consent : null);
+        encrypts && drives.isUnencrypted(number) ? consent : null,
+        canGrowTo.orElse(null));
   }
 
   private Condition condition(

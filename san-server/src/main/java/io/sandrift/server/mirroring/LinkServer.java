@@ -85,6 +85,10 @@ public final class LinkServer {
   private Messages.State state(Pair pair, Messages.StateRequest request) {
     // A server that is cut off from ZooKeeper must not answer from its cache.
     site.catchUp();
+    Messages.Addresses told = request.addresses();
+    if (told != null) {
+      pairs.noteRequest(pair, told);
+    }
     ReadinessCheck check = new ReadinessCheck(site, records, pair.localName());
     String id = request.mirror();
     Stream<Mirror> mirrors = id == null ? records.cached().stream() : records.read(id).stream();
@@ -92,7 +96,8 @@ public final class LinkServer {
         mirrors
             .filter(mirror -> mirror.pair().equals(pair.name()))
             .map(mirror -> mirror.report(check.of(mirror)))
-            .toList());
+            .toList(),
+        told == null ? null : pairs.addressesFor(pair));
   }
 
   /** What this server has sent to other sites, as it crossed the link. */

@@ -10,6 +10,7 @@ import io.sandrift.server.mirroring.transfer.PointSource;
 import io.sandrift.server.mirroring.transfer.Round;
 import io.sandrift.server.mirroring.transfer.Verifier;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 
 /** Creates and starts the parts of mirroring, and offers them to the admin API. */
@@ -32,12 +33,20 @@ public final class Mirroring implements AutoCloseable {
   /**
    * Must be called before any snapshot is swept, since it registers the holds on recovery points.
    */
-  public Mirroring(Site site, CuratorFramework zookeeper, byte[] clusterSecret) {
+  public Mirroring(
+      Site site,
+      CuratorFramework zookeeper,
+      byte[] clusterSecret,
+      Supplier<List<String>> ownAddresses) {
     this.site = site;
     this.records = new MirrorRecords(zookeeper, site);
     this.pairs =
         new Pairs(
-            zookeeper, clusterSecret, site.clock(), pair -> !records.readOfPair(pair).isEmpty());
+            zookeeper,
+            clusterSecret,
+            site.clock(),
+            pair -> !records.readOfPair(pair).isEmpty(),
+            ownAddresses);
     this.fetcher = new Fetcher(pairs, this::fetchingServers, site.runtime());
     this.source = new PointSource(site, records);
     this.roles = new RoleChanges(site, records, pairs);

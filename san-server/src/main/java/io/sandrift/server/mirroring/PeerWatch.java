@@ -35,11 +35,15 @@ record PeerWatch(Site site, MirrorRecords records, Pairs pairs) {
     List<Mirror> before = records.cachedOfPair(pair.name());
     Messages.State state;
     try {
-      state = pairs.link(pair.name()).call(LinkCall.STATE, new Messages.StateRequest(null));
+      state =
+          pairs
+              .link(pair.name())
+              .call(LinkCall.STATE, new Messages.StateRequest(null, pairs.addressesFor(pair)));
     } catch (MirrorException e) {
       note(pair, String.valueOf(e.getMessage()));
       return;
     }
+    pairs.noteAnswer(pair, state.addresses());
     for (Mirror mirror : before) {
       MirrorReport report = state.of(mirror.id()).orElse(null);
       try {

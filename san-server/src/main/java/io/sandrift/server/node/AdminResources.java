@@ -1,9 +1,11 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.backups.BackupOperations;
 import io.sandrift.server.admin.backups.BackupsResource;
+import io.sandrift.server.admin.cluster.AddressUsers;
 import io.sandrift.server.admin.cluster.BalanceResource;
 import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
@@ -383,7 +385,10 @@ final class AdminResources {
                 volumes.access().targets(), cluster.peers().calls(), cluster::servers),
             ending,
             new AttachmentsResource.Portals(
-                groupPortals, status, cluster.portals().networks()::areOutOfReach),
+                new HostTokenMaker(settings, status)::servers,
+                groupPortals,
+                status,
+                cluster.portals().networks()::areOutOfReach),
             tokens,
             clock),
         new SessionsResource(
@@ -437,7 +442,7 @@ final class AdminResources {
             moves,
             clones,
             new BackupOperations(jobs.backups())),
-        new ServersResource(distribution, status, removal, gone, redundancies),
+        new ServersResource(distribution, status, removal, gone, redundancies, this::addressUsers),
         new ClusterResource(
             status,
             usageQuery,
@@ -455,6 +460,26 @@ final class AdminResources {
                     .toList(),
             history.alerts()::open),
         new UsersResource(volumes.access().users(), clock));
+  }
+
+  private AddressUsers addressUsers(ServerId server) {
+    List<Member> members = status.members();
+    return new AddressUsers(
+        server,
+        members.stream()
+            .filter(member -> member.id().equals(server))
+            .map(member -> HostTokenMaker.adminUrl(settings, member))
+            .findAny()
+            .orElse(""),
+        HostTokenMaker.allAdminUrls(
+            settings,
+            members.stream()
+                .filter(
+                    member -> !member.id().equals(server) && !distribution.isRemoved(member.id()))),
+        !settings.get(ServerSettings.ADMIN_GROUP).isEmpty(),
+        !settings.get(ServerSettings.PORTALS_GROUP).isEmpty(),
+        mirror.volumes().stream().anyMatch(volume -> volume.live().multipath()),
+        jobs.mirroring().pairs().cached());
   }
 
   private List<AdminResource> monitoring() {

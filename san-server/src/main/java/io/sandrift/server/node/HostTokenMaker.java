@@ -56,7 +56,7 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
     return new Endpoint(addresses, authority(), Files.exists(named) ? authority(named, "") : "");
   }
 
-  private List<String> servers() {
+  List<String> servers() {
     return adminUrls(settings, Stream.concat(Stream.of(status.self()), status.members().stream()));
   }
 
@@ -67,11 +67,18 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
         : authority(Path.of(certificate), settings.get(ServerSettings.PEER_TLS_AUTHORITY));
   }
 
-  /** The shared addresses come first, since they outlast the servers. */
+  /** The URLs for a token, which must stay short. */
   static List<String> adminUrls(NodeSettings settings, Stream<Member> members) {
+    return allAdminUrls(settings, members).stream()
+        .limit(settings.get(ServerSettings.ADMIN_GROUP).size() + (long) MAX_SERVERS)
+        .toList();
+  }
+
+  /** The shared addresses come first, since they outlast the servers. */
+  static List<String> allAdminUrls(NodeSettings settings, Stream<Member> members) {
     return Stream.concat(
             settings.get(ServerSettings.ADMIN_GROUP).stream().map(shared -> url(settings, shared)),
-            members.map(member -> adminUrl(settings, member)).distinct().limit(MAX_SERVERS))
+            members.map(member -> adminUrl(settings, member)).distinct())
         .toList();
   }
 

@@ -22,6 +22,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.mirroring.MirrorView;
+import java.util.Comparator;
 
 /** Starts mirroring, and connects it to the server's volumes, metrics and alerts. */
 final class NodeMirroring {
@@ -60,7 +61,18 @@ final class NodeMirroring {
     Mirroring mirroring =
         parts.add(
             new Mirroring(
-                site, storage.zookeeper(), ClusterSecret.find(settings, storage.zookeeper())));
+                site,
+                storage.zookeeper(),
+                ClusterSecret.find(settings, storage.zookeeper()),
+                () ->
+                    HostTokenMaker.allAdminUrls(
+                        settings,
+                        cluster.membership().members().stream()
+                            // This server comes first, since a long list is cut, and the caller may
+                            // be using it.
+                            .sorted(
+                                Comparator.comparing(
+                                    member -> !member.id().equals(storage.self()))))));
     try {
       mirroring.start();
     } catch (CatalogException e) {

@@ -49,7 +49,7 @@ record NodeQueries(
             cluster.portals()::sessions,
             balancing.isolation()::isolationReason,
             scrub::problem,
-            volumes.data().disks().service()::deadDisks);
+            volumes.data().disks().service()::settledStatuses);
     ZooKeeperConnectionState link =
         parts.add(
             new ZooKeeperConnectionState(

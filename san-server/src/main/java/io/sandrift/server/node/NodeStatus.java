@@ -4,6 +4,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.alert.StarvedServers;
 import io.sandrift.server.replication.disks.Disks;
@@ -34,7 +35,7 @@ final class NodeStatus implements ServerStatus {
   private final IntSupplier sessions;
   private final Supplier<Optional<String>> isolation;
   private final Supplier<Optional<String>> damage;
-  private final Supplier<List<String>> deadDisks;
+  private final Supplier<List<DiskStatus>> diskStatuses;
   private volatile @Nullable Registered registered;
   private volatile @Nullable Alerts alerts;
 
@@ -48,14 +49,14 @@ final class NodeStatus implements ServerStatus {
       IntSupplier sessions,
       Supplier<Optional<String>> isolation,
       Supplier<Optional<String>> damage,
-      Supplier<List<String>> deadDisks) {
+      Supplier<List<DiskStatus>> diskStatuses) {
     this.disks = disks;
     this.store = disks.first().store();
     this.trashBytes = trashBytes;
     this.sessions = sessions;
     this.isolation = isolation;
     this.damage = damage;
-    this.deadDisks = deadDisks;
+    this.diskStatuses = diskStatuses;
   }
 
   /**
@@ -116,7 +117,15 @@ final class NodeStatus implements ServerStatus {
 
   @Override
   public List<String> deadDisks() {
-    return deadDisks.get();
+    return diskStatuses.get().stream()
+        .filter(DiskStatus::lacksCopies)
+        .map(DiskStatus::name)
+        .toList();
+  }
+
+  @Override
+  public List<String> diskNotes() {
+    return diskStatuses.get().stream().flatMap(disk -> disk.growthNote().stream()).toList();
   }
 
   @Override

@@ -37,7 +37,7 @@ public record DiskPrograms(Host host) {
     return attempt(TIMEOUT, List.of(command)).exitCode() == 0;
   }
 
-  private Host.Result attempt(Duration limit, List<String> command) {
+  Host.Result attempt(Duration limit, List<String> command) {
     try {
       return host.run(limit, command);
     } catch (HostFailure e) {

@@ -11,6 +11,7 @@ public final class DiskCommands {
   public static CommandLine commandLine(Map<String, String> environment) {
     return new CommandLine(new DiskCommand())
         .addSubcommand(new DiskAddCommand(environment))
+        .addSubcommand(new DiskGrowCommand(environment))
         .addSubcommand(new DiskReplaceCommand(environment))
         .addSubcommand(new DiskRemoveCommand(environment))
         .addSubcommand(new DiskMountCommand(environment))

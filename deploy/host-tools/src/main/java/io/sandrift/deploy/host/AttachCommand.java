@@ -213,7 +213,10 @@ final class AttachCommand extends HostVolumeCommand {
       tell(
           "Warning: this host will depend on one server; for failover, give the cluster a group portal, or the volume --multipath.");
     }
-    Attachment allowed = attachment.with(login);
+    Attachment allowed =
+        attachment
+            .with(login)
+            .withAdminUrls(granted.path("adminUrls").valueStream().map(JsonNode::asText).toList());
     volume.file.write(allowed);
     return allowed;
   }

@@ -5,6 +5,7 @@ import io.sandrift.deploy.linux.Login;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.node.member.Secrets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,13 @@ record Attachment(
 
   Attachment in(HostToken.Cluster named) {
     return new Attachment(host, machine, secret, login, mountPoint, named, hasPublished);
+  }
+
+  /** Follows the cluster's servers as they are replaced. A server of release 0.7 names none. */
+  Attachment withAdminUrls(List<String> urls) {
+    return cluster == null || urls.isEmpty()
+        ? this
+        : in(new HostToken.Cluster(urls, cluster.authority()));
   }
 
   Attachment mountedAt(String point) {

@@ -38,6 +38,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Serves {@code /v1/cluster}: reports the cluster's health, the state of every server and volume,
@@ -129,6 +130,9 @@ public final class ClusterResource implements AdminResource {
     causes.addAll(VolumeProblems.byCause(volumes, advice));
     problems.addAll(VolumeProblems.byVolume(volumes, advice));
     List<String> notes = notes(volumes);
+    members.stream()
+        .flatMap(member -> Stream.ofNullable(stores.getOrDefault(member.id(), NOT_ASKED).view()))
+        .forEach(store -> store.path("diskNotes").forEach(note -> notes.add(note.asText())));
     coordination
         .ensemble()
         .ifPresent(

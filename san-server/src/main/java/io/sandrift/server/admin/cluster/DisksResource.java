@@ -179,6 +179,7 @@ public final class DisksResource implements AdminResource {
                         null,
                         null,
                         null,
+                        null,
                         null))
             .toList());
   }

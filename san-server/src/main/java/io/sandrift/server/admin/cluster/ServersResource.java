@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -44,13 +45,16 @@ public final class ServersResource implements AdminResource {
   private final ServerRemoval removal;
   private final DownServers gone;
   private final RedundancyQuery redundancies;
+  private final Function<ServerId, AddressUsers> addressUsers;
 
   public ServersResource(
       Distribution distribution,
       ServerStatus status,
       ServerRemoval removal,
       DownServers gone,
-      RedundancyQuery redundancies) {
+      RedundancyQuery redundancies,
+      Function<ServerId, AddressUsers> addressUsers) {
+    this.addressUsers = addressUsers;
     this.gone = Objects.requireNonNull(gone);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.distribution = Objects.requireNonNull(distribution);
@@ -64,6 +68,7 @@ public final class ServersResource implements AdminResource {
         .link("servers", "/v1/servers")
         .get("/v1/servers", Role.VIEWER, this::list)
         .get("/v1/servers/{id}", Role.VIEWER, this::show)
+        .get("/v1/servers/{id}/address-users", Role.VIEWER, this::addressUsers)
         .post("/v1/servers/{id}/drain", Role.OPERATOR, exchange -> drain(exchange, true))
         .post("/v1/servers/{id}/undrain", Role.OPERATOR, exchange -> drain(exchange, false))
         .put("/v1/servers/{id}/maintenance", Role.OPERATOR, this::beginMaintenance)
@@ -180,6 +185,14 @@ public final class ServersResource implements AdminResource {
     long rate = exchange.body("bytesPerSecond").amount("bytesPerSecond", 0);
     String operation = removal.begin(server, rate, exchange.caller().name());
     exchange.accepted(operation, view(server, mostNames));
+  }
+
+  private void addressUsers(Exchange exchange) {
+    AddressUsers users = addressUsers.apply(known(exchange));
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    users.warnings().forEach(view.putArray("warnings")::add);
+    users.notes().forEach(view.putArray("notes")::add);
+    exchange.answer(view);
   }
 
   static String path(ServerId server) {

@@ -41,6 +41,11 @@ public interface ServerStatus {
     return List.of();
   }
 
+  /** Hints about the disks here that are no problems, such as unused space of their devices. */
+  default List<String> diskNotes() {
+    return List.of();
+  }
+
   /** The running servers, this one included, that have the alert {@code ServerStarved}. */
   default StarvedServers starved() {
     return StarvedServers.NONE;

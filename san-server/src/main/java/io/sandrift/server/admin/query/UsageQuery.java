@@ -189,6 +189,7 @@ public final class UsageQuery {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     if (question.has("disks")) {
       status.deadDisks().forEach(answer.putArray("deadDisks")::add);
+      status.diskNotes().forEach(answer.putArray("diskNotes")::add);
     }
     return answer
         .put("capacityBytes", space.capacityBytes())

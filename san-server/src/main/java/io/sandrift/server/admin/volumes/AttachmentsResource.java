@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +40,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AttachmentsResource implements AdminResource {
 
-  /** Where an attached host logs in: at the group portals, or at those of the running servers. */
+  /**
+   * Where an attached host logs in: at the group portals, or at those of the running servers.
+   *
+   * @param adminUrls where it reaches the admin API now; its token's addresses may be outdated
+   */
   public record Portals(
-      List<String> group, ServerStatus status, Predicate<List<String>> areOutOfReach) {
+      Supplier<List<String>> adminUrls,
+      List<String> group,
+      ServerStatus status,
+      Predicate<List<String>> areOutOfReach) {
     void addTo(ObjectNode view) {
+      adminUrls.get().forEach(view.putArray("adminUrls")::add);
       group.forEach(view.putArray("groupPortals")::add);
       // If no server is on the group portal's network, hosts must have a route to the servers.
       boolean isRouted = status.members().stream().map(Member::portals).allMatch(areOutOfReach);

@@ -8,6 +8,7 @@ import java.net.URISyntaxException;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
@@ -21,7 +22,7 @@ import javax.net.ssl.SSLContext;
  */
 public record Endpoint(List<String> addresses, String authority, String namedAuthority) {
 
-  private static final int MAX_ADDRESSES = 16;
+  static final int MAX_ADDRESSES = 16;
   private static final Pattern LOOPBACK = Pattern.compile("localhost|\\[::1]|127(\\.\\d{1,3}){3}");
 
   public Endpoint {
@@ -36,6 +37,38 @@ public record Endpoint(List<String> addresses, String authority, String namedAut
 
   public Endpoint(List<String> addresses, String authority) {
     this(addresses, authority, "");
+  }
+
+  /** The first of these addresses that an endpoint may have. */
+  static List<String> validAmong(List<String> addresses) {
+    return addresses.stream()
+        .flatMap(each -> valid(each).stream())
+        .distinct()
+        .limit(MAX_ADDRESSES)
+        .toList();
+  }
+
+  private static Optional<String> valid(String address) {
+    try {
+      return Optional.of(normalised(address));
+    } catch (MirrorException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether a valid address is neither less protected nor more local than one of this site's. */
+  boolean isLike(String address) {
+    URI url = URI.create(address);
+    return addresses.stream()
+        .map(URI::create)
+        .anyMatch(
+            known ->
+                known.getScheme().equals(url.getScheme())
+                    && (isLoopback(known) || !isLoopback(url)));
+  }
+
+  private static boolean isLoopback(URI url) {
+    return LOOPBACK.matcher(url.getHost()).matches();
   }
 
   private static String normalised(String typed) {

@@ -47,8 +47,12 @@ public final class Messages {
 
   /**
    * @param mirror the id of the only mirror that is wanted, which is then read anew; null for all
+   * @param addresses null unless this is the regular poll, and from release 0.7
    */
-  public record StateRequest(@Nullable String mirror) {
+  public record StateRequest(@Nullable String mirror, @Nullable Addresses addresses) {
+    public StateRequest(@Nullable String mirror) {
+      this(mirror, null);
+    }
 
     public StateRequest {
       if (mirror != null) {
@@ -57,8 +61,29 @@ public final class Messages {
     }
   }
 
-  /** A site's mirrors with the caller. */
-  public record State(List<MirrorReport> mirrors) {
+  /**
+   * What two sites tell each other at each poll, so that a pair outlasts its servers.
+   *
+   * @param own the URLs of the sender's shared addresses and running servers
+   * @param stored the URLs at which the sender calls the receiver
+   */
+  public record Addresses(List<String> own, List<String> stored) {
+    /** Leaves invalid URLs out, since a refusal would stop the mirrors. */
+    public Addresses {
+      own = Endpoint.validAmong(own);
+      stored = Endpoint.validAmong(stored);
+    }
+  }
+
+  /**
+   * A site's mirrors with the caller.
+   *
+   * @param addresses null unless the request had some, and from release 0.7
+   */
+  public record State(List<MirrorReport> mirrors, @Nullable Addresses addresses) {
+    public State(List<MirrorReport> mirrors) {
+      this(mirrors, null);
+    }
 
     public State {
       mirrors = List.copyOf(mirrors);

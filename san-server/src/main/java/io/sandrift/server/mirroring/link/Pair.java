@@ -3,8 +3,13 @@ package io.sandrift.server.mirroring.link;
 import io.sandrift.server.mirroring.state.MirrorException;
 import io.sandrift.volume.text.Hashes;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This site's record of another cluster.
@@ -15,6 +20,10 @@ import java.util.regex.Pattern;
  * @param sealedSecret the secret that this site sends, encrypted
  * @param failure why the other site couldn't be reached last time; empty if it could
  * @param refusal why one of its mirrors can't have a standby here; empty if all can
+ * @param announced those of its addresses that it has named as its servers' own; the others were
+ *     given with {@code --address}
+ * @param knownAs the addresses at which it calls this site; empty if it hasn't said, as release 0.7
+ *     doesn't
  */
 public record Pair(
     String name,
@@ -24,13 +33,20 @@ public record Pair(
     String sealedSecret,
     Limits limits,
     String failure,
-    String refusal) {
+    String refusal,
+    List<String> announced,
+    List<String> knownAs) {
 
   /** Tells the link's secrets from the tokens of users and hosts. */
   public static final String SECRET_PREFIX = "sdm_";
 
   private static final Pattern SECRET = Pattern.compile(SECRET_PREFIX + "[0-9a-f]{64}");
   private static final SecureRandom RANDOM = new SecureRandom();
+
+  public Pair {
+    announced = List.copyOf(Objects.requireNonNullElse(announced, List.of()));
+    knownAs = List.copyOf(Objects.requireNonNullElse(knownAs, List.of()));
+  }
 
   /**
    * What this site does for the other at most; 0 stands for no limit.
@@ -70,6 +86,85 @@ public record Pair(
 
   Pair with(Limits newLimits, String newFailure, String newRefusal) {
     return new Pair(
-        name, localName, endpoint, incomingHash, sealedSecret, newLimits, newFailure, newRefusal);
+        name,
+        localName,
+        endpoint,
+        incomingHash,
+        sealedSecret,
+        newLimits,
+        newFailure,
+        newRefusal,
+        announced,
+        knownAs);
+  }
+
+  /**
+   * Follows the addresses in the other site's answer. The answer proves that an address works, so
+   * those that the site no longer names are dropped.
+   *
+   * @param told null if that site has told none
+   */
+  Pair afterAnswer(Messages.@Nullable Addresses told) {
+    if (told == null) {
+      return with(endpoint.addresses(), announced, List.of());
+    }
+    List<String> current = usable(told);
+    return following(
+        told,
+        current,
+        Stream.concat(
+            endpoint.addresses().stream()
+                .filter(each -> current.contains(each) || !announced.contains(each)),
+            current.stream()));
+  }
+
+  /**
+   * Follows the addresses in the other site's request, which repairs the link of a site that was
+   * off while all servers there were replaced. Drops none, since its server may return.
+   */
+  Pair afterRequest(Messages.Addresses told) {
+    List<String> current = failure.isEmpty() ? List.of() : usable(told);
+    Stream<String> given =
+        endpoint.addresses().stream()
+            .filter(each -> !announced.contains(each) && !current.contains(each));
+    return following(
+        told,
+        current,
+        Stream.of(given, current.stream(), announced.stream()).flatMap(each -> each));
+  }
+
+  /** None if this site reaches the other only at given addresses, as behind NAT. */
+  private List<String> usable(Messages.Addresses told) {
+    boolean isDirect =
+        !announced.isEmpty() || !Collections.disjoint(endpoint.addresses(), told.own());
+    return told.own().stream().filter(each -> isDirect && endpoint.isLike(each)).toList();
+  }
+
+  private Pair following(Messages.Addresses told, List<String> current, Stream<String> wanted) {
+    if (current.isEmpty()) {
+      return with(endpoint.addresses(), announced, told.stored());
+    }
+    List<String> addresses = wanted.distinct().limit(Endpoint.MAX_ADDRESSES).toList();
+    return with(
+        addresses,
+        addresses.stream()
+            .filter(each -> current.contains(each) || announced.contains(each))
+            .toList(),
+        told.stored());
+  }
+
+  private Pair with(List<String> addresses, List<String> newAnnounced, List<String> newKnownAs) {
+    Endpoint moved = new Endpoint(addresses, endpoint.authority(), endpoint.namedAuthority());
+    return new Pair(
+        name,
+        localName,
+        moved,
+        incomingHash,
+        sealedSecret,
+        limits,
+        failure,
+        refusal,
+        newAnnounced,
+        newKnownAs);
   }
 }

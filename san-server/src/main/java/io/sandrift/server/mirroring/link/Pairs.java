@@ -20,8 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pairs this cluster with others, and stores the pairs at {@code /sandrift/pairs/<name>}. Pairing
@@ -57,18 +59,22 @@ public final class Pairs implements AutoCloseable {
   private final SecretCipher cipher;
   private final InstantSource clock;
   private final Predicate<String> hasMirrors;
+  private final Supplier<List<String>> ownAddresses;
   private final Map<String, LinkClient> links = new ConcurrentHashMap<>();
   private final LongAdder receivedBytes = new LongAdder();
 
   /**
    * @param hasMirrors whether some mirror belongs to a pair of that name, which may have been
    *     removed; may block
+   * @param ownAddresses the URLs of this site's shared addresses and running servers
    */
   public Pairs(
       CuratorFramework zookeeper,
       byte[] clusterSecret,
       InstantSource clock,
-      Predicate<String> hasMirrors) {
+      Predicate<String> hasMirrors,
+      Supplier<List<String>> ownAddresses) {
+    this.ownAddresses = ownAddresses;
     this.hasMirrors = hasMirrors;
     this.pairs =
         ZnodeTable.beneath(
@@ -254,7 +260,9 @@ public final class Pairs implements AutoCloseable {
                         sealed,
                         former.map(Pair::limits).orElse(Pair.Limits.NONE),
                         "",
-                        "")))
+                        "",
+                        List.of(),
+                        List.of())))
         .orElseThrow();
   }
 
@@ -283,6 +291,32 @@ public final class Pairs implements AutoCloseable {
     if (!pair.refusal().equals(refusal)) {
       pairs.update(
           pair.name(), found -> found.map(its -> its.with(its.limits(), its.failure(), refusal)));
+    }
+  }
+
+  /** What this site tells the other at a poll. */
+  public Messages.Addresses addressesFor(Pair pair) {
+    return new Messages.Addresses(ownAddresses.get(), pair.endpoint().addresses());
+  }
+
+  /** See {@link Pair#afterAnswer}. */
+  public void noteAnswer(Pair pair, Messages.@Nullable Addresses told) {
+    follow(pair, its -> its.afterAnswer(told));
+  }
+
+  /** See {@link Pair#afterRequest}. */
+  public void noteRequest(Pair pair, Messages.Addresses told) {
+    follow(pair, its -> its.afterRequest(told));
+  }
+
+  /** A message from before a new pairing may be another site's, and is ignored. */
+  private void follow(Pair pair, UnaryOperator<Pair> change) {
+    if (!change.apply(pair).equals(pair)) {
+      pairs.update(
+          pair.name(),
+          found ->
+              found.map(
+                  its -> its.incomingHash().equals(pair.incomingHash()) ? change.apply(its) : its));
     }
   }
 

@@ -37,6 +37,12 @@ final class MemberPeer extends QuorumPeer {
   /** What a packet has besides its data. */
   private static final int PACKET_OVERHEAD_BYTES = 20;
 
+  /** A shorter replay is quicker than writing a snapshot, however small that is. */
+  private static final int SHORT_REPLAY_BYTES = 1 << 20;
+
+  /** Whether the member that this thread serves gets a snapshot, even if a replay is possible. */
+  private static final ThreadLocal<Boolean> PREFERS_SNAPSHOT = ThreadLocal.withInitial(() -> false);
+
   private final CatchUps catchUps;
 
   /** The snapshots that are being sent, by the thread that serves the receiver. */
@@ -66,17 +72,49 @@ final class MemberPeer extends QuorumPeer {
     return made;
   }
 
+  private long snapshotBytes() {
+    return getZkDb().getDataTree().cachedApproximateDataSize()
+        + (long) getZkDb().getNodeCount() * ZNODE_OVERHEAD_BYTES;
+  }
+
+  /**
+   * ZooKeeper replays its last 500 changes whenever they suffice. They may rewrite the same records
+   * again and again, and so be many times as large as the whole catalog.
+   */
+  private boolean isSnapshotSmaller(long membersLastZxid) {
+    long replayBytes =
+        getZkDb().getCommittedLog().stream()
+            .filter(change -> change.getZxid() > membersLastZxid)
+            .mapToLong(change -> bytesOf(change.getQuorumPacket()))
+            .sum();
+    return replayBytes > Math.max(SHORT_REPLAY_BYTES, snapshotBytes());
+  }
+
+  private static long bytesOf(QuorumPacket packet) {
+    return PACKET_OVERHEAD_BYTES + (packet.getData() == null ? 0L : packet.getData().length);
+  }
+
   private final class MeasuredDatabase extends ZKDatabase {
     MeasuredDatabase(FileTxnSnapLog log) {
       super(log);
     }
 
+    /**
+     * ZooKeeper sends a snapshot if neither this log nor the one on disk reaches back far enough.
+     */
+    @Override
+    public long getminCommittedLog() {
+      return PREFERS_SNAPSHOT.get() ? Long.MAX_VALUE : super.getminCommittedLog();
+    }
+
+    @Override
+    public boolean isTxnLogSyncEnabled() {
+      return !PREFERS_SNAPSHOT.get() && super.isTxnLogSyncEnabled();
+    }
+
     @Override
     public void serializeSnapshot(OutputArchive out) throws IOException, InterruptedException {
-      long end =
-          out.getDataSize()
-              + getDataTree().cachedApproximateDataSize()
-              + (long) getNodeCount() * ZNODE_OVERHEAD_BYTES;
+      long end = out.getDataSize() + snapshotBytes();
       unsentSnapshotBytes.put(Thread.currentThread(), () -> end - out.getDataSize());
       try {
         super.serializeSnapshot(out);
@@ -97,6 +135,7 @@ final class MemberPeer extends QuorumPeer {
         throws IOException, InterruptedException {
       super.waitForEpochAck(member, state);
       if (Thread.currentThread() instanceof LearnerHandler handler) {
+        PREFERS_SNAPSHOT.set(isSnapshotSmaller(state.getLastZxid()));
         handler.getSocket().setSendBufferSize(SEND_BUFFER_BYTES);
         catchUps.begin((int) member, new LearnerConnection(handler));
         // ZooKeeper sets its short timeout when the member has confirmed the transfer.
@@ -154,7 +193,7 @@ final class MemberPeer extends QuorumPeer {
         if (Leader.getPacketType(packet.getType()).equals("NEWLEADER")) {
           return bytes;
         }
-        bytes += PACKET_OVERHEAD_BYTES + (packet.getData() == null ? 0 : packet.getData().length);
+        bytes += bytesOf(packet);
       }
       return 0;
     }

@@ -35,6 +35,19 @@ final class ClusterMembersCommand implements Runnable {
     }
   }
 
+  private static String state(JsonNode machine) {
+    if (machine.path("leaving").asBoolean()) {
+      return "leaving";
+    }
+    JsonNode catchUp = machine.path("catchUp");
+    if (catchUp.isObject()) {
+      return (catchUp.path("stalled").asBoolean() ? "stalled at " : "catching up, ")
+          + catchUp.path("percent").asInt()
+          + "%";
+    }
+    return machine.path("running").asBoolean() ? "up" : "down";
+  }
+
   private static TextTable table(JsonNode ensemble) {
     TextTable table =
         TextTable.headed(
@@ -46,9 +59,7 @@ final class ClusterMembersCommand implements Runnable {
           machine.path("address").asText(),
           machine.path("witness").asBoolean() ? "witness" : "server",
           machine.path("role").asText(),
-          machine.path("leaving").asBoolean()
-              ? "leaving"
-              : machine.path("running").asBoolean() ? "up" : "down",
+          state(machine),
           zone.isEmpty() ? "-" : zone,
           machine.path("certificateEnd").asText("-"));
     }

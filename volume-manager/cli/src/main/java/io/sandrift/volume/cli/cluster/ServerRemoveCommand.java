@@ -2,13 +2,16 @@ package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.RateConverter;
+import io.sandrift.volume.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +35,8 @@ import picocli.CommandLine.Spec;
       "Can be repeated after it was cut off. When it has ended, stop the server.",
       "If the server is permanently lost, its copies are rebuilt from the others at once.",
       "A machine or witness that has joined with a token also leaves ZooKeeper, and erases its keys.",
-      "Says first if that ends failover, and asks at a terminal."
+      "Says first if that ends failover, or may cut a paired site off, and asks at a terminal.",
+      "Afterwards, it says where else the server's addresses may be configured."
     },
     exitCodeList = {
       "3:there is no such server",
@@ -73,6 +77,8 @@ public final class ServerRemoveCommand implements Runnable {
           server
               + " isn't running, so volumes in the trash that have data only there are purged; start it first to keep them");
     }
+    JsonNode addressUsers = hasServer ? addressUsers(client) : MissingNode.getInstance();
+    addressUsers.path("warnings").forEach(warning -> costs.add(warning.asText()));
     consent.require(costs, spec.commandLine().getErr());
     if (hasServer) {
       empty(client, out);
@@ -88,6 +94,24 @@ public final class ServerRemoveCommand implements Runnable {
       out.println(server + " owns nothing and serves nobody; it can be stopped now, or stay off");
     }
     out.flush();
+    PrintWriter err = spec.commandLine().getErr();
+    addressUsers
+        .path("notes")
+        .forEach(note -> err.println(ControlCharacters.escapeLine(note.asText())));
+    err.flush();
+  }
+
+  private JsonNode addressUsers(AdminClient client) {
+    try {
+      return client.get(
+          ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/address-users");
+    } catch (CommandFailure e) {
+      // Release 0.7 lacks the route. An unknown server is reported by the removal itself.
+      if (e.getCause() instanceof AdminClient.Refused refused && refused.status() == 404) {
+        return MissingNode.getInstance();
+      }
+      throw e;
+    }
   }
 
   private static boolean hasTrash(AdminClient client) {

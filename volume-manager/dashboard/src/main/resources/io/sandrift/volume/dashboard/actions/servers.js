@@ -154,10 +154,11 @@ export const removeServer = {
   role: "operator",
   isDangerous: true,
   async open(id) {
-    const [server, { total }, { machines }] = await Promise.all([
+    const [server, { total }, { machines }, addressUsers] = await Promise.all([
       get(`/v1/servers/${id}?names=5`),
       get(`/v1/volumes?server=${id}&limit=1`),
       get("/v1/ensemble"),
+      get(`/v1/servers/${id}/address-users`),
     ]);
     const cost = machines.find(({ name }) => name === id)?.removalCost;
     const isRunning = server.state !== "gone";
@@ -175,10 +176,12 @@ export const removeServer = {
           ],
           notes: [
             cost && `Warning: ${cost}.`,
+            ...addressUsers.warnings.map((warning) => `Warning: ${warning}.`),
             isRunning
               ? "Its data move to the other servers, while volumes stay in use. That is refused if they lack the space."
               : "Its copies are declared lost, and rebuilt from the others. That is refused if it has the only copy of a volume in use. Volumes in the trash that have data only there are purged.",
             moves && moves.summary,
+            ...addressUsers.notes,
           ],
           command: ["server", "remove", id],
           async run() {

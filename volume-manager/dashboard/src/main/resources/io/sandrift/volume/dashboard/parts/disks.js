@@ -28,6 +28,7 @@ const badges = (disk) =>
     !(disk.state === "ok" && (disk.full || disk.failing || disk.slow)) && badge(disk.state, tone(disk)),
     ["full", "failing"].map((trouble) => disk[trouble] && badge(trouble, "bad")),
     ["slow", "worn", "hot"].map((trouble) => disk[trouble] && badge(trouble, "warn")),
+    disk.canGrowToBytes && badge("can grow", "info"),
     disk.plain && disk.state !== "drained" && badge("unencrypted", disk.plain === "allowed" ? "info" : "warn"),
   );
 

@@ -7,8 +7,9 @@ import { badge, disclosure, notice, panel, prose, serverLink, soft } from "../ui
 const JOINING =
   "As root, run 'sandrift cluster token' on one of these machines. Install Sandrift on the new one, and run 'sandrift cluster join TOKEN --disks all --encrypt' there. It lists the blank disks, and asks before it formats them.";
 
-function state({ leaving, running }) {
+function state({ leaving, running, catchUp }) {
   if (leaving) return badge("leaving", "info");
+  if (catchUp) return badge(`${catchUp.stalled ? "stalled at" : "catching up,"} ${catchUp.percent}%`, catchUp.stalled ? "bad" : "warn");
   return running ? badge("up", "good") : badge("down", "bad");
 }
 
