@@ -23,6 +23,7 @@ public enum Program {
   E2FSPROGS(debian("e2fsprogs"), "mkfs.ext4 e2fsck resize2fs debugfs dumpe2fs chattr"),
   ETCD(conda("etcd"), "etcd"),
   GCC(debian("gcc libc6-dev"), "gcc", "echo '#include <stdio.h>' | \"$0\" -E -"),
+  GROWPART(debian("cloud-guest-utils fdisk"), "growpart sfdisk partx"),
   IP(debian("iproute2"), "ip"),
   JQ(debian("jq"), "jq"),
   KUBECTL(debian("kubernetes-client"), "kubectl"),

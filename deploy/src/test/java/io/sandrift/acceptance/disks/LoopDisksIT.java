@@ -143,6 +143,44 @@ class LoopDisksIT {
   }
 
   @Test
+  void anEnlargedDiskIsPointedOutAndGrowsWhileAHostWorks() throws Exception {
+    Program.XFSPROGS.require();
+    RestartableNode a = start("a");
+    Path image = directory.resolve("virtual.img");
+    Path mount = Files.createDirectories(a.disks().resolve("d1"));
+    run("truncate", "--size=2G", image);
+    run("mkfs.xfs", "-q", image);
+    run("mount", "-o", "loop", image, mount);
+    mounts.add(mount);
+    a.run("disk add " + mount);
+    a.run("volume create db --size 4MiB --partitions 4");
+    String grow =
+        "disk grow a:d1 --config "
+            + Files.writeString(directory.resolve("a.yaml"), "data-dir: " + a.data);
+    assertThat(a.run(grow)).contains("unchanged", "Enlarge it first");
+    long before = capacity(a);
+
+    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice db = initiator.open(DeviceUrl.parse(a.url("db")));
+        VerifiedLoad load = VerifiedLoad.start(db, 1)) {
+      run("truncate", "--size=4G", image);
+      run(
+          "losetup",
+          "--set-capacity",
+          Tool.run(TIMEOUT, "losetup", "-nO", "NAME", "-j", image.toString()).output().strip());
+      a.eventually(
+          "disk list", "d1 .*ok: it can grow to about 4GiB; run 'sandrift disk grow a:d1'");
+      assertThat(a.run("cluster status")).contains("sandrift disk grow a:d1");
+      assertThat(a.run(grow)).contains("grown from");
+      awaitMore(load);
+    }
+
+    assertThat(a.run("disk list") + a.run("cluster status")).doesNotContain("disk grow a:d1");
+    await().atMost(TIMEOUT).until(() -> capacity(a) > before + 1800L * MIB);
+    assertThat(a.run(3, grow.replace("a:d1", "a:d9"))).contains("there is no disk");
+  }
+
+  @Test
   void unequalDisksAreFilledBeforeTheFirstWriteFails() throws Exception {
     RestartableNode a = start("a", 64, 128, 256);
     long capacity = capacity(a);

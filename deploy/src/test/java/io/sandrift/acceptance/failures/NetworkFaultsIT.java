@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs {@code networks.py} and {@code rooms.py} in {@code src/test/python}, as root. Each fault
- * takes about two minutes.
+ * Runs {@code networks.py}, {@code rooms.py} and {@code slow_witness.py} in {@code
+ * src/test/python}, as root. Each fault takes about two minutes.
  */
 @Tag("S12")
 @Tag("D6")
@@ -65,10 +66,24 @@ class NetworkFaultsIT {
         all.subList(0, Integer.getInteger("sandrift.network.courses", all.size())));
   }
 
+  @Test
+  @Timeout(1500)
+  void aWitnessBehindASlowLinkCatchesUp() throws Exception {
+    String steps =
+        Proofs.sampleOrAll(List.of("3 1 joins"), List.of("5 2 joins returns freezes is-needed"))
+            .get(0);
+
+    run("slow_witness.py " + steps);
+  }
+
   @ParameterizedTest
   @Timeout(1500)
   @MethodSource("courses")
   void hostsWorkOnAndAnAlertNamesTheLink(String steps) throws Exception {
+    run(steps);
+  }
+
+  private static void run(String steps) throws Exception {
     Tool.Result result =
         Tool.run(Duration.ofMinutes(20), ("python3 -B src/test/python/" + steps).split(" "));
 

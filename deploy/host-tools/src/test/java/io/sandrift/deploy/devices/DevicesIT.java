@@ -8,12 +8,14 @@ import io.sandrift.deploy.devices.DiskLabelReader.Inspection;
 import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.disks.DeviceStack;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.SystemFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,6 +68,101 @@ class DevicesIT {
     assertThatThrownBy(() -> plan(false)).hasMessageContaining("holds ext4 'photos'");
     format(plan(true), Optional.empty());
     assertThat(scan().signatures()).extracting(Device.Signature::type).containsExactly("xfs");
+  }
+
+  @Test
+  void anEnlargedDeviceShowsUnusedSpaceUntilItsFileSystemHasGrown() throws IOException {
+    Path mount = format(plan(false), Optional.empty()).mount();
+    assertThat(stackAt(mount).hasUnusedSpace()).isFalse();
+    enlarge();
+    growth().rescan(stackAt(mount));
+    assertThat(stackAt(mount).hasUnusedSpace()).isTrue();
+
+    growth().grow(stackAt(mount));
+
+    assertThat(stackAt(mount).hasUnusedSpace()).isFalse();
+  }
+
+  @Test
+  void anEncryptedDiskGrowsWithItsOwnKey() throws IOException {
+    FormattedDisk disk = format(plan(false), Optional.of(KEY));
+    // The mapping is imitated, so its directory in sysfs is too.
+    Path mapping = directory.resolve("dm-0");
+    Files.createDirectories(mapping.resolve("dm"));
+    Files.writeString(mapping.resolve("dm/uuid"), "CRYPT-LUKS2-0-" + disk.mapping());
+    Files.writeString(mapping.resolve("dm/name"), disk.mapping());
+    Files.writeString(mapping.resolve("size"), stackAt(disk.mount()).top().attribute("size"));
+    Files.createSymbolicLink(
+        Files.createDirectory(mapping.resolve("slaves")).resolve("lower"),
+        Path.of(device.replace("/dev/", "/sys/block/")));
+    assertThat(DeviceStack.layersUpTo(mapping)).noneMatch(DeviceStack.Layer::canGrow);
+    enlarge();
+
+    growth().rescan(new DeviceStack(disk.mount(), "xfs", 0, DeviceStack.layersUpTo(mapping)));
+    growth().grow(new DeviceStack(disk.mount(), "xfs", 0, DeviceStack.layersUpTo(mapping)));
+
+    assertThat(stackAt(disk.mount()).fileSystemBytes()).isGreaterThan(900 << 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gpt, 1, false", "gpt, 2, true", "dos, 2, true"})
+  void onlyTheLastPartitionGrows(String table, int number, boolean grows) throws IOException {
+    Program.GROWPART.require();
+    machine.run("truncate", "--size=700M", directory.resolve("image0").toString());
+    machine.run("losetup", "--set-capacity", device);
+    Path script = Files.writeString(directory.resolve("table"), "label: " + table + "\n,320M\n,\n");
+    machine.run(
+        "sh", "-c", "sfdisk --quiet --no-tell-kernel \"$0\" <\"$1\"", device, script.toString());
+    machine.run("partx", "--update", device);
+    Path mount = Files.createDirectory(directory.resolve("mine"));
+    try {
+      machine.run("mkfs.xfs", "-q", device + "p" + number);
+      machine.run("mount", device + "p" + number, mount.toString());
+      enlarge();
+      growth().rescan(stackAt(mount));
+      assertThat(stackAt(mount).hasUnusedSpace()).isEqualTo(grows);
+
+      growth().grow(stackAt(mount));
+
+      assertThat(stackAt(mount).fileSystemBytes() > 600 << 20).isEqualTo(grows);
+      assertThat(stackAt(mount).hasUnusedSpace()).isFalse();
+    } finally {
+      machine.stop();
+      machine.run("partx", "--delete", device);
+    }
+  }
+
+  @Test
+  void ext4GrowsWhileItIsMounted() throws IOException {
+    Path mount = Files.createDirectory(directory.resolve("mine"));
+    machine.run("mkfs.ext4", "-q", device);
+    machine.run("mount", device, mount.toString());
+    assertThat(stackAt(mount).hasUnusedSpace()).isFalse();
+    enlarge();
+    growth().rescan(stackAt(mount));
+    assertThat(stackAt(mount).hasUnusedSpace()).isTrue();
+    assumeTrue(mayResizeExt4(), "needs CAP_SYS_RESOURCE");
+
+    growth().grow(stackAt(mount));
+
+    assertThat(stackAt(mount).hasUnusedSpace()).isFalse();
+  }
+
+  private static boolean mayResizeExt4() throws IOException {
+    String status = Files.readString(Path.of("/proc/self/status"));
+    return new BigInteger(status.replaceAll("(?s).*CapEff:\\s*(\\w+).*", "$1"), 16).testBit(24);
+  }
+
+  private void enlarge() {
+    machine.run("truncate", "--size=1G", directory.resolve("image0").toString());
+  }
+
+  private DiskGrowth growth() {
+    return new DiskGrowth(machine.tools, machine.files);
+  }
+
+  private static DeviceStack stackAt(Path mount) throws IOException {
+    return DeviceStack.at(mount).orElseThrow();
   }
 
   @Test

@@ -78,6 +78,15 @@ final class LoopMachine implements Host, AutoCloseable {
     } else if (line.startsWith("cryptsetup close")) {
       Optional.ofNullable(mappings.remove(mapped)).ifPresent(this::detach);
       return new Result(0, "", "");
+    } else if (line.startsWith("cryptsetup resize")) {
+      String loop = mappings.get(mapped);
+      String beneath = real.run("losetup", "--noheadings", "--output=BACK-FILE", loop).strip();
+      Result check =
+          real.run(
+              limit, List.of("cryptsetup", "open", "--test-passphrase", command.get(2), beneath));
+      return check.exitCode() != 0
+          ? check
+          : real.run(limit, List.of("losetup", "--set-capacity", loop));
     } else if (line.startsWith("cryptsetup open") && !line.contains("--test-passphrase")) {
       command.set(command.size() - 1, "--test-passphrase");
       mappings.put(
