@@ -141,6 +141,10 @@ def sent(machine, net):
     return json.loads(sh(f"ip -j -s link show {machine}-{net}"))[0]["stats64"]["rx"]["bytes"]
 
 
+def received(machine):
+    return json.loads(sh(f"ip -j -s link show {machine}-lan"))[0]["stats64"]["tx"]["bytes"]
+
+
 def plug(machine, net):
     """With jumbo frames, and each frame a packet of its own, as on a wire."""
     if not ports[machine]:

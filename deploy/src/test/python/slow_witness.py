@@ -91,8 +91,12 @@ def is_needed():
     grow_catalog("later")
     m.power_off("b")
     then = time.time()
+    before = m.received("w")
     m.start("w", "zookeeper")
     await_vote(then)
+    # The missed changes are many times as large as the catalog, which now has twice its size.
+    if (megabytes := (m.received("w") - before) / 1e6) > 3 * MEGABYTES:
+        m.wrong(f"the witness was sent {megabytes:.0f} MB")
 
 
 STEPS = {each.__name__.replace("_", "-"): each for each in (joins, returns, freezes, is_needed)}

@@ -4,11 +4,16 @@ import io.sandrift.load.ensemble.roster.CatchUp;
 import io.sandrift.server.net.SmallFrames;
 import java.io.IOException;
 import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import javax.security.sasl.SaslException;
 import org.apache.jute.OutputArchive;
+import org.apache.zookeeper.server.TxnLogProposalIterator;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.Leader;
@@ -21,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ZooKeeper's quorum peer, with two changes: its connections use small frames, and as a leader it
- * lets {@link CatchUps} decide how long another member may take to catch up. Runs on ZooKeeper's
- * threads.
+ * ZooKeeper's quorum peer, with some changes. Its connections use small frames. As a leader, it
+ * sends the smaller of a snapshot and a replay, and lets {@link CatchUps} decide how long another
+ * member may take to catch up. Runs on ZooKeeper's threads.
  */
 final class MemberPeer extends QuorumPeer {
   private static final Logger LOG = LoggerFactory.getLogger(MemberPeer.class);
@@ -87,7 +92,11 @@ final class MemberPeer extends QuorumPeer {
             .filter(change -> change.getZxid() > membersLastZxid)
             .mapToLong(change -> bytesOf(change.getQuorumPacket()))
             .sum();
-    return replayBytes > Math.max(SHORT_REPLAY_BYTES, snapshotBytes());
+    return replayBytes > maxReplayBytes();
+  }
+
+  private long maxReplayBytes() {
+    return Math.max(SHORT_REPLAY_BYTES, snapshotBytes());
   }
 
   private static long bytesOf(QuorumPacket packet) {
@@ -110,6 +119,29 @@ final class MemberPeer extends QuorumPeer {
     @Override
     public boolean isTxnLogSyncEnabled() {
       return !PREFERS_SNAPSHOT.get() && super.isTxnLogSyncEnabled();
+    }
+
+    /** ZooKeeper's own limit overlooks the log file at which the replay begins. */
+    @Override
+    public Iterator<Leader.Proposal> getProposalsFromTxnLog(long fromZxid, long sizeLimit) {
+      Iterator<Leader.Proposal> log = super.getProposalsFromTxnLog(fromZxid, sizeLimit);
+      try {
+        List<Leader.Proposal> changes = new ArrayList<>();
+        long spareBytes = maxReplayBytes();
+        while (log.hasNext()) {
+          Leader.Proposal change = log.next();
+          spareBytes -= bytesOf(change.getQuorumPacket());
+          if (spareBytes < 0) {
+            return Collections.emptyIterator();
+          }
+          changes.add(change);
+        }
+        return changes.iterator();
+      } finally {
+        if (log instanceof TxnLogProposalIterator file) {
+          file.close();
+        }
+      }
     }
 
     @Override
