@@ -8,23 +8,49 @@ The catalog grows to that size beside two servers. Each of the STEPS below then 
 import os
 import re
 import signal
+import ssl
+import struct
 import sys
 import time
+from pathlib import Path
 
 import machines as m
 
 MEGABYTES, MBIT = int(sys.argv[1]), int(sys.argv[2])
-TIMEOUT = 60 + 2 * MEGABYTES * 8 // MBIT
+TIMEOUT = 120 + 4 * MEGABYTES * 8 // MBIT
+CREATE, SET_DATA = 1, 5
+
+
+def framed(data):
+    return struct.pack(">i", len(data)) + data
 
 
 def grow_catalog(prefix):
-    """Labels stand in for years of snapshots. Each call adds 32 kB."""
-    names = [f"{prefix}{n}" for n in range(16)]
-    for day in range(MEGABYTES * 1000 // 32):
-        labels = {f"note{n}": os.urandom(110).hex() for n in range(8)}
-        if day % 200 == 0:
-            names = [m.create(f"{name}x", partitions=1, replicas=1) for name in names]
-        m.api("snapshots", {"names": [f"{name}:day{day}" for name in names], "labels": labels})
+    """Adds znodes of 100 kB, and rewrites each three times, as years of snapshots would.
+
+    It speaks ZooKeeper's protocol, since 10,000 snapshots through the admin API take many minutes.
+    """
+    tls = ssl.create_default_context(cafile="a/cluster/authority.pem")
+    tls.load_cert_chain("a/cluster/machine.pem")
+    address = m.address("a")
+    with tls.wrap_socket(m.connect("a", address, 3262, 60), server_hostname=address) as link:
+        answers = link.makefile("rb")
+
+        def ask(request):
+            link.sendall(framed(request))
+            return answers.read(struct.unpack(">i", answers.read(4))[0])
+
+        def change(operation, path, rest):
+            answer = ask(struct.pack(">ii", 1, operation) + framed(path) + framed(os.urandom(100_000)) + rest)
+            assert answer[12:16] == bytes(4), answer
+
+        ask(struct.pack(">iqiq", 0, 0, 60_000, 0) + framed(bytes(16)) + b"\0")
+        open_and_persistent = struct.pack(">ii", 1, 31) + framed(b"world") + framed(b"anyone") + bytes(4)
+        for n in range(MEGABYTES * 10):
+            path = f"/{prefix}{n}".encode()
+            change(CREATE, path, open_and_persistent)
+            for _ in range(3):
+                change(SET_DATA, path, struct.pack(">i", -1))
     m.log("grown")
 
 
@@ -74,7 +100,7 @@ def freezes():
     """The leader abandons a transfer that doesn't advance, and the next one succeeds."""
     start_without_data()
     m.until(lambda: witness()["catchUp"], 60, "a transfer")
-    pid = int(m.Path("w/cluster/zookeeper.pid").read_text())
+    pid = int(Path("w/cluster/zookeeper.pid").read_text())
     os.kill(pid, signal.SIGSTOP)
     if not m.until(lambda: witness()["catchUp"]["stalled"], 60):
         m.wrong("the status doesn't say that the transfer has stopped")
@@ -94,7 +120,7 @@ def is_needed():
     before = m.received("w")
     m.start("w", "zookeeper")
     await_vote(then)
-    # The missed changes are many times as large as the catalog, which now has twice its size.
+    # The missed changes are twice as large as the catalog, which has doubled.
     if (megabytes := (m.received("w") - before) / 1e6) > 3 * MEGABYTES:
         m.wrong(f"the witness was sent {megabytes:.0f} MB")
 

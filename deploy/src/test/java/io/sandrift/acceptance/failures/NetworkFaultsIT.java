@@ -70,7 +70,7 @@ class NetworkFaultsIT {
   @Timeout(1500)
   void aWitnessBehindASlowLinkCatchesUp() throws Exception {
     String steps =
-        Proofs.sampleOrAll(List.of("3 1 joins"), List.of("5 2 joins returns freezes is-needed"))
+        Proofs.sampleOrAll(List.of("5 1 joins"), List.of("20 2 joins returns freezes is-needed"))
             .get(0);
 
     run("slow_witness.py " + steps);
