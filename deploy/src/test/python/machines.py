@@ -128,12 +128,21 @@ def address(machine, net="lan"):
     return f"{NETS[net]}.{NUMBERS[machine]}"
 
 
+def limit_towards(machine, rate):
+    """Slows down what the machine receives, to a rate such as 2mbit."""
+    sh(f"tc qdisc replace dev {machine}-lan root tbf rate {rate} burst 32k latency 200ms")
+
+
 def cable(machine, net, state):
     sh(f"ip link set {machine}-{net} {state}")
 
 
 def sent(machine, net):
     return json.loads(sh(f"ip -j -s link show {machine}-{net}"))[0]["stats64"]["rx"]["bytes"]
+
+
+def received(machine):
+    return json.loads(sh(f"ip -j -s link show {machine}-lan"))[0]["stats64"]["tx"]["bytes"]
 
 
 def plug(machine, net):

@@ -60,6 +60,7 @@ final class MemberConfiguration {
       preAllocSize=4096
       autopurge.snapRetainCount=3
       autopurge.purgeInterval=1
+      snapSizeLimitInKb=262144
       admin.enableServer=false
       4lw.commands.whitelist=none
       serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory

@@ -84,7 +84,9 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     configuration.setProperty("admin.enableServer", "false");
     configuration.setProperty("4lw.commands.whitelist", "none");
     configuration.setProperty("autopurge.snapRetainCount", "3");
-    configuration.setProperty("autopurge.purgeInterval", "24");
+    // A mirror of many volumes with many snapshots writes over a gigabyte of log in an hour.
+    configuration.setProperty("autopurge.purgeInterval", "1");
+    configuration.setProperty("snapSizeLimitInKb", "262144");
     // The log grows in steps of 64 MiB otherwise; a catalog needs a few hundred KiB.
     System.setProperty("zookeeper.preAllocSize", "1024");
     // It has few clients, and handing their requests to further threads costs more than reading
