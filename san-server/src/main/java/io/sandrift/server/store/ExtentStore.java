@@ -141,7 +141,7 @@ public final class ExtentStore implements AutoCloseable {
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
     writebackThread.setDaemon(true);
-    this.space = new StoreSpace(layer, directory, options);
+    this.space = new StoreSpace(layer, directory, options, layers::setHighSlotsFormat);
     this.counter = new SpaceCounter(this, layer, directory.resolve("used"), this::allVolumes);
     this.clearer = new ChecksumMarkClearer(this::slotPools, syncer, this::maintainVolumes);
     this.fileOpener =

@@ -82,6 +82,11 @@ final class StoreLayers implements AutoCloseable {
     Superblock.setLog(superblock, hasLog);
   }
 
+  /** Durably shuts out the versions that know only 64 TiB of slots, under the same lock. */
+  synchronized void setHighSlotsFormat() throws IOException {
+    Superblock.setHighSlots(superblock);
+  }
+
   /** Ends the journal, once the index was synced for the last time. */
   synchronized void lowerFormat() throws IOException, RocksDBException {
     if (journal != null) {

@@ -28,6 +28,20 @@ final class StoreSpace {
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+  /** Below this share of a pool's slots, how thinly they are written says little of the future. */
+  private static final double SCARCE_SLOTS = 0.75;
+
+  /** Slots without any data still give a capacity, since one of 0 is never full. */
+  private static final long MIN_SCARCE_BYTES = 1 << 20;
+
+  /** Changes the store's format durably. */
+  @FunctionalInterface
+  interface FormatChange {
+    void make() throws IOException;
+  }
+
+  private final FormatChange allowHighSlots;
+  private volatile boolean areHighSlotsAllowed;
   private final FileLayer layer;
   private final Path directory;
   private final StoreOptions options;
@@ -50,7 +64,8 @@ final class StoreSpace {
   /** When a write was last refused; at first, long ago. */
   private volatile long refusedNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
-  StoreSpace(FileLayer layer, Path directory, StoreOptions options) {
+  StoreSpace(FileLayer layer, Path directory, StoreOptions options, FormatChange allowHighSlots) {
+    this.allowHighSlots = allowHighSlots;
     this.layer = layer;
     this.directory = directory;
     this.options = options;
@@ -86,7 +101,19 @@ final class StoreSpace {
       capacity =
           used + reclaiming + Math.max(0, layer.usableBytes(directory) - options.reserveBytes());
     }
-    return new StoreUsage(capacity, used, reclaiming);
+    return limitedBySlots(new StoreUsage(capacity, used, reclaiming));
+  }
+
+  /**
+   * Where the slots run out before the bytes, the capacity is what the store will hold by then, if
+   * further slots are written as thinly. So all that goes by a disk's fullness counts them too.
+   */
+  private StoreUsage limitedBySlots(StoreUsage bytes) {
+    double share = pools.stream().mapToDouble(SlotPool::ownedShare).max().orElse(0);
+    long used = Math.max(MIN_SCARCE_BYTES, bytes.allocated());
+    return share > SCARCE_SLOTS && used / share < bytes.capacity()
+        ? new StoreUsage((long) (used / share), used, bytes.reclaiming())
+        : bytes;
   }
 
   boolean hasHalfTheReserve() {
@@ -110,7 +137,24 @@ final class StoreSpace {
       return -1;
     }
     // Where there are no holes, a clean slot still has the blocks that it had.
-    return pool.take(!isDiskFull);
+    long slot = pool.take(!isDiskFull);
+    if (pool.isHigh(slot) && !mayUseHighSlots()) {
+      pool.free(slot);
+      return -1;
+    }
+    return slot;
+  }
+
+  private boolean mayUseHighSlots() {
+    if (!areHighSlotsAllowed) {
+      try {
+        allowHighSlots.make();
+        areHighSlotsAllowed = true;
+      } catch (IOException e) {
+        LOG.error("the format of {} can't be raised for more slots; check the disk", directory, e);
+      }
+    }
+    return areHighSlotsAllowed;
   }
 
   /** Whether a part of a slot may be written: in a full store, what takes no more space. */

@@ -32,7 +32,10 @@ public record Superblock(int format, String id) {
    */
   private static final int WITH_LOG = 6;
 
-  private static final int NEWEST_FORMAT = JOURNAL_FORMAT + WITH_LOG;
+  /** Added to any of those for good, before the first slot beyond 64 TiB is used. */
+  private static final int WITH_HIGH_SLOTS = JOURNAL_FORMAT + WITH_LOG;
+
+  private static final int NEWEST_FORMAT = JOURNAL_FORMAT + WITH_LOG + WITH_HIGH_SLOTS;
 
   /**
    * The file's fields.
@@ -46,7 +49,11 @@ public record Superblock(int format, String id) {
   }
 
   public boolean hasLog() {
-    return format > JOURNAL_FORMAT;
+    return format - forHighSlots() > JOURNAL_FORMAT;
+  }
+
+  private int forHighSlots() {
+    return format > WITH_HIGH_SLOTS ? WITH_HIGH_SLOTS : 0;
   }
 
   private int formatWithoutLog() {
@@ -96,7 +103,7 @@ public record Superblock(int format, String id) {
     }
   }
 
-  /** Changes the format durably, like the next method. One thread at a time calls them. */
+  /** Changes the format durably, like the next methods. One thread at a time calls them. */
   public static void setJournal(Path file, boolean hasJournal) throws IOException {
     Superblock now = read(file);
     int forLog = now.format - now.formatWithoutLog();
@@ -105,7 +112,15 @@ public record Superblock(int format, String id) {
 
   public static void setLog(Path file, boolean hasLog) throws IOException {
     Superblock now = read(file);
-    new Superblock(now.formatWithoutLog() + (hasLog ? WITH_LOG : 0), now.id).write(file);
+    new Superblock(now.formatWithoutLog() + (hasLog ? WITH_LOG : 0) + now.forHighSlots(), now.id)
+        .write(file);
+  }
+
+  public static void setHighSlots(Path file) throws IOException {
+    Superblock now = read(file);
+    if (now.forHighSlots() == 0) {
+      new Superblock(now.format + WITH_HIGH_SLOTS, now.id).write(file);
+    }
   }
 
   private static Superblock read(Path file) throws IOException {

@@ -1,6 +1,5 @@
 package io.sandrift.server.store.index;
 
-import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.server.store.slot.SlotPool;
@@ -69,9 +68,7 @@ final class SummaryBuilder {
   }
 
   private void addSlot(VolumeSummary volume, int slotBytes, long slot) {
-    if (slot < 0
-        || slot >= Integer.MAX_VALUE
-        || slot * slotBytes >= FileLayer.FILE_BYTES * SlotPool.MAX_FILES) {
+    if (slot < 0 || slot >= SlotPool.maxSlots(slotBytes)) {
       throw new IllegalArgumentException("there is no slot " + slot);
     }
     if (!summary.slots(slotBytes).add(slot)) {

@@ -1,7 +1,6 @@
 package io.sandrift.server.store.scrub;
 
 import io.sandrift.load.fault.FaultHandler;
-import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ChecksummedFile;
 import io.sandrift.server.store.checksum.ChecksummedSector;
 import io.sandrift.server.store.checksum.StaleChecksumMap;
@@ -270,7 +269,8 @@ public final class Scrubber {
   private NavigableMap<Long, FileOf> files() {
     NavigableMap<Long, FileOf> files = new TreeMap<>();
     for (SlotPool family : pools.get()) {
-      long first = (long) family.slotBytes() / BlockChecksum.BLOCK_BYTES * SlotPool.MAX_FILES;
+      // Places are stored, so this must not change. The pools are SlotPool.MAX_FILES or more apart.
+      long first = family.slotBytes();
       for (int index = 0; index < family.fileLimit(); index++) {
         files.put((first + index) * FileLayer.FILE_BYTES, new FileOf(family, index));
       }

@@ -1,6 +1,7 @@
 package io.sandrift.server.store.slot;
 
 import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
+import static java.util.Objects.requireNonNull;
 
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.store.checksum.ChecksumException;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +42,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotPool implements Closeable {
 
-  /** 64 TiB in all. */
-  public static final int MAX_FILES = 4096;
+  /** 1 PiB in all. Small slots have fewer files; see {@link #maxSlots}. */
+  public static final int MAX_FILES = 65_536;
+
+  /** The files that releases up to 0.7 know, which hold 64 TiB. */
+  private static final int LOW_FILES = 4096;
 
   /** A shorter hole costs more than it gives back, and cuts the file into fragments. */
   private static final int SHORTEST_HOLE_BYTES = 32 * 1024;
@@ -56,12 +59,12 @@ public final class SlotPool implements Closeable {
   private final int slotBytes;
   private final int slotsPerFile;
   private final Map<Integer, WrittenBlocks> written = new ConcurrentHashMap<>();
-  private final AtomicReferenceArray<@Nullable ChecksummedFile> files =
-      new AtomicReferenceArray<>(MAX_FILES);
+
+  /** The open files, by their index. Changed under this. */
+  private final Map<Integer, ChecksummedFile> files = new ConcurrentHashMap<>();
 
   /** One estimate for each open file. */
-  private final AtomicReferenceArray<WritebackEstimate> dirtyRegions =
-      new AtomicReferenceArray<>(MAX_FILES);
+  private final Map<Integer, WritebackEstimate> dirtyRegions = new ConcurrentHashMap<>();
 
   /** Slots without an owner that may still hold data. Guarded by this. */
   private final BitSet freed = new BitSet();
@@ -77,6 +80,9 @@ public final class SlotPool implements Closeable {
 
   /** The slots that read as zeros and may be taken. Guarded by this. */
   private final BitSet clean = new BitSet();
+
+  /** How many of them there are. Guarded by this. */
+  private long cleanSlots;
 
   /** No clean one is below it. Guarded by this. */
   private int firstClean;
@@ -103,6 +109,22 @@ public final class SlotPool implements Closeable {
     this.directory = directory;
     this.slotBytes = slotBytes;
     this.slotsPerFile = (int) (FileLayer.FILE_BYTES / slotBytes);
+  }
+
+  /** How many slots of a size a store has: whole files of them, whose numbers fit an int. */
+  public static long maxSlots(int slotBytes) {
+    long perFile = FileLayer.FILE_BYTES / slotBytes;
+    return Math.min(MAX_FILES, Integer.MAX_VALUE / perFile) * perFile;
+  }
+
+  /** Whether a slot lies beyond the first 64 TiB, where releases up to 0.7 can't read it. */
+  public boolean isHigh(long slot) {
+    return fileIndexOf(slot) >= LOW_FILES;
+  }
+
+  /** The share of all possible slots that have an owner. */
+  public synchronized double ownedShare() {
+    return (double) (fresh - freedSlots - cleanSlots) / maxSlots(slotBytes);
   }
 
   public int slotBytes() {
@@ -185,11 +207,12 @@ public final class SlotPool implements Closeable {
     int slot = clean.nextSetBit(firstClean);
     if (slot >= 0) {
       clean.clear(slot);
+      cleanSlots--;
       firstClean = slot + 1;
       return slot;
     }
     firstClean = Integer.MAX_VALUE;
-    if (!mayGrow || fresh >= (long) MAX_FILES * slotsPerFile) {
+    if (!mayGrow || fresh >= maxSlots(slotBytes)) {
       return -1;
     }
     return fresh++;
@@ -215,7 +238,7 @@ public final class SlotPool implements Closeable {
   /** The slot that is likely to be taken next. */
   public synchronized long next() {
     int slot = clean.nextSetBit(firstClean);
-    return slot >= 0 ? slot : Math.min(fresh, (long) MAX_FILES * slotsPerFile - 1);
+    return slot >= 0 ? slot : Math.min(fresh, maxSlots(slotBytes) - 1);
   }
 
   /** Gives a slot back that the index has no entry for any more, or never had. */
@@ -273,6 +296,7 @@ public final class SlotPool implements Closeable {
   public synchronized void addClean(BitSet slots) {
     if (!slots.isEmpty()) {
       clean.or(slots);
+      cleanSlots += slots.cardinality();
       firstClean = Math.min(firstClean, slots.nextSetBit(0));
       freedDataBytes -= (long) ((double) freedDataBytes * slots.cardinality() / freedSlots);
       freedSlots -= slots.cardinality();
@@ -326,7 +350,7 @@ public final class SlotPool implements Closeable {
     int length = source.remaining();
     boolean isOverwrite = file(index).hasData(position, length);
     file(index).write(source, position, isLogged);
-    dirtyRegions.get(index).wrote(position, length);
+    requireNonNull(dirtyRegions.get(index)).wrote(position, length);
     return isOverwrite ? 0 : noteWritten(slot, offset, length);
   }
 
@@ -648,7 +672,7 @@ public final class SlotPool implements Closeable {
   public long sync(int fileIndex) throws IOException {
     ChecksummedFile file = file(fileIndex);
     long length = file.size();
-    dirtyRegions.get(fileIndex).clear();
+    requireNonNull(dirtyRegions.get(fileIndex)).clear();
     file.sync();
     return length;
   }
@@ -661,7 +685,7 @@ public final class SlotPool implements Closeable {
   /** Makes all open files durable; returns the length of each. */
   public synchronized Map<String, Long> syncAll() throws IOException {
     Map<String, Long> lengths = new LinkedHashMap<>();
-    for (int i = 0; i < MAX_FILES; i++) {
+    for (int i = 0; i < openLimit; i++) {
       ChecksummedFile file = files.get(i);
       if (file != null) {
         file.sync();
@@ -684,8 +708,8 @@ public final class SlotPool implements Closeable {
     for (WrittenBlocks blocks : written.values()) {
       blocks.close();
     }
-    for (int i = 0; i < MAX_FILES; i++) {
-      ChecksummedFile file = files.getAndSet(i, null);
+    for (int i = 0; i < openLimit; i++) {
+      ChecksummedFile file = files.remove(i);
       if (file != null) {
         file.close();
       }
@@ -718,8 +742,8 @@ public final class SlotPool implements Closeable {
       // On a full disk it is too late to ask.
       hasHoles = hasHoles && file.canPunch();
       openLimit = Math.max(openLimit, index + 1);
-      dirtyRegions.set(index, writeback.add(file));
-      files.set(index, file);
+      dirtyRegions.put(index, writeback.add(file));
+      files.put(index, file);
     }
     return file;
   }

@@ -4,6 +4,7 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.fault.ExpectedFault;
+import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.file.VolatileFiles;
 import java.io.RandomAccessFile;
@@ -14,6 +15,8 @@ import java.util.BitSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Slots of 16 MiB, of which a file holds 1024. */
 @Tag("S11")
@@ -134,6 +137,26 @@ class SlotPoolTest {
     int last = SlotPool.MAX_FILES * PER_FILE - 1;
     assertThat(family(last - 1).take(true)).isEqualTo(last);
     assertThat(family(last).take(true)).isEqualTo(-1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"64,128", "128,256", "256,512", "512,1024", "1024,1024", "16384,1024"})
+  void theSlotsOfEachSizeHoldWhatTheManualSays(int kibibytes, long tebibytes) {
+    long slots = SlotPool.maxSlots(kibibytes << 10);
+    assertThat(slots).isLessThan(Integer.MAX_VALUE);
+    assertThat(slots * (kibibytes << 10))
+        .isBetween((tebibytes << 40) - FileLayer.FILE_BYTES, tebibytes << 40);
+  }
+
+  @Test
+  void onlySlotsWithAnOwnerCountAsOwned() throws Exception {
+    SlotPool family = family(0, 3);
+    double one = 1.0 / SlotPool.maxSlots(SLOT);
+    assertThat(family.ownedShare()).isEqualTo(2 * one);
+    family.addClean(family.takeFreed());
+    assertThat(family.ownedShare()).isEqualTo(2 * one);
+    family.take(false);
+    assertThat(family.ownedShare()).isEqualTo(3 * one);
   }
 
   @Test
