@@ -11,8 +11,8 @@ import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionState;
-import io.sandrift.volume.placement.InitialPlacement;
-import io.sandrift.volume.placement.PlacementTopology;
+import io.sandrift.volume.placement.FreeSpaceByClass;
+import io.sandrift.volume.placement.PlacementCandidates;
 import io.sandrift.volume.repartition.ClusterFacts;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.PartitionFacts;
@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Fills clusters with volumes of two copies until one copy finds no space. The production code
@@ -71,6 +72,7 @@ class FillSimulationTest {
 
   @ParameterizedTest
   @MethodSource("smallClusters")
+  @ValueSource(strings = SIXTEEN_SERVERS)
   void volumesThatAreFilledOneAfterTheOtherUseNineTenths(String servers) {
     Seeds.each(
         SEEDS,
@@ -121,27 +123,6 @@ class FillSimulationTest {
         });
   }
 
-  /** Without rebalancing, about one cluster in fifty has a full server at 87 %. */
-  @Test
-  void rebalancingDuringTheAlertLetsFullVolumesUseNineTenthsOfALargeCluster() {
-    Seeds.each(
-        SEEDS,
-        seed -> {
-          Cluster cluster = new Cluster(SIXTEEN_SERVERS, seed);
-          List<Volume> volumes = new ArrayList<>();
-          while (cluster.usedShare() <= 0.9) {
-            if (cluster.hasFillingServer()) {
-              cluster.rebalance(volumes);
-            }
-            Volume volume = cluster.create();
-            volumes.add(volume);
-            assertThat(cluster.write(volume, 1) || cluster.usedShare() > 0.9)
-                .as(() -> "a write found no space at a share of " + cluster.usedShare())
-                .isTrue();
-          }
-        });
-  }
-
   private record Volume(VolumeId id, long bytes, List<List<Copy>> partitions) {}
 
   private static final class Copy {
@@ -186,17 +167,32 @@ class FillSimulationTest {
       long bytes = (long) (allowed / VOLUMES * (0.2 + 1.6 * random.nextDouble())) >> 20 << 20;
       VolumeName name = new VolumeName("v");
       VolumeId id = new VolumeId(new UUID(random.nextLong(), random.nextLong()));
-      Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
+      Map<ServerId, Double> weights = new HashMap<>();
+      Map<ServerId, ClusterSpace.Server> space = new HashMap<>();
       servers.forEach(
-          (server, its) ->
-              sites.put(server, new PlacementTopology.Site("", Math.max(1, its.free()))));
+          (server, its) -> {
+            weights.put(server, 1.0);
+            Fullness fullness = new Fullness(its.capacity(), its.capacity() - its.free());
+            space.put(server, new ClusterSpace.Server(fullness, 0));
+          });
       List<PartitionState> entries =
-          InitialPlacement.byFreeSpace(
-              new LineageSpec(
-                  id, name, name, false, bytes, 1 << 20, PARTITIONS, 2, 1, "", Locality.STRIPED),
-              2,
-              sites,
-              ClusterSpace.UNKNOWN);
+          PlacementCandidates.of(
+                  weights, true, Set.of(), FreeSpaceByClass.UNKNOWN, new ClusterSpace(space, 0))
+              .place(
+                  new LineageSpec(
+                      id,
+                      name,
+                      name,
+                      false,
+                      bytes,
+                      1 << 20,
+                      PARTITIONS,
+                      2,
+                      1,
+                      "",
+                      Locality.STRIPED),
+                  2,
+                  Map.of());
       List<List<Copy>> partitions = new ArrayList<>();
       entries.forEach(entry -> partitions.add(new ArrayList<>()));
       servers.forEach(

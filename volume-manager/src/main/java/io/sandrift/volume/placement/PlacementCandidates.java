@@ -30,6 +30,9 @@ public record PlacementCandidates(
     FreeSpaceByClass space,
     ClusterSpace servers) {
 
+  /** A thin volume that fits nowhere uses nearly full servers only if this much more of it fits. */
+  private static final double MIN_GAIN = 1.25;
+
   /**
    * Weighs servers by their free space, unless an administrator has set weights, or the servers are
    * of one size and have no added disks.
@@ -56,7 +59,7 @@ public record PlacementCandidates(
   /**
    * Leaves out nearly full servers, unless that would cost a copy. Leaves out slow ones, and those
    * without the volume's class of disk, unless that would cost a zone too, or the others lack free
-   * space.
+   * space. Servers above 85 % take their share after all if the volume doesn't fit otherwise.
    */
   public List<PartitionState> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
     Predicate<Set<ServerId>> areEnough =
@@ -68,10 +71,10 @@ public record PlacementCandidates(
     diskClass
         .map(space::freeIn)
         .ifPresent(
-            free -> {
-              chosen.keySet().retainAll(free.keySet());
+            inClass -> {
+              chosen.keySet().retainAll(inClass.keySet());
               if (areFreeBytes) {
-                free.forEach((server, bytes) -> chosen.replace(server, (double) bytes));
+                inClass.forEach((server, bytes) -> chosen.replace(server, (double) bytes));
               }
             });
     Set<ServerId> fast = new HashSet<>(chosen.keySet());
@@ -80,19 +83,65 @@ public record PlacementCandidates(
         && hasFreeSpace(fast, chosen, (double) volume.sizeBytes() * copies)) {
       chosen.keySet().retainAll(fast);
     }
-    ClusterSpace expected = servers.expecting(volume.sizeBytes() * copies);
-    ServerRanking ranking = new ServerRanking(expected, server -> "");
+    ServerRanking ranking = new ServerRanking(servers, server -> "");
     Set<ServerId> withFreeSpace = new HashSet<>(chosen.keySet());
     withFreeSpace.removeIf(
         server -> !ranking.admits(server, CopySize.EMPTY, SpaceAdmission.REBUILD));
+    Map<ServerId, Double> free = new HashMap<>();
+    chosen.keySet().forEach(server -> free.put(server, freeBytes(server)));
     if (withFreeSpace.size() >= copies) {
       chosen.keySet().retainAll(withFreeSpace);
     }
+    List<PartitionState> usual = placeAmong(chosen, volume, copies, zones, diskClass);
+    if (free.keySet().stream()
+            .allMatch(id -> ranking.admits(id, CopySize.EMPTY, SpaceAdmission.BALANCE))
+        || diskClass.isPresent()
+        || !servers.servers().keySet().containsAll(free.keySet())
+        || writableShare(usual, volume) >= 1) {
+      return usual;
+    }
+    // Without the servers' fullness, which would send all further copies to the emptier ones.
+    List<PartitionState> wide =
+        InitialPlacement.byFreeSpace(volume, copies, sites(free, zones), ClusterSpace.UNKNOWN);
+    double wanted = Math.min(1, MIN_GAIN * writableShare(usual, volume));
+    return writableShare(wide, volume) >= wanted ? wide : usual;
+  }
 
+  /** How much of a volume can be written until one of its servers is full; 1 is all. */
+  private double writableShare(List<PartitionState> entries, LineageSpec volume) {
+    double partitionBytes = (double) volume.sizeBytes() / volume.partitions();
+    Map<ServerId, Double> bytes = new HashMap<>();
+    entries.forEach(
+        entry -> entry.replicas().forEach(id -> bytes.merge(id, partitionBytes, Double::sum)));
+    return bytes.entrySet().stream()
+        .mapToDouble(its -> freeBytes(its.getKey()) / its.getValue())
+        .min()
+        .orElse(1);
+  }
+
+  /** At least 1, since it serves as a weight. */
+  private double freeBytes(ServerId id) {
+    ClusterSpace.Server server = servers.servers().get(id);
+    return server == null ? 1 : Math.max(1, server.fullness().freeBytes());
+  }
+
+  private static Map<ServerId, PlacementTopology.Site> sites(
+      Map<ServerId, Double> weights, Map<ServerId, String> zones) {
     Map<ServerId, PlacementTopology.Site> sites = new HashMap<>();
-    chosen.forEach(
+    weights.forEach(
         (server, weight) ->
             sites.put(server, new PlacementTopology.Site(zones.getOrDefault(server, ""), weight)));
+    return sites;
+  }
+
+  private List<PartitionState> placeAmong(
+      Map<ServerId, Double> chosen,
+      LineageSpec volume,
+      int copies,
+      Map<ServerId, String> zones,
+      Optional<String> diskClass) {
+    ClusterSpace expected = servers.expecting(volume.sizeBytes() * copies);
+    Map<ServerId, PlacementTopology.Site> sites = sites(chosen, zones);
     Optional<ServerId> home =
         orOnlyClass(diskClass).flatMap(its -> homeServer(volume, its, chosen));
     if (home.isPresent()) {

@@ -24,6 +24,7 @@ public final class ReplicaShares {
 
   private final VolumeId volume;
   private final Map<ServerId, Double> lacking = new HashMap<>();
+  private final Map<ServerId, Double> minLacking = new HashMap<>();
 
   /** The servers without a share, in one order for all partitions. */
   private final List<ServerId> spares;
@@ -48,8 +49,15 @@ public final class ReplicaShares {
     available.forEach(
         (id, weight) -> {
           double share = weight / weights * map.size() * wanted;
+          minLacking.put(id, share * MIN_LACK);
           lacking.put(id, Math.max(share * MIN_LACK, share - held.getOrDefault(id, 0)));
         });
+  }
+
+  /** Counts a replica that was just chosen, and isn't in the map yet. */
+  public void add(ServerId server) {
+    lacking.computeIfPresent(
+        server, (id, copies) -> Math.max(minLacking.getOrDefault(id, 0.0), copies - 1));
   }
 
   /**

@@ -376,6 +376,7 @@ final class Reconciliation {
       round.wishes.add(wish);
       Optional<ServerId> destination = builds.destination(wish);
       destination.ifPresent(server -> round.ranking().add(server, size));
+      destination.ifPresent(shares::add);
       hasNoSpace = destination.isEmpty();
       if (builds.fitsNowhere(wish) && build.cause().isUrgent()) {
         noteWithoutSpace(volume.spec().id(), build.candidates(), round);

@@ -61,7 +61,7 @@ final class Site {
   static final int PARTITIONS = 16;
 
   /** How many new copies a server accepts in one step. */
-  static final int AT_ONCE = 4;
+  private static final int AT_ONCE = 4;
 
   private static final int ROUND_SECONDS = 40;
   private static final int QUIET_ROUNDS = 4;
@@ -334,13 +334,17 @@ final class Site {
     boolean hasChanged = false;
     for (Lineage volume :
         volumes.stream().sorted(Comparator.comparingLong(its -> its.bytes)).toList()) {
-      ReplicaShares shares =
-          new ReplicaShares(volume.map(), volume.spec.replicas(), topology, space);
+      Map<ServerId, ReplicaShares> sharesOfPrimaries = new HashMap<>();
+      PartitionMap before = volume.map();
       CopySize size = volume.spec.copyOf(volume.bytes);
       for (int partition = 0; partition < PARTITIONS; partition++) {
         PartitionState entry = volume.entries.get(partition);
         ServerRanking ranking =
             ofPrimaries.computeIfAbsent(entry.primary(), first -> topology.ranking(space));
+        ReplicaShares shares =
+            sharesOfPrimaries.computeIfAbsent(
+                entry.primary(),
+                first -> new ReplicaShares(before, volume.spec.replicas(), topology, space));
         PartitionPlacementState situation =
             new PartitionPlacementState(
                 partition,
@@ -370,6 +374,7 @@ final class Site {
                   .orElse(null);
           if (to != null && begun.merge(to, 1, Integer::sum) <= AT_ONCE) {
             ranking.add(to, size);
+            shares.add(to);
             exact.add(to, size);
             copiedBytes += volume.bytes;
             next = entry.placedAt(build.replicas(entry, to)).with(to);
