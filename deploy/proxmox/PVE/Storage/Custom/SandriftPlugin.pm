@@ -86,6 +86,12 @@ sub properties (@) {
             maximum => 3,
             description => "The number of copies of new disks. The default is the cluster's.",
         },
+        'sandrift-partitions' => {
+            type => 'integer',
+            minimum => 1,
+            maximum => 1024,
+            description => "The number of partitions of new disks, which their linked clones share. The default is 64 up to 8 TiB.",
+        },
         'sandrift-disk-class' => {
             type => 'string',
             description => "The class of the servers' disks that hold new disks, such as ssd. The default is any.",
@@ -226,6 +232,7 @@ sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
     $class->_catalog($storeid, $scfg)->create(
         $class->_new_name($name, $vmid), $kib * 1024,
         $scfg->{'sandrift-replicas'} ? (replicas => 0 + $scfg->{'sandrift-replicas'}) : (),
+        $scfg->{'sandrift-partitions'} ? (partitions => 0 + $scfg->{'sandrift-partitions'}) : (),
         $scfg->{'sandrift-disk-class'} ? (diskClass => $scfg->{'sandrift-disk-class'}) : (),
         $scfg->{'sandrift-locality'} ? (locality => $scfg->{'sandrift-locality'}) : (),
         multipath => $scfg->{'sandrift-multipath'} ? JSON::true : JSON::false,

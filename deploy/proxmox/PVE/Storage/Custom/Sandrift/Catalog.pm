@@ -80,7 +80,7 @@ sub clone ($self, $name, $snapshot, $base) {
 # Returns the new size.
 sub grow ($self, $disk, $bytes) {
     my $size = _rounded($bytes);
-    $self->{api}->request(PUT => "$disk->{path}/size", body => { sizeBytes => $size });
+    _pass_on_warnings($self->{api}->request(PUT => "$disk->{path}/size", body => { sizeBytes => $size }));
     return $size;
 }
 
@@ -164,10 +164,17 @@ sub _create ($self, $name, $base, %fields) {
         $self->_labels($STORAGE => $self->_storage, $NAME => $name, $GUEST => $vmid, $base ? ($BASE => $base) : ());
 
     # Linux and QEMU pass a guest's flushes on.
-    $self->{api}->request(
+    my $volume = $self->{api}->request(
         POST => '/v1/volumes',
         body => { %fields, cacheMode => 'write-back', name => $id, open => JSON::false, labels => $labels },
     );
+    _pass_on_warnings($volume);
+    return;
+}
+
+# They appear in the task's log.
+sub _pass_on_warnings ($volume) {
+    warn "Sandrift: $_\n" for ($volume->{warnings} // [])->@*;
     return;
 }
 

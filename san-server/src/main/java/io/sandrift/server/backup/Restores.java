@@ -96,7 +96,10 @@ public final class Restores {
     original.name().requireUnreserved();
     Optional<Volume> existing = host.catalog().find(original.name());
     existing.ifPresent(volume -> requireUnfinished(order, volume, root, original));
-    VolumeSpec spec = existing.map(Volume::spec).orElseGet(() -> host.admission().apply(original));
+    VolumeSpec spec =
+        existing
+            .map(Volume::spec)
+            .orElseGet(() -> host.admission().apply(original.withDefaultPartitionsAtLeast()));
     VolumeId id = existing.map(Volume::id).orElseGet(VolumeId::randomOfSecondKind);
     BackupJob job =
         BackupJob.queued(

@@ -8,16 +8,21 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.LargePartitions;
+import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.space.Fullness;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -119,26 +124,43 @@ public final class DiskFindings {
     return found;
   }
 
-  /** The partitions that take most of a disk that is filling, so that no move can relieve it. */
+  /** Names each volume's largest partition, if that is too large for its disk to be placed well. */
   public static List<Finding> outgrown(
       ServerId self, DiskService service, Disks open, KnownLineages lineages) {
-    List<Finding> findings = new ArrayList<>();
+    Map<VolumeId, Finding> findings = new LinkedHashMap<>();
     for (DiskList.Entry entry : service.entries()) {
       Disk disk = open.find(entry.number()).filter(Disk::isWorking).orElse(null);
-      if (disk == null || !open.fullness(disk).isAbove(Fullness.Level.FILLING)) {
+      long capacity = disk == null ? 0 : open.fullness(disk).capacityBytes();
+      if (disk == null || capacity == 0) {
         continue;
       }
-      long capacity = open.fullness(disk).capacityBytes();
       disk.store().volumes().stream()
-          .filter(id -> disk.store().allocatedBytes(id) > capacity / 2)
+          .filter(id -> disk.store().allocatedBytes(id) > LargePartitions.maxBytes(capacity))
           .flatMap(id -> lineages.find(id).stream())
+          .filter(its -> !its.spec().isInTrash() && mayBeOutgrown(self, open, disk, its))
           .forEach(
-              its -> findings.addAll(outgrown(disk, self + ":" + entry.name(), capacity, its)));
+              its ->
+                  outgrown(disk, self + ":" + entry.name(), capacity, its)
+                      .ifPresent(finding -> findings.putIfAbsent(its.id(), finding)));
     }
-    return findings;
+    return new ArrayList<>(findings.values());
   }
 
-  private static List<Finding> outgrown(
+  /** Exact sizes cost a pass over the volume, which the mean size spares most volumes. */
+  private static boolean mayBeOutgrown(ServerId self, Disks open, Disk disk, KnownLineage lineage) {
+    long capacity = open.fullness(disk).capacityBytes();
+    PartitionMap map = lineage.map().unpack();
+    Locations locations = open.locationsOf(lineage.id());
+    long here =
+        IntStream.range(0, map.size())
+            .filter(partition -> map.entry(partition).replicas().contains(self))
+            .filter(partition -> locations.diskOf(partition) == disk.number())
+            .count();
+    return disk.store().allocatedBytes(lineage.id())
+        > Math.min(capacity / 4 * 3, here * (LargePartitions.maxBytes(capacity) / 4));
+  }
+
+  private static Optional<Finding> outgrown(
       Disk disk, String name, long capacity, KnownLineage lineage) {
     long[] bytes =
         disk.store()
@@ -147,8 +169,10 @@ public final class DiskFindings {
             .orElse(new long[0]);
     String words = "partition %d of volume '%s' outgrows disk %s, of whose %s it takes %s. %s";
     return IntStream.range(0, bytes.length)
-        .filter(p -> bytes[p] > capacity * 3 / 4)
-        .mapToObj(
+        .filter(p -> bytes[p] > LargePartitions.maxBytes(capacity))
+        .boxed()
+        .max(Comparator.comparingLong(p -> bytes[p]))
+        .map(
             p ->
                 words.formatted(
                     p,
@@ -156,9 +180,8 @@ public final class DiskFindings {
                     name,
                     new ByteSize(capacity),
                     new ByteSize(bytes[p]),
-                    DiskClasses.outgrowingAdvice(lineage.spec(), capacity)))
-        .map(summary -> new Finding(AlertType.STORE_FILLING, summary))
-        .toList();
+                    LargePartitions.advice(lineage.spec(), bytes[p], capacity)))
+        .map(summary -> new Finding(AlertType.STORE_FILLING, summary));
   }
 
   /** The disks that take copies; none if the data directory is all there is. */

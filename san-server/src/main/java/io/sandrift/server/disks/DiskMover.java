@@ -22,7 +22,6 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.redundancy.PartitionHealth;
 import io.sandrift.volume.space.Fullness.Level;
-import io.sandrift.volume.space.SpaceAdmission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -117,9 +116,7 @@ final class DiskMover {
         new LocalRebuilds(
             copies.self(),
             copies.volumes()::mapOf,
-            () ->
-                SpaceAdmission.REBUILD.availableBytes(
-                    disks.takingCopies().stream().map(disks::fullness).toList()));
+            () -> disks.takingCopies().stream().map(disks::fullness).toList());
   }
 
   /** Whether a move of the planner is in progress. On any thread. */

@@ -475,6 +475,7 @@ final class AdminResources {
             reconciler::servers,
             volumes.mirror(),
             volumes.data().disks().service(),
+            volumes.data().disks().classes(),
             peerRequests),
         new LoadResource(load, this::isSheddingSessions, load::trend, load::nodeReports),
         parts.add(

@@ -92,6 +92,7 @@ record BalancingStage(
                 cluster.peers().calls(),
                 repartitioner.orders(),
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
+    volumes.data().disks().classes().countArrivalsWith(reconciler::arrivingBytes);
     reconciler.listen();
     repartitioner.listen();
 

@@ -104,7 +104,7 @@ final class NodeDisks {
    */
   void start(Hosting hosting, OnlineVolumes online, CloseableStack parts) throws SetupException {
     registry.start();
-    classes.start();
+    classes.start(online.known());
     storage.reportLoss(registry::mayBeOnFirstDisk);
     DiskAdmissionCheck arrivals =
         new DiskAdmissionCheck(

@@ -113,7 +113,8 @@ record NodeMonitoring(
             cluster.membership()::members,
             volumes.mirror()::replicaHolders,
             promises,
-            () -> storedByCopies(queries.usage(), volumes.mirror()));
+            () -> storedByCopies(queries.usage(), volumes.mirror()),
+            volumes.data().disks().classes()::rebuildMargins);
     StarvationWatch starvation =
         parts.add(new StarvationWatch(self, storage.runtime().worker("starvation"), metrics));
     queries.status().followAlerts(alerts);

@@ -53,6 +53,12 @@ public record FixedProperties(
     return partitions;
   }
 
+  /** With at least the default partition count for a size. */
+  FixedProperties withPartitionsFor(long sizeBytes) {
+    int count = Math.max(partitions, partitionsFor(sizeBytes, USUAL_PARTITION_BYTES));
+    return new FixedProperties(blockBytes, stripeUnitBytes, count, serviceClass);
+  }
+
   public FixedProperties {
     if (Integer.bitCount(stripeUnitBytes) != 1) {
       throw new IllegalArgumentException(

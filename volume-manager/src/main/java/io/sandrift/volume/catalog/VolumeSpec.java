@@ -47,4 +47,9 @@ public record VolumeSpec(
   VolumeSpec named(VolumeName other) {
     return new VolumeSpec(other, fixed, live, labels);
   }
+
+  /** For a copy of a volume, which may have grown far beyond the size that it was laid out for. */
+  public VolumeSpec withDefaultPartitionsAtLeast() {
+    return new VolumeSpec(name, fixed.withPartitionsFor(live.sizeBytes()), live);
+  }
 }

@@ -7,6 +7,8 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionState;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.FreeSpaceByDisk;
+import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.ServerRanking;
 import io.sandrift.volume.space.SpaceAdmission;
 import java.util.ArrayList;
@@ -51,12 +53,20 @@ public final class LossForecast {
   private final PlacementTopology servers;
   private final ClusterSpace space;
   private final ServerRanking ranking;
+  private FreeSpaceByDisk disks;
 
   /**
    * @param servers after the loss
    * @param space after the loss; a server that isn't in it takes nothing
+   * @param disks those that take copies after the loss; a server that isn't in it counts as one
+   *     disk
    */
-  public LossForecast(List<Stored> volumes, PlacementTopology servers, ClusterSpace space) {
+  public LossForecast(
+      List<Stored> volumes,
+      PlacementTopology servers,
+      ClusterSpace space,
+      Map<ServerId, List<Fullness>> disks) {
+    this.disks = new FreeSpaceByDisk(disks);
     this.servers = servers.afterRemovals(space.servers().keySet());
     this.space = space;
     this.ranking = servers.ranking(space);
@@ -73,6 +83,7 @@ public final class LossForecast {
     List<PartitionState> entries = new ArrayList<>(volume.map.entries());
     List<Arrival> arrivals = new ArrayList<>();
     boolean fits = true;
+    FreeSpaceByDisk before = disks.copy();
     boolean staysAtServer = fitsOnOtherDisks(volume, arrivals);
     for (int partition = 0; partition < entries.size(); partition++) {
       ServerId diskless = volume.onLostDisk.get(partition);
@@ -94,6 +105,9 @@ public final class LossForecast {
       entries.set(partition, entry);
       fits &= rebuild(volume, partition, entries, arrivals);
     }
+    if (!fits) {
+      disks = before;
+    }
     for (Arrival arrival : arrivals) {
       if (fits) {
         arriving.merge(arrival.server, arrival.copy.bytes(), Long::sum);
@@ -114,13 +128,17 @@ public final class LossForecast {
     if (server == null) {
       return false;
     }
-    CopySize lost =
+    List<CopySize> copies =
         volume.onLostDisk.keySet().stream()
             .filter(partition -> !volume.map.entry(partition).inSync().equals(List.of(server)))
             .map(partition -> volume.spec.copyOf(volume.bytes.get(partition)))
-            .reduce(CopySize.EMPTY, CopySize::plus);
+            .toList();
+    CopySize lost = copies.stream().reduce(CopySize.EMPTY, CopySize::plus);
+    FreeSpaceByDisk after = disks.copy();
     if (space.servers().containsKey(server)
-        && ranking.admits(server, lost, SpaceAdmission.REBUILD)) {
+        && ranking.admits(server, lost, SpaceAdmission.REBUILD)
+        && copies.stream().allMatch(copy -> after.take(server, copy.bytes()))) {
+      disks = after;
       arrive(new Arrival(server, new CopySize(lost.bytes(), 0)), arrivals);
       return true;
     }
@@ -133,7 +151,7 @@ public final class LossForecast {
     return copies > 0 && copies < volume.spec.replicas();
   }
 
-  /** Returns false if servers could take a copy, but none has enough free space. */
+  /** Returns false if servers could take a copy, but none has enough free space on one disk. */
   private boolean rebuild(
       Stored volume, int partition, List<PartitionState> entries, List<Arrival> arrivals) {
     int wanted = volume.spec.replicas();
@@ -157,10 +175,16 @@ public final class LossForecast {
       if (build.isEmpty()) {
         break;
       }
-      ServerId to = build.get().candidates().get(0);
-      if (!ranking.admits(to, copy, SpaceAdmission.REBUILD)) {
+      ServerId to =
+          build.get().candidates().stream()
+              .filter(id -> ranking.admits(id, copy, SpaceAdmission.REBUILD))
+              .filter(id -> disks.fits(id, copy.bytes()))
+              .findFirst()
+              .orElse(null);
+      if (to == null) {
         return false;
       }
+      disks.take(to, copy.bytes());
       arrive(new Arrival(to, copy), arrivals);
       entry = entry.placedAt(build.get().replicas(entry, to)).with(to);
       entries.set(partition, entry);

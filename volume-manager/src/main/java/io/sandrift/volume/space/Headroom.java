@@ -54,6 +54,13 @@ public record Headroom(int copies, long bytes, long anyZoneBytes, OptionalLong s
             : OptionalLong.empty());
   }
 
+  /** With no more safe space than this. */
+  public Headroom withSafeAtMost(long maxBytes) {
+    return safeBytes.isPresent() && safeBytes.getAsLong() > maxBytes
+        ? new Headroom(copies, bytes, anyZoneBytes, OptionalLong.of(maxBytes))
+        : this;
+  }
+
   /**
    * Returns the maximum of new data that fit into some places (servers or zones) beside the
    * existing data. No place takes two copies of a block, so for each k, the copies that the k

@@ -15,6 +15,7 @@ import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.disks.DiskStatus;
+import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
@@ -50,6 +51,7 @@ public final class LossResource implements AdminResource {
   private final Supplier<PlacementTopology> topology;
   private final CatalogMirror mirror;
   private final DiskService disks;
+  private final DiskClasses classes;
   private final PeerQueries peers;
 
   /**
@@ -60,7 +62,9 @@ public final class LossResource implements AdminResource {
       Supplier<PlacementTopology> topology,
       CatalogMirror mirror,
       DiskService disks,
+      DiskClasses classes,
       PeerQueries peers) {
+    this.classes = classes;
     this.survey = survey;
     this.topology = topology;
     this.mirror = mirror;
@@ -117,7 +121,16 @@ public final class LossResource implements AdminResource {
                       new LossForecast.Stored(
                           LineageSpec.of(members), map.unpack(), bytes, onDisk)));
     }
-    ObjectNode answer = view(new LossForecast(stored, after, space), space);
+    Map<ServerId, List<Fullness>> disksLeft = classes.disksAt(space.servers().keySet());
+    if (diskless != null && disk.has("otherDisks")) {
+      List<Fullness> others = new ArrayList<>();
+      for (JsonNode other : disk.path("otherDisks")) {
+        others.add(
+            new Fullness(other.path("capacityBytes").asLong(), other.path("usedBytes").asLong()));
+      }
+      disksLeft.put(diskless, others);
+    }
+    ObjectNode answer = view(new LossForecast(stored, after, space, disksLeft), space);
     answer.put("without", part).put("waitsForRemoval", after.isOutage());
     exchange.answer(answer.set("lostServers", Views.names(new TreeSet<>(after.away()))));
   }
@@ -166,11 +179,17 @@ public final class LossResource implements AdminResource {
     return view;
   }
 
-  /** Empty if this server has no such disk. */
+  /** Has no partitions if this server has no such disk. */
   private JsonNode contents(String name) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
+    ArrayNode others = view.putArray("otherDisks");
     for (DiskStatus disk : disks.statuses()) {
-      if (disk.name().equals(name)) {
+      if (!disk.name().equals(name) && disk.state() == DiskStatus.State.OK) {
+        others
+            .addObject()
+            .put("capacityBytes", disk.capacityBytes())
+            .put("usedBytes", disk.fullness().usedBytes());
+      } else if (disk.name().equals(name)) {
         long used = disk.fullness().usedBytes();
         view.put("usedBytes", used)
             .put(

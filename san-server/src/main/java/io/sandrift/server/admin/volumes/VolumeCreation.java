@@ -153,6 +153,9 @@ public final class VolumeCreation {
                     defaults.cacheMode().ofClone(CacheMode.of(parent.live())).word())
                 .without(Labels.FIELD));
     boolean isIndependent = body.bool("independent", false);
+    if (isIndependent && !body.has("partitions")) {
+      spec = spec.withDefaultPartitionsAtLeast();
+    }
     VolumeSpec admitted = isIndependent ? admitCopy(from, spec) : admitLinked(parent, spec, body);
     Optional<Boolean> isOpen = openness(from, body, caller);
     VolumeCatalog.Creation creation =

@@ -119,15 +119,32 @@ final class SpaceRules {
   /** Warns once nine tenths of the safe space are written. */
   static Optional<Finding> unsafe(Headroom headroom, long writtenBytes, ClusterSpace space) {
     long safe = headroom.safeBytes().orElse(Long.MAX_VALUE);
-    if (safe >= writtenBytes / 9) {
-      return Optional.empty();
-    }
+    return safe >= writtenBytes / 9
+        ? Optional.empty()
+        : Optional.of(
+            unsafe(
+                safe,
+                "the other servers lack the free space to rebuild the copies",
+                largest(space)));
+  }
+
+  /** The same where the free space suffices in all, but not on single disks. */
+  static Optional<Finding> unfit(ServerId server, long safeBytes, long writtenBytes) {
+    return safeBytes >= writtenBytes / 9
+        ? Optional.empty()
+        : Optional.of(
+            unsafe(
+                safeBytes,
+                "the other servers' disks lack the free space to rebuild each whole partition",
+                server));
+  }
+
+  private static Finding unsafe(long safe, String lack, ServerId server) {
     String when = safe > 0 ? "once hosts have written " + new ByteSize(safe) + " more," : "already";
     String words =
-        "%s the other servers lack the free space to rebuild the copies of server %s; add space or free some."
+        "%s %s of server %s; add space or free some."
             + " 'sandrift cluster capacity --without %<s' shows what its loss would do";
-    return Optional.of(
-        new Finding(AlertType.SAFE_SPACE_LOW, words.formatted(when, largest(space))));
+    return new Finding(AlertType.SAFE_SPACE_LOW, words.formatted(when, lack, server));
   }
 
   private static ServerId largest(ClusterSpace space) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -29,19 +30,23 @@ public final class WritableSpace {
   private final ProvisionedSpace provisioned;
   private final Supplier<Map<Integer, Long>> storedByCopies;
 
+  private final Supplier<Map<ServerId, Integer>> margins;
   private volatile Map<Integer, Long> shares = Map.of();
   private volatile long askedAt;
 
   /**
    * @param holders the servers that have copies of which there are several
    * @param storedByCopies asks all servers what they store, by the volumes' number of copies
+   * @param margins the {@link RebuildMargin} in percent, of each server that has one
    */
   public WritableSpace(
       Supplier<ClusterSpace> space,
       Supplier<List<Member>> members,
       Supplier<Set<ServerId>> holders,
       ProvisionedSpace provisioned,
-      Supplier<Map<Integer, Long>> storedByCopies) {
+      Supplier<Map<Integer, Long>> storedByCopies,
+      Supplier<Map<ServerId, Integer>> margins) {
+    this.margins = margins;
     this.space = space;
     this.members = members;
     this.holders = holders;
@@ -52,7 +57,19 @@ public final class WritableSpace {
   /** For each number of copies that volumes have; for two if there are none yet. */
   public List<Headroom> headroom() {
     ClusterSpace now = space.get();
-    return headroom(now, data(now));
+    Map<Integer, Long> data = data(now);
+    long maxSafe =
+        tightest().map(its -> written(data) * its.getValue() / 100).orElse(Long.MAX_VALUE);
+    return headroom(now, data).stream().map(its -> its.withSafeAtMost(maxSafe)).toList();
+  }
+
+  /** The server whose partitions are the first not to fit whole on the others' disks. */
+  private Optional<Map.Entry<ServerId, Integer>> tightest() {
+    return new TreeMap<>(margins.get()).entrySet().stream().min(Map.Entry.comparingByValue());
+  }
+
+  private static long written(Map<Integer, Long> data) {
+    return data.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private List<Headroom> headroom(ClusterSpace now, Map<Integer, Long> data) {
@@ -74,10 +91,22 @@ public final class WritableSpace {
       return Optional.empty();
     }
     Map<Integer, Long> data = data(now);
-    long written = data.values().stream().mapToLong(Long::longValue).sum();
-    return headroom(now, data).stream()
+    long written = written(data);
+    List<Headroom> all = headroom(now, data);
+    return all.stream()
         .flatMap(headroom -> SpaceRules.unsafe(headroom, written, now).stream())
-        .findFirst();
+        .findFirst()
+        .or(
+            () ->
+                tightest()
+                    .filter(
+                        its ->
+                            written > 0
+                                && all.stream().anyMatch(each -> each.safeBytes().isPresent()))
+                    .flatMap(
+                        its ->
+                            SpaceRules.unfit(
+                                its.getKey(), written * its.getValue() / 100, written)));
   }
 
   /** What hosts have written, by its number of copies. */

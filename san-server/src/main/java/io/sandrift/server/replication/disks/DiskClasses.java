@@ -3,30 +3,35 @@ package io.sandrift.server.replication.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.ServerRuntime;
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.DiskClass;
-import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.FreeSpaceByClass;
+import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Fullness.Level;
 import io.sandrift.volume.space.SpaceAdmission;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Places a volume's new replicas on one class of disk (such as NVMe or HDD), and polls the other
@@ -42,8 +47,21 @@ public final class DiskClasses implements AutoCloseable {
 
   /**
    * @param largestDiskBytes 0 from a server of 0.5
+   * @param disks those that take copies; null from a server of 0.7
+   * @param marginPercent its {@link RebuildMargin}, if it has one
    */
-  private record Free(Map<String, Long> byClass, long largestDiskBytes) {}
+  private record Free(
+      Map<String, Long> byClass,
+      long largestDiskBytes,
+      @Nullable List<DiskUse> disks,
+      @Nullable Integer marginPercent) {}
+
+  /** The trash counts as free. */
+  private record DiskUse(long capacityBytes, long usedBytes) {
+    Fullness fullness() {
+      return new Fullness(capacityBytes, usedBytes);
+    }
+  }
 
   private final ServerId self;
   private final Supplier<Collection<ServerId>> members;
@@ -53,6 +71,9 @@ public final class DiskClasses implements AutoCloseable {
 
   /** Empty for a server that didn't answer the last request. */
   private final Map<ServerId, Optional<Free>> heard = new ConcurrentHashMap<>();
+
+  private volatile @Nullable Integer marginPercent;
+  private volatile LongSupplier arrivingBytes = () -> 0;
 
   public DiskClasses(
       ServerId self,
@@ -67,11 +88,11 @@ public final class DiskClasses implements AutoCloseable {
     this.peers = peers;
   }
 
-  public void start() {
+  public void start(KnownLineages lineages) {
     disks.chooseAmong(this::suitable);
     new PeerRpc(peers, thread)
         .serve(FREE, (from, any) -> CompletableFuture.completedFuture(free()));
-    thread.every(REFRESH, () -> ask(members.get()));
+    thread.every(REFRESH, () -> refresh(lineages));
   }
 
   @Override
@@ -120,32 +141,79 @@ public final class DiskClasses implements AutoCloseable {
     return servers;
   }
 
-  /** Warns if a volume's partitions can grow beyond the disks. May wait for the other servers. */
+  /**
+   * Warns if a volume's partitions can grow too large for the disks. May wait for other servers.
+   */
   public Optional<String> outgrowing(LineageSpec volume) {
     long bytes = volume.copyOf(0).fullBytes();
-    if (bytes > largestDisk(volume.replicas())) {
+    if (bytes > LargePartitions.maxBytes(largestDisk(volume.replicas()))) {
       ask(members.get()).join();
     }
     long disk = largestDisk(volume.replicas());
-    return disk == 0 || bytes <= disk
-        ? Optional.empty()
-        : Optional.of(
-            "each partition of volume '%s' may grow to %s, which fits no disk that can take it (%s at most); writes fail then. %s"
-                .formatted(
-                    volume.name(),
-                    new ByteSize(bytes),
-                    new ByteSize(disk),
-                    outgrowingAdvice(volume, disk)));
+    if (disk == 0 || bytes <= LargePartitions.maxBytes(disk)) {
+      return Optional.empty();
+    }
+    String size =
+        bytes > disk
+            ? "fits no disk that can take it (%s at most); writes fail then"
+            : "exceeds a sixth of any disk that can take it (%s at most)";
+    return Optional.of(
+        "each partition of volume '%s' may grow to %s, which %s. %s"
+            .formatted(
+                volume.name(),
+                new ByteSize(bytes),
+                size.formatted(new ByteSize(disk)),
+                LargePartitions.advice(volume, 0, disk)));
   }
 
-  /** What to do about partitions that outgrow disks of this size. */
-  public static String outgrowingAdvice(LineageSpec volume, long diskBytes) {
-    long partitions = FixedProperties.partitionsFor(volume.sizeBytes(), diskBytes / 4);
-    return "A partition can't span disks: add larger ones"
-        + (partitions <= volume.partitions()
-            ? ""
-            : ", or continue with a copy that has more partitions: 'sandrift volume create NEW --from %s --independent --partitions %d'"
-                .formatted(volume.name(), partitions));
+  /**
+   * The disks that take copies at these servers now. Waits for their answers, and leaves out the
+   * servers that don't tell.
+   */
+  public Map<ServerId, List<Fullness>> disksAt(Collection<ServerId> servers) {
+    ask(servers).join();
+    return knownDisks(servers);
+  }
+
+  /** The {@link RebuildMargin} in percent, of each server that has one. Doesn't block. */
+  public Map<ServerId, Integer> rebuildMargins() {
+    Map<ServerId, Integer> margins = new HashMap<>();
+    for (ServerId id : members.get()) {
+      heardFrom(id).map(Free::marginPercent).ifPresent(percent -> margins.put(id, percent));
+    }
+    return margins;
+  }
+
+  /** Says how large the replicas are that this server has agreed to take. That must not block. */
+  public void countArrivalsWith(LongSupplier bytes) {
+    arrivingBytes = bytes;
+  }
+
+  private void refresh(KnownLineages lineages) {
+    Collection<ServerId> all = members.get();
+    estimateMargin(all, lineages);
+    ask(all);
+  }
+
+  /** A server that doesn't tell its disks might take anything, so then there is no margin. */
+  private void estimateMargin(Collection<ServerId> all, KnownLineages lineages) {
+    List<ServerId> others = all.stream().filter(id -> !id.equals(self)).toList();
+    Map<ServerId, List<Fullness>> theirs = knownDisks(others);
+    OptionalInt margin =
+        theirs.size() < others.size()
+            ? OptionalInt.empty()
+            : LargePartitions.marginPercent(self, disks, lineages, theirs);
+    marginPercent = margin.isPresent() ? margin.getAsInt() : null;
+  }
+
+  private Map<ServerId, List<Fullness>> knownDisks(Collection<ServerId> servers) {
+    Map<ServerId, List<Fullness>> known = new HashMap<>();
+    for (ServerId id : servers) {
+      heardFrom(id)
+          .map(Free::disks)
+          .ifPresent(its -> known.put(id, its.stream().map(DiskUse::fullness).toList()));
+    }
+    return known;
   }
 
   /** The largest disk size that at least this many servers have; 0 if that isn't known. */
@@ -197,7 +265,12 @@ public final class DiskClasses implements AutoCloseable {
         disks.takingCopies().stream()
             .mapToLong(disk -> disks.fullness(disk).capacityBytes())
             .max()
-            .orElse(0));
+            .orElse(0),
+        disks.takingCopies().stream()
+            .map(disks::fullness)
+            .map(its -> new DiskUse(its.capacityBytes(), its.usedBytes()))
+            .toList(),
+        marginPercent);
   }
 
   /**
@@ -205,7 +278,7 @@ public final class DiskClasses implements AutoCloseable {
    * space.
    */
   private List<Disk> suitable(LineageSpec volume, PartitionMap map, List<Disk> candidates) {
-    List<Disk> ofClass = ofClass(volume, map, candidates);
+    List<Disk> ofClass = fittingArrivals(map, ofClass(volume, map, candidates));
     if (ofClass.size() == 1) {
       return ofClass;
     }
@@ -214,6 +287,19 @@ public final class DiskClasses implements AutoCloseable {
             .filter(disk -> SpaceAdmission.RELIEF.availableBytes(disks.fullness(disk)) > 0)
             .toList();
     return spacious.isEmpty() ? ofClass : spacious;
+  }
+
+  /**
+   * A rebuilt replica was admitted because one disk has space for it, so it must go to such a disk.
+   */
+  private List<Disk> fittingArrivals(PartitionMap map, List<Disk> candidates) {
+    if (candidates.size() < 2 || map.entries().stream().noneMatch(entry -> entry.isBehind(self))) {
+      return candidates;
+    }
+    Map<Disk, Long> free =
+        candidates.stream().collect(Collectors.toMap(disk -> disk, this::freeBytes));
+    long needed = Math.min(arrivingBytes.getAsLong(), Collections.max(free.values()));
+    return candidates.stream().filter(disk -> free.getOrDefault(disk, 0L) >= needed).toList();
   }
 
   /** Falls back to the fastest class with free space: a copy matters more than its class. */

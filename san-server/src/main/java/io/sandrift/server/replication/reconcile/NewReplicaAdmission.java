@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which new replicas this server accepts now: a few for each disk, and only those for which
  * it has free space. Primaries keep reporting their running transfers, so a dead primary's
- * admissions expire. Used by one thread.
+ * admissions expire. Used by one thread, except for {@link #arrivingBytes}.
  */
 final class NewReplicaAdmission {
 
@@ -34,6 +34,10 @@ final class NewReplicaAdmission {
 
   private final Map<ServerId, Held> held = new HashMap<>();
   private final List<Ended> ended = new ArrayList<>();
+
+  private record Arriving(long bytes, long at) {}
+
+  private volatile Arriving lastArriving = new Arriving(0, 0);
   private int disks = -1;
   private long disksSince;
 
@@ -66,10 +70,19 @@ final class NewReplicaAdmission {
         admitted.set(i);
       }
     }
+    lastArriving =
+        new Arriving(
+            held.values().stream().mapToLong(each -> bytesOf(each.transfers())).sum(), now);
     return new Answer(
         room(request, room, SpaceAdmission.NEED),
         room(request, room, SpaceAdmission.REBUILD),
         admitted);
+  }
+
+  /** The bytes of the replicas that are admitted or in flight. For any thread. */
+  long arrivingBytes(long now) {
+    Arriving last = lastArriving;
+    return now - last.at() < EXPIRY_NANOS ? last.bytes() : 0;
   }
 
   /**

@@ -138,6 +138,11 @@ public final class Reconciler implements AutoCloseable {
     }
   }
 
+  /** The bytes of the new replicas that this server has agreed to take. For any thread. */
+  public long arrivingBytes() {
+    return admission.arrivingBytes(System.nanoTime());
+  }
+
   private byte[] admit(ServerId from, byte[] bytes) {
     AdmissionMessages.Request request = AdmissionMessages.Request.decode(bytes);
     return admission.admit(from, request, room.get(), System.nanoTime()).encode(request);

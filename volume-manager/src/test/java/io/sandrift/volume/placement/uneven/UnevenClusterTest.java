@@ -198,7 +198,8 @@ class UnevenClusterTest {
                       site.onFirstDisk(server, volume).stream()
                           .collect(Collectors.toMap(partition -> partition, partition -> server))),
               site.topology(),
-              site.space().with(server, new ClusterSpace.Server(left, space.promisedBytes())));
+              site.space().with(server, new ClusterSpace.Server(left, space.promisedBytes())),
+              Map.of());
       Map<ServerId, Long> before = used();
       before.put(server, left.usedBytes());
 
@@ -288,8 +289,6 @@ class UnevenClusterTest {
             .as(this::told)
             .isGreaterThanOrEqualTo(
                 forecast.arriving.values().stream().mapToLong(Long::longValue).sum());
-        // The forecast counts each copy before it chooses the next. Primaries choose several at
-        // once and at random, so one server may get all that it accepts at a time.
         used()
             .forEach(
                 (id, bytes) ->
@@ -300,7 +299,7 @@ class UnevenClusterTest {
                         .as(() -> id + " " + told())
                         .isBetween(
                             -0.1 * site.servers.get(id).capacity() - 2 * slack(),
-                            0.1 * site.servers.get(id).capacity() + Site.AT_ONCE * slack()));
+                            0.1 * site.servers.get(id).capacity() + 2 * slack()));
       }
       assertNoServerWasFilled(before);
       settle(); // near the limit, the planner has to make room for the last copies
@@ -319,7 +318,8 @@ class UnevenClusterTest {
       return new LossForecast(
           stored(volume -> Map.of()),
           site.topology().without(lost),
-          new ClusterSpace(left, site.space().promisedBytes()));
+          new ClusterSpace(left, site.space().promisedBytes()),
+          Map.of());
     }
 
     private List<LossForecast.Stored> stored(Function<Lineage, Map<Integer, ServerId>> onLostDisk) {

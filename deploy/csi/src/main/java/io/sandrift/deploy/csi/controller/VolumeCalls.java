@@ -14,9 +14,13 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Implements the CSI calls that create, list, expand, modify and delete volumes. */
 final class VolumeCalls {
+
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeCalls.class);
 
   private final ClusterApiClient cluster;
   private final SnapshotCalls snapshots;
@@ -84,7 +88,7 @@ final class VolumeCalls {
     } else {
       throw CsiException.exists("volume '" + id + "' exists with another size or source");
     }
-    Csi.Volume.Builder volume = volume(cluster.post("/v1/volumes", body));
+    Csi.Volume.Builder volume = volume(logWarnings(cluster.post("/v1/volumes", body)));
     return Csi.CreateVolumeResponse.newBuilder()
         .setVolume(from.isEmpty() ? volume : volume.setContentSource(source))
         .build();
@@ -118,11 +122,20 @@ final class VolumeCalls {
               Json.MAPPER
                   .createObjectNode()
                   .put("sizeBytes", VolumeSizing.choose(request.getCapacityRange(), 0)));
+      logWarnings(volume);
     }
     return Csi.ExpandVolumeResponse.newBuilder()
         .setCapacityBytes(size(volume))
         .setNodeExpansionRequired(true)
         .build();
+  }
+
+  /** CSI has no field for a warning, such as that of partitions that outgrow the disks. */
+  private static JsonNode logWarnings(JsonNode volume) {
+    for (JsonNode warning : volume.path("warnings")) {
+      LOG.warn("volume '{}': {}", volume.path("name").asText(), warning.asText());
+    }
+    return volume;
   }
 
   Csi.Empty modify(Csi.ModifyVolumeRequest request) {
