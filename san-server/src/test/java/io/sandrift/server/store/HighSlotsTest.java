@@ -9,6 +9,7 @@ import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.space.Fullness;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -83,13 +84,13 @@ class HighSlotsTest {
     assertThat(store.space().takeSlot(store.slotPool(LARGEST), System.nanoTime())).isEqualTo(-1);
   }
 
-  /** Takes all slots below this one, as other volumes would. */
+  /** As if other volumes had all slots below this one. Taking billions would cost minutes. */
   private void skipSlots(int unitBytes, long end) throws Exception {
     SlotPool pool = store.replica(ID, unitBytes).slots();
+    Field fresh = SlotPool.class.getDeclaredField("fresh");
+    fresh.setAccessible(true);
     synchronized (pool) {
-      for (long left = end - pool.next(); left > 0; left--) {
-        pool.take(true);
-      }
+      fresh.setLong(pool, end);
     }
   }
 
