@@ -460,10 +460,10 @@ class ExtentStoreTest {
     open().close();
     Path superblock = directory.resolve("store.json");
     Files.writeString(
-        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":10"));
+        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":19"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 10");
+        .hasMessageContaining("format 19");
   }
 
   @Test
