@@ -184,8 +184,10 @@ class UnequalServersIT {
     a.start();
     a.run("volume create db --size 4MiB");
 
-    assertThat(a.run("volume create big --from db --independent --size 9TiB -o json"))
-        .containsPattern("\"partitions\" *: *128");
+    assertThat(
+            a.run("volume create big --from db --independent --size 9TiB --label team=red -o json"))
+        .containsPattern("\"partitions\" *: *128")
+        .contains("red");
     assertThat(a.run("volume create few --from db --independent --partitions 2 -o json"))
         .containsPattern("\"partitions\" *: *2\\b");
   }
@@ -220,15 +222,15 @@ class UnequalServersIT {
     RestartableNode a = server("a", "a", 100);
     RestartableNode b = server("b", "b", 100);
     RestartableNode.startAll(a, b);
-    a.run("volume create db --size 14MiB --partitions 1 --replicas 2");
-    a.volume("db").write(1, 0, 14 * MIB);
-    a.eventually("cluster capacity --without b", "14MiB are copied");
+    a.run("volume create db --size 11MiB --partitions 1 --replicas 2");
+    a.volume("db").write(1, 0, 11 * MIB);
+    a.eventually("cluster capacity --without b", "11MiB are copied");
 
     b.stop();
 
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> TestDisks.usedBytes(a, "c", "empty") == 14 * MIB);
+        .until(() -> TestDisks.usedBytes(a, "c", "empty") == 11 * MIB);
     a.awaitWhole("db");
   }
 

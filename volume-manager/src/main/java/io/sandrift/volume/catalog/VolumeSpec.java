@@ -50,6 +50,6 @@ public record VolumeSpec(
 
   /** For a copy of a volume, which may have grown far beyond the size that it was laid out for. */
   public VolumeSpec withDefaultPartitionsAtLeast() {
-    return new VolumeSpec(name, fixed.withPartitionsFor(live.sizeBytes()), live);
+    return new VolumeSpec(name, fixed.withPartitionsFor(live.sizeBytes()), live, labels);
   }
 }
