@@ -55,10 +55,15 @@ final class IndexQueries {
       walk(first, end, units, plain -> ranges.add(plain * unitBytes, unitBytes, false), compare);
     } else {
       // A unit without layer records is the same in all views.
-      LongPredicate mayDiffer = records.layered().withAny(LayerNumberFilter.between(since, to));
+      long numbers = LayerNumberFilter.between(since, to);
+      LongPredicate mayDiffer = records.layered().withAny(numbers).and(units);
       records
-          .index()
-          .scan(first, Math.min(end, records.unitLimit()), mayDiffer.and(units), compare::accept);
+          .layered()
+          .forEachRange(
+              first,
+              Math.min(end, records.unitLimit()),
+              numbers,
+              (from, until) -> records.index().scan(from, until, mayDiffer, compare::accept));
     }
     ranges.flush();
   }

@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.index.UnitMap;
+import io.sandrift.server.store.layer.LayerNumberFilter;
 import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.server.store.layer.MergePlan;
 import io.sandrift.server.store.layer.MergePlanner;
@@ -75,16 +76,9 @@ final class LayerGarbageCollector {
 
   synchronized boolean collect(LiveViews live, long number, BooleanSupplier shouldContinue) {
     long freed = live.freedSince(views, number);
-    if (freed != 0) {
-      records
-          .layered()
-          .forEach(
-              unit -> {
-                if (records.layered().mayHave(unit, freed)) {
-                  attempt(unit, () -> records.layered().collectAgain(unit));
-                }
-              });
-    }
+    records
+        .layered()
+        .forEach(freed, unit -> attempt(unit, () -> records.layered().collectAgain(unit)));
     views = live;
     try {
       for (int i = 0; i < SWEEPS && sweep(number, shouldContinue); i++) {
@@ -122,7 +116,9 @@ final class LayerGarbageCollector {
   /** Whether some unit has a layer of such a branch, or can't be read. */
   synchronized boolean mayHaveLayerOf(LongPredicate branches) {
     hasSkipped = false;
-    records.layered().forEach(unit -> attempt(unit, () -> lookFor(branches, unit)));
+    records
+        .layered()
+        .forEach(LayerNumberFilter.ALL, unit -> attempt(unit, () -> lookFor(branches, unit)));
     return hasSkipped;
   }
 

@@ -26,6 +26,11 @@ public final class TestLineage {
     return number;
   }
 
+  /** Leaves numbers out, as the seconds between real snapshots do. */
+  void skip(long numbers) {
+    number += numbers;
+  }
+
   public long snapshot(long volume) {
     number++;
     live.put(number, new View(volume, number, number, live.get(volume).parent()));

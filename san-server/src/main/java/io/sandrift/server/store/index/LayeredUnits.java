@@ -8,6 +8,7 @@ import io.sandrift.server.store.layer.UnitLayers;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import org.rocksdb.RocksDBException;
 
 /**
  * Caches which stripe units of a volume may have snapshot layers. For each it keeps a {@link
@@ -16,25 +17,32 @@ import java.util.function.LongPredicate;
  */
 public final class LayeredUnits {
 
+  /** Gets a range of stripe units, without its end. */
+  public interface RangeVisitor {
+    void visit(long first, long end) throws RocksDBException;
+  }
+
   private final VolumeSummary volume;
   private final UnitMap entries;
+  private final PageFilters pages;
   private final GcCandidates due;
 
   public LayeredUnits(StoreCache cache, VolumeSummary volume, LayerIndex index) {
     this.volume = volume;
     this.due = new GcCandidates(cache, volume.units());
+    UnitMap.Source filters =
+        (first, end, sink) ->
+            index.scan(first, end, records -> sink.put(records.unit(), filterOf(records)));
     this.entries =
         new UnitMap(
-            cache,
-            unit -> volume.totals().hasLayers() && volume.units().get(unit),
-            (first, end, sink) ->
-                index.scan(first, end, records -> sink.put(records.unit(), filterOf(records))));
+            cache, unit -> volume.totals().hasLayers() && volume.units().get(unit), filters);
+    this.pages = new PageFilters(cache, filters);
   }
 
   private static long filterOf(LayerIndex.Records records) {
-    long numbers = 0;
+    long numbers = LayerNumberFilter.EMPTY;
     for (LayerKey key : records.keys()) {
-      numbers |= LayerNumberFilter.of(key);
+      numbers = LayerNumberFilter.union(numbers, LayerNumberFilter.of(key));
     }
     return numbers;
   }
@@ -53,33 +61,63 @@ public final class LayeredUnits {
     return entries.get(unit) != UnitMap.NONE;
   }
 
-  public boolean mayHave(long unit, long numbers) {
-    return (numbersIn(entries.get(unit)) & numbers) != 0;
+  /** Visits, in order, those parts of a range that may have layers with some of these numbers. */
+  public void forEachRange(long first, long end, long numbers, RangeVisitor visitor)
+      throws RocksDBException {
+    if (!volume.totals().hasLayers() || numbers == LayerNumberFilter.EMPTY) {
+      return;
+    }
+    long unit = volume.units().next(first);
+    while (unit >= 0 && unit < end) {
+      long page = UnitPage.numberOf(unit);
+      long pageEnd = (page + 1) * UnitPage.UNITS;
+      if (numbers == LayerNumberFilter.ALL || LayerNumberFilter.overlap(numbers, pages.of(page))) {
+        visitor.visit(unit, Math.min(end, pageEnd));
+      }
+      unit = volume.units().next(pageEnd);
+    }
   }
 
   /**
-   * {@link #mayHave} as a test that loads nothing: a page takes as long to load as the scan that it
-   * would shorten.
+   * Tests whether a unit may have a layer with one of these numbers. It loads nothing: a page takes
+   * as long to load as the scan that it would shorten.
    */
   public LongPredicate withAny(long numbers) {
-    return unit -> (numbersIn(entries.peek(unit)) & numbers) != 0;
+    return unit -> mayHave(entries.peek(unit), numbers);
+  }
+
+  private static boolean mayHave(long entry, long numbers) {
+    return entry != UnitMap.NONE && LayerNumberFilter.overlap(numbers, numbersIn(entry));
   }
 
   private static long numbersIn(long entry) {
     if (entry == UnitMap.UNKNOWN) {
       return LayerNumberFilter.ALL;
     }
-    return entry == UnitMap.NONE ? 0 : entry;
+    return entry == UnitMap.NONE ? LayerNumberFilter.EMPTY : entry;
   }
 
-  public void forEach(LongConsumer consumer) {
-    if (!volume.totals().hasLayers()) {
-      return;
-    }
-    for (long unit = volume.units().next(0); unit >= 0; unit = volume.units().next(unit + 1)) {
-      if (contains(unit)) {
-        consumer.accept(unit);
-      }
+  /**
+   * Visits the units that may have a layer with one of these numbers.
+   *
+   * @throws UncheckedIOException if the index can't be read
+   */
+  public void forEach(long numbers, LongConsumer consumer) {
+    StoredBitmap units = volume.units();
+    try {
+      forEachRange(
+          0,
+          Long.MAX_VALUE,
+          numbers,
+          (first, end) -> {
+            for (long unit = first; unit >= 0 && unit < end; unit = units.next(unit + 1)) {
+              if (mayHave(entries.get(unit), numbers)) {
+                consumer.accept(unit);
+              }
+            }
+          });
+    } catch (RocksDBException e) {
+      throw UnitMap.unreadable(e);
     }
   }
 
@@ -97,7 +135,8 @@ public final class LayeredUnits {
 
   public void changed(long unit, List<Layer> layers) {
     long numbers = LayerNumberFilter.of(layers);
-    entries.update(unit, entry -> numbersIn(entry) | numbers);
+    pages.add(unit, numbers);
+    entries.update(unit, entry -> LayerNumberFilter.union(numbersIn(entry), numbers));
     due.add(unit);
   }
 

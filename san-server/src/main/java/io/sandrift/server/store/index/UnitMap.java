@@ -182,9 +182,13 @@ public final class UnitMap {
           (number + 1) * UnitPage.UNITS,
           (unit, value) -> values[UnitPage.placeOf(unit)] = value);
     } catch (RocksDBException e) {
-      throw new UncheckedIOException(
-          new IOException("the extent index can't be read: " + e.getMessage(), e));
+      throw unreadable(e);
     }
     return UnitPage.of(values);
+  }
+
+  static UncheckedIOException unreadable(RocksDBException cause) {
+    return new UncheckedIOException(
+        new IOException("the extent index can't be read: " + cause.getMessage(), cause));
   }
 }

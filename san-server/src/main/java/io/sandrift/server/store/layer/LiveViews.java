@@ -81,13 +81,14 @@ public final class LiveViews {
    */
   public long freedSince(LiveViews earlier, long number) {
     NavigableSet<LayerKey> ends = new TreeSet<>(ends());
-    long filter = 0;
+    long filter = LayerNumberFilter.EMPTY;
     for (LayerKey end : earlier.ends()) {
       LayerKey next = ends.ceiling(end);
-      filter |=
+      long freed =
           next == null || next.branch() != end.branch()
               ? LayerNumberFilter.ALL
               : LayerNumberFilter.range(end.number(), Math.min(next.number() - 1, number) + 1);
+      filter = LayerNumberFilter.union(filter, freed);
     }
     return filter;
   }
