@@ -56,7 +56,7 @@ class AuditIT {
           encryptionSecret endpoint every fingerprint host id immutableFor initiator initiators
           isOff label locality network password paths policy preferred prefix reason region remove
           secret secretAccessKey secretUrl server service serviceClass silence smtp source target to
-          url user verifyEvery
+          url user verifyEvery olderThan
           mirrors:name pairs:name addresses mirror pair point replaces suffix through token"""
               .split("\\s+"));
 

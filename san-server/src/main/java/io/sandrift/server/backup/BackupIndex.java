@@ -5,6 +5,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupDamageException;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.BackupRoot;
+import io.sandrift.volume.backup.format.KnownVolumes;
 import io.sandrift.volume.backup.format.RelatedBackups;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.RepositoryListing;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -165,14 +167,18 @@ public final class BackupIndex {
     if (known.keySet().containsAll(names)) {
       return names.stream().flatMap(name -> entry(name).stream()).toList();
     }
-    List<Entry> entries = new ArrayList<>();
+    return inParallel(names, this::entry);
+  }
+
+  private <T, R> List<R> inParallel(List<T> items, Function<T, Optional<R>> read) {
+    List<R> results = new ArrayList<>();
     try (Worker threads = runtime.worker("backup-roots", RequestWindow.MAX_TASKS);
         RequestWindow window = new RequestWindow(threads, repository.roundTrip())) {
-      names.forEach(
-          name -> window.submit(() -> entry(name), entry -> entry.ifPresent(entries::add)));
+      items.forEach(
+          item -> window.submit(() -> read.apply(item), found -> found.ifPresent(results::add)));
       window.drain();
     }
-    return entries;
+    return results;
   }
 
   private Optional<Entry> entry(BackupName name) {
@@ -219,41 +225,48 @@ public final class BackupIndex {
         .toList();
   }
 
-  /**
-   * The newest backups of the other volumes that have this one's name. Of a volume with another
-   * name it reads only one root, since a standby asks each minute.
-   */
+  /** The newest backups of the other volumes that have this one's name. */
   List<BackupRoot> namesakes(BackupRoot backup) {
     return newestNamed(
         backup.volumeName(), named(backup.volumeName(), backup.name().volume())::contains);
   }
 
   private Set<String> named(String name, String except) {
-    return latestOfEach(id -> !id.equals(except)).stream()
-        .filter(root -> root.volumeName().equals(name))
+    return latestOfEach(id -> !id.equals(except), its -> its.name().equals(name)).stream()
         .map(root -> root.name().volume())
         .collect(Collectors.toSet());
   }
 
   /**
-   * Returns for each of these volumes the readable backup with the highest id. If a clock was
-   * wrong, that may not be the newest.
+   * Returns for each of these volumes the readable backup with the highest id, if that is wanted.
+   * If a clock was wrong, that may not be the newest. A standby asks each minute, and a target may
+   * have the backups of many deleted volumes, so a root that isn't wanted is read only the first
+   * time.
    */
-  List<BackupRoot> latestOfEach(Predicate<String> volumes) {
-    List<BackupRoot> latest = new ArrayList<>();
-    byVolume(names())
-        .forEach(
-            (volume, names) -> {
-              if (volumes.test(volume)) {
-                names.stream()
-                    .sorted(Comparator.comparing(BackupName::id).reversed())
-                    .map(name -> entry(name).map(Entry::root))
-                    .filter(Optional::isPresent)
-                    .findFirst()
-                    .ifPresent(root -> latest.add(root.orElseThrow()));
-              }
-            });
-    return latest;
+  List<BackupRoot> latestOfEach(
+      Predicate<String> volumes, Predicate<KnownVolumes.Identity> wanted) {
+    contents();
+    KnownVolumes memory = repository.knownVolumes();
+    memory.retain(listedByVolume.keySet());
+    List<List<BackupName>> candidates =
+        listedByVolume.values().stream()
+            .filter(names -> volumes.test(names.get(0).volume()))
+            .filter(
+                names ->
+                    memory.identity(names.get(names.size() - 1)).map(wanted::test).orElse(true))
+            .toList();
+    List<BackupRoot> latest = inParallel(candidates, this::latest);
+    latest.forEach(memory::remember);
+    return latest.stream().filter(root -> wanted.test(KnownVolumes.Identity.of(root))).toList();
+  }
+
+  /** Of one volume's backups, which are sorted by id. */
+  private Optional<BackupRoot> latest(List<BackupName> names) {
+    Optional<BackupRoot> root = Optional.empty();
+    for (int i = names.size() - 1; i >= 0 && root.isEmpty(); i--) {
+      root = entry(names.get(i)).map(Entry::root);
+    }
+    return root;
   }
 
   /**

@@ -187,18 +187,27 @@ final class BackupScheduler implements AutoCloseable {
             schedule ->
                 schedule.scope() == BackupSchedule.Scope.VOLUME && isGone(schedule.selector()))
         .forEach(schedule -> tables.schedules().delete(schedule.id()));
-    tables
-        .statuses()
-        .cached()
-        .forEach(
-            (key, status) -> {
-              BackupStatus.Verified results = status.verified();
-              if (results.times().isEmpty()
-                  && results.damaged().isEmpty()
-                  && isGone(status.volume())) {
-                tables.statuses().delete(key);
-              }
-            });
+    removeObsoleteStatuses();
+  }
+
+  private void removeObsoleteStatuses() {
+    List<BackupStatus> absent =
+        tables.statuses().cached().values().stream()
+            .filter(status -> host.mirror().volume(VolumeId.parse(status.volume())).isEmpty())
+            .toList();
+    Predicate<String> isWritable =
+        target -> tables.targets().cached(target).filter(BackupTarget::writable).isPresent();
+    for (BackupStatus status :
+        ObsoleteStatuses.among(absent, isWritable, host.clock().earliest())) {
+      if (isGone(status.volume())) {
+        // It stays if a verification has just changed it.
+        tables
+            .statuses()
+            .update(
+                BackupStatus.key(status.target(), status.volume()),
+                stored -> stored.filter(its -> !its.equals(status)));
+      }
+    }
   }
 
   /**

@@ -12,6 +12,7 @@ import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.volume.backup.format.ImmutableStore;
+import io.sandrift.volume.backup.format.KnownVolumes;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetException;
@@ -66,7 +67,7 @@ public final class BackupTargets {
 
   record ProbeResult(String problem, boolean cannotDelete) {}
 
-  private record Opened(String sealed, ObjectStore store, String key) {}
+  private record Opened(String sealed, ObjectStore store, String key, KnownVolumes volumes) {}
 
   private final BackupContext host;
   private final BackupTables tables;
@@ -270,6 +271,7 @@ public final class BackupTargets {
                 known != null && known.sealed().equals(target.sealed()) ? known : unseal(target));
     return Repository.find(its.store(), its.key(), retry)
         .filter(repository -> repository.id().equals(target.repository()))
+        .map(repository -> repository.knowing(its.volumes()))
         .map(
             repository ->
                 target.location().needsCredentials()
@@ -307,7 +309,8 @@ public final class BackupTargets {
         view(
             target.location().open(secrets.accessKeyId(), secrets.secretAccessKey()),
             target.locks()),
-        secrets.key());
+        secrets.key(),
+        new KnownVolumes());
   }
 
   private Secrets secretsOf(BackupTarget target) {

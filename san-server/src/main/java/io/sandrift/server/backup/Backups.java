@@ -81,6 +81,10 @@ public final class Backups implements AutoCloseable {
     return restores;
   }
 
+  public DeletedVolumeBackups ofDeletedVolumes() {
+    return new DeletedVolumeBackups(host, tables, targets);
+  }
+
   public BackupHealth health() {
     return health;
   }

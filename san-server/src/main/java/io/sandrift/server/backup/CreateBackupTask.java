@@ -243,12 +243,11 @@ final class CreateBackupTask implements BackupJobTask {
                         .filter(
                             known ->
                                 !known.isDeleted() && !known.lineage().equals(volume.lineage()))
-                        .isEmpty())
+                        .isEmpty(),
+            its ->
+                its.lineage().equals(volume.lineage().toString())
+                    || its.name().equals(volume.name().value()))
         .stream()
-        .filter(
-            root ->
-                root.lineage().equals(volume.lineage().toString())
-                    || root.volumeName().equals(volume.name().value()))
         .max(BackupRoot.BY_DESCENT)
         .map(BackupRoot::name)
         .orElse(null);

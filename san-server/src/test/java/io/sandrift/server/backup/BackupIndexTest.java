@@ -16,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -31,11 +32,12 @@ class BackupIndexTest {
 
   @TempDir private Path share;
   private final AtomicInteger requests = new AtomicInteger();
+  private Repository repository;
   private BackupIndex index;
 
   @BeforeEach
   void writeBackups() {
-    Repository repository =
+    repository =
         Repository.create(
             new TargetLocation("file://" + share.toAbsolutePath(), "", "", "").open("", ""),
             "",
@@ -124,12 +126,42 @@ class BackupIndexTest {
     assertThat(most).hasValueGreaterThan(6);
   }
 
+  private List<BackupRoot> poll(String name) {
+    return new BackupIndex(repository, TargetLedger.EMPTY, new ServerRuntime())
+        .latestOfEach(volume -> true, its -> its.name().equals(name));
+  }
+
+  private void backUp(BackupName backup, String name) {
+    repository.write(withoutDescent(backup, name, 3, 0), Instant.EPOCH, Runnable::run);
+  }
+
   @Test
-  void aSecondStandbyOfOneLookCostsNoRequest() {
-    index.latestOfEach(volume -> true);
+  void aLaterPollReadsNoRootOfVolumesWithOtherNames() {
+    for (int i = 0; i < 20; i++) {
+      backUp(new BackupName(VolumeId.random().toString(), LAST.id()), "claim-" + i);
+    }
+    poll("claim-1");
     requests.set(0);
 
-    assertThat(index.latestOfEach(volume -> true)).hasSize(1);
+    assertThat(poll("claim-2")).hasSize(1);
+    assertThat(requests).as("the listing and one root").hasValue(2);
+  }
+
+  @Test
+  void aLaterPollFindsAVolumeUnderItsNewName() {
+    assertThat(poll("renamed")).isEmpty();
+    BackupName later = new BackupName(VOLUME, "21001221-090000-5f0c1e9a");
+    backUp(later, "renamed");
+
+    assertThat(poll("renamed")).extracting(BackupRoot::name).containsExactly(later);
+  }
+
+  @Test
+  void aSecondStandbyOfOneLookCostsNoRequest() {
+    index.latestOfEach(volume -> true, any -> true);
+    requests.set(0);
+
+    assertThat(index.latestOfEach(volume -> true, any -> true)).hasSize(1);
     assertThat(requests).hasValue(0);
   }
 }

@@ -10,6 +10,7 @@ import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.BackupStatus;
 import io.sandrift.server.backup.BackupTarget;
 import io.sandrift.server.backup.Backups;
+import io.sandrift.server.backup.DeletedVolumeBackups;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.backup.Standby;
 import io.sandrift.volume.backup.format.BackupName;
@@ -21,7 +22,9 @@ import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.Labels;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -186,5 +189,22 @@ final class BackupViews {
 
   private static String time(Instant moment) {
     return moment.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  /** One row for each volume, since its backups expire together. */
+  static ObjectNode expired(DeletedVolumeBackups.Expired expired) {
+    Map<String, ObjectNode> volumes = new LinkedHashMap<>();
+    for (BackupRoot root : expired.backups()) {
+      ObjectNode row =
+          volumes.computeIfAbsent(
+              root.name().volume(),
+              id -> JsonNodeFactory.instance.objectNode().put("volumeId", id));
+      row.put("volume", root.volumeName())
+          .put("backups", row.path("backups").asInt() + 1)
+          .put("newest", root.name().id());
+    }
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    view.putArray("volumes").addAll(volumes.values());
+    return view.put("remaining", expired.remaining());
   }
 }

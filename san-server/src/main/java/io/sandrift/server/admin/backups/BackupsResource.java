@@ -20,6 +20,7 @@ import io.sandrift.server.backup.BackupJob;
 import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.BackupTargets;
 import io.sandrift.server.backup.Backups;
+import io.sandrift.server.backup.DeletedVolumeBackups;
 import io.sandrift.server.backup.ImmutabilityOptions;
 import io.sandrift.server.backup.RestorePlan;
 import io.sandrift.server.backup.Restores;
@@ -36,7 +37,9 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.schedule.Interval;
+import io.sandrift.volume.text.Durations;
 import io.sandrift.volume.text.Words;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -97,6 +100,7 @@ public final class BackupsResource implements AdminResource {
         .post(TARGET + "/restores", Role.ADMIN, guarded(this::restore))
         .post(TARGET + "/verifications", Role.OPERATOR, guarded(this::verify))
         .post(TARGET + "/collections", Role.OPERATOR, guarded(this::collect))
+        .post(TARGET + "/expirations", Role.ADMIN, guarded(this::expire))
         .post(TARGET + "/schedules", Role.ADMIN, guarded(this::schedule))
         .delete("/v1/backup-schedules/{id}", Role.ADMIN, guarded(this::removeSchedule))
         .post("/v1/backup-standbys/{volume}/promotion", Role.ADMIN, guarded(this::promote))
@@ -307,6 +311,20 @@ public final class BackupsResource implements AdminResource {
   private void collect(Exchange exchange) {
     exchange.expectNoFields();
     accepted(exchange, backups.collect(order(BackupJob.Kind.COLLECT, exchange, 0, false)));
+  }
+
+  private void expire(Exchange exchange) {
+    RequestBody body = exchange.body("olderThan", "includeManual", "dryRun");
+    Duration olderThan = Durations.parse(body.text("olderThan"));
+    boolean includesManual = body.bool("includeManual", false);
+    boolean isDryRun = body.bool("dryRun", false);
+    DeletedVolumeBackups deleted = backups.ofDeletedVolumes();
+    DeletedVolumeBackups.Expired expired =
+        isDryRun
+            ? deleted.preview(exchange.path("target"), olderThan, includesManual)
+            : deleted.expire(
+                order(BackupJob.Kind.COLLECT, exchange, 0, false), olderThan, includesManual);
+    exchange.answer(BackupViews.expired(expired).put("dryRun", isDryRun));
   }
 
   private void schedule(Exchange exchange) {

@@ -62,13 +62,16 @@ public final class Repository {
   private final String id;
   private final ObjectCodec codec;
   private final Retry retry;
+  private final KnownVolumes known;
   private final SentVersions sent = new SentVersions();
 
-  private Repository(ObjectStore store, String id, ObjectCodec codec, Retry retry) {
+  private Repository(
+      ObjectStore store, String id, ObjectCodec codec, Retry retry, KnownVolumes known) {
     this.store = store;
     this.id = id;
     this.codec = codec;
     this.retry = retry;
+    this.known = known;
   }
 
   /**
@@ -91,7 +94,7 @@ public final class Repository {
               if (!codec.keyCheck().equals(marker.keyCheck())) {
                 throw new WrongKeyException(keyMismatch(marker, key));
               }
-              return new Repository(store, marker.id(), codec, retry);
+              return new Repository(store, marker.id(), codec, retry, new KnownVolumes());
             });
   }
 
@@ -107,7 +110,7 @@ public final class Repository {
   public static Repository create(ObjectStore store, String key, Retry retry) {
     String id = UUID.randomUUID().toString();
     ObjectCodec codec = new ObjectCodec(id, BackupKey.parse(key));
-    Repository made = new Repository(store, id, codec, retry);
+    Repository made = new Repository(store, id, codec, retry, new KnownVolumes());
     // Listing first also finds a missing bucket, which some stores would create with the marker.
     RepositoryListing contents = made.contents();
     if (contents.warning().isPresent()) {
@@ -145,7 +148,16 @@ public final class Repository {
 
   /** The same repository, with another way to run its requests. */
   public Repository using(Retry other) {
-    return new Repository(store, id, codec, other);
+    return new Repository(store, id, codec, other, known);
+  }
+
+  /** The same repository, with what was learned while it was open before. */
+  public Repository knowing(KnownVolumes earlier) {
+    return new Repository(store, id, codec, retry, earlier);
+  }
+
+  public KnownVolumes knownVolumes() {
+    return known;
   }
 
   public boolean isPresent() {

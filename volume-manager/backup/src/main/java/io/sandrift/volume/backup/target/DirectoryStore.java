@@ -21,10 +21,19 @@ import java.util.UUID;
  */
 final class DirectoryStore implements ObjectStore {
 
+  /** A part of a listing ends after the directory with which it reaches so many names. */
+  private static final int NAMES_AT_ONCE = 50_000;
+
   private final Path root;
+  private final int namesAtOnce;
 
   DirectoryStore(Path root) {
+    this(root, NAMES_AT_ONCE);
+  }
+
+  DirectoryStore(Path root, int namesAtOnce) {
     this.root = root;
+    this.namesAtOnce = namesAtOnce;
   }
 
   @Override
@@ -86,21 +95,33 @@ final class DirectoryStore implements ObjectStore {
     }
   }
 
-  /** Each part has the files of one directory, so that memory doesn't grow with the target. */
+  /**
+   * Each part has the files of some directories, so that memory doesn't grow with the target. Parts
+   * are large, because each reads the top directory again, which has an entry for each volume.
+   */
   @Override
   public Listing list(String prefix, String from) {
     requireRoot();
     String top = prefix.substring(0, prefix.lastIndexOf('/') + 1);
     try {
       List<String> entries = entries(top).stream().filter(name -> name.startsWith(prefix)).toList();
-      List<String> directories = entries.stream().filter(name -> name.endsWith("/")).toList();
-      return new Listing(
-          (from.isEmpty() ? entries : entries(from))
-              .stream().filter(name -> !name.endsWith("/")).toList(),
-          directories.stream().filter(name -> name.compareTo(from) > 0).findFirst().orElse(""));
+      List<String> names = new ArrayList<>(from.isEmpty() ? files(entries) : List.of());
+      for (String entry : entries) {
+        if (entry.endsWith("/") && entry.compareTo(from) >= 0) {
+          if (names.size() >= namesAtOnce) {
+            return new Listing(names, entry);
+          }
+          names.addAll(files(entries(entry)));
+        }
+      }
+      return new Listing(names, "");
     } catch (IOException e) {
       throw failure(e);
     }
+  }
+
+  private static List<String> files(List<String> entries) {
+    return entries.stream().filter(name -> !name.endsWith("/")).toList();
   }
 
   /** The sorted names in a directory. Those of directories end in a slash. */

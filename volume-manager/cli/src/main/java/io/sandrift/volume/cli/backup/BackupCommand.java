@@ -26,6 +26,7 @@ import picocli.CommandLine.Command;
       BackupRestoreCommands.Promote.class,
       BackupJobCommands.AcceptLoss.class,
       BackupJobCommands.Delete.class,
+      BackupExpireCommand.class,
       BackupJobCommands.Collect.class,
       BackupJobCommands.Cancel.class
     },
