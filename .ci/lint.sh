@@ -25,7 +25,7 @@ lint_python() {
   for file in "${others[@]}"; do
     ruff check --no-cache --config $tests/ruff.toml "$file"
     ruff format --no-cache --config $tests/ruff.toml --diff "$file"
-    [[ $file == */src/test/* ]] || mypy --strict --follow-imports=silent --cache-dir=/dev/null "$file"
+    [[ $file == */src/test/* ]] || MYPYPATH=deploy/bench mypy --strict --follow-imports=silent --cache-dir=/dev/null "$file"
   done
 }
 

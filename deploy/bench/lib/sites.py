@@ -55,7 +55,10 @@ class Server:
     def is_ready(self) -> bool:
         if self.process.poll() is not None:
             fail(f"{self.name} has ended: {(self.site.home / f'{self.name}.log').read_text()[-2000:]}")
-        with contextlib.suppress(OSError), urllib.request.urlopen(f"http://{self.admin}/health/ready", timeout=10):
+        with (
+            contextlib.suppress(OSError),
+            urllib.request.urlopen(f"http://{self.admin}/health/ready", timeout=10),
+        ):
             return True
         return False
 
